@@ -59,7 +59,7 @@ public sealed class BrokerServer : IAsyncDisposable
     private NodeListeners? _listeners;
     private ActiveController? _controller;
     private readonly Uuid _incarnationId = RandomId.Next();
-    private DelayedFetches? _delayedFetches;
+    private WaitingFetches? _delayedFetches;
     private BrokerLifecycle? _lifecycle;
     private DirectoryAssignments? _assignments;
     private CoordinatorRuntime<GroupShard>? _groups;
@@ -281,7 +281,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _observation.Watch(host, _groups, cluster, peers);
         OnStop("questions for lag", _ => _observation.Stop());
         DataHandlers data = new(host, directories.Logs, cluster, timers, _transactions.Verifier, Sessions());
-        _delayedFetches = data.DelayedFetches;
+        _delayedFetches = data.WaitingFetches;
         data.AddToBroker(brokers);
         return host;
     }

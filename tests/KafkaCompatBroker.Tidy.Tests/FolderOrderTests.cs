@@ -14,8 +14,8 @@ public sealed class FolderOrderTests
         ],
         ["Coordination"] =
         [
-            "Quotas", "Configs", "Security", "Image", "Coordinators", "Controller", "Partitions", "Groups", "Transactions", "Shares",
-            "Telemetry",
+            "Quotas", "Configs", "Security", "Image", "Coordinators", "Controller", "Partitions", "Groups", "Transactions",
+            "SharedPartitions", "Telemetry",
         ],
     };
 

@@ -36,7 +36,7 @@ internal sealed class CommitQueue(Action<ShardStep> carryOut)
         carryOut(step);
         // By index: no enumerator for each heartbeat.
         for (int index = 0; index < step.Answered.Count; index++)
-            ((IPendingReply)step.Answered[index]).Send();
+            ((IWaitingReply)step.Answered[index]).Send();
     }
 
     /// <summary>Answers those who have waited too long; their records stay in the log and may still be committed.</summary>
@@ -65,7 +65,7 @@ internal sealed class CommitQueue(Action<ShardStep> carryOut)
     public static void Fail(ShardStep step, ErrorCode error)
     {
         foreach (Reply reply in step.Answered)
-            ((IPendingReply)reply).Fail(error);
+            ((IWaitingReply)reply).Fail(error);
     }
 
     private readonly record struct Entry(ShardStep Step, long EndOffset, long DeadlineMs);

@@ -21,7 +21,7 @@ internal sealed class CommittedReads<TShard>(ShardSite<TShard> site, Partition p
     {
         lock (_lock)
         {
-            PendingReply<TResponse> reply = new();
+            WaitingReply<TResponse> reply = new();
             question(UpToDate(image), NewStep(), reply);
             return new ShardAnswer<TResponse>(default, reply.Response);
         }

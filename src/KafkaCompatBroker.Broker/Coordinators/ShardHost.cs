@@ -72,7 +72,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
     /// <summary>Writes the end of a transaction, as long as this broker leads the partition and the shard is loaded.</summary>
     public async Task<ErrorCode> WriteMarkerAsync(TransactionMarker marker)
     {
-        PendingReply<MarkerWritten> reply = new();
+        WaitingReply<MarkerWritten> reply = new();
         Post(() =>
         {
             if (_term is { } term)
@@ -282,7 +282,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
     }
 
     private sealed class Command<TResponse>(ShardHost<TShard> host, Action<TShard, ShardStep, Reply<TResponse>> command)
-        : PendingReply<TResponse>, IShardWork
+        : WaitingReply<TResponse>, IShardWork
         where TResponse : class
     {
         public void Run()

@@ -25,13 +25,13 @@ internal sealed class ShardTerm<TShard>
     private readonly ShardWriter _writer;
     private readonly CommitQueue _commits;
     private readonly TermCommitWait _wait;
-    private readonly HashSet<IPendingReply> _kept = [];
+    private readonly HashSet<IWaitingReply> _kept = [];
     private readonly ShardAction _flushing;
     private OpenBatch? _batch;
     private bool _isFlushPosted;
     private MetadataImage _image;
     private ShardStep? _current;
-    private IPendingReply? _asking;
+    private IWaitingReply? _asking;
     private readonly Queue<MetadataChanges> _refusedChanges = new();
     private long _restsUntilMs;
     private long _silentUntilMs;
@@ -82,7 +82,7 @@ internal sealed class ShardTerm<TShard>
         Carry(step, maySplit: true);
     }
 
-    public void Execute<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> command, PendingReply<TResponse> reply)
+    public void Execute<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> command, WaitingReply<TResponse> reply)
         where TResponse : class
     {
         ShardStep step = Start(reply);
@@ -93,7 +93,7 @@ internal sealed class ShardTerm<TShard>
         Carry(step, maySplit: false);
     }
 
-    public void WriteMarker(in TransactionMarker marker, PendingReply<MarkerWritten> reply)
+    public void WriteMarker(in TransactionMarker marker, WaitingReply<MarkerWritten> reply)
     {
         ShardStep step = Start(reply);
         step.Answer(reply, MarkerWritten.Instance);
@@ -126,9 +126,9 @@ internal sealed class ShardTerm<TShard>
     public void FailStep()
     {
         ShardStep broken = _current!;
-        IPendingReply? asking = _asking;
+        IWaitingReply? asking = _asking;
         (_current, _asking, IsDeciding) = (null, null, false);
-        _kept.ExceptWith(broken.Answered.Cast<IPendingReply>());
+        _kept.ExceptWith(broken.Answered.Cast<IWaitingReply>());
         CommitQueue.Fail(broken, ErrorCode.UnknownServerError);
         if (asking is null)
             Rest(broken);
@@ -162,7 +162,7 @@ internal sealed class ShardTerm<TShard>
         {
             _shard.Unload(step);
             foreach (Reply reply in step.Answered)
-                ((IPendingReply)reply).Send();
+                ((IWaitingReply)reply).Send();
         }
         finally
         {
@@ -180,7 +180,7 @@ internal sealed class ShardTerm<TShard>
         _partition.Unpark(_wait);
         FailBatch(ErrorCode.NotCoordinator);
         _commits.FailAll(ErrorCode.NotCoordinator);
-        foreach (IPendingReply reply in _kept)
+        foreach (IWaitingReply reply in _kept)
             reply.Fail(ErrorCode.NotCoordinator);
         _kept.Clear();
     }
@@ -202,7 +202,7 @@ internal sealed class ShardTerm<TShard>
         _restsUntilMs = refused.NowMs + RestMs;
         _shard.TickRefused(_restsUntilMs);
     }
-    private ShardStep Start(IPendingReply? asking)
+    private ShardStep Start(IWaitingReply? asking)
     {
         _asking = asking;
         return _current = NewStep();
@@ -310,7 +310,7 @@ internal sealed class ShardTerm<TShard>
         if (_kept.Count > 0)
         {
             foreach (Reply reply in step.Answered)
-                _kept.Remove((IPendingReply)reply);
+                _kept.Remove((IWaitingReply)reply);
         }
 
         if (error != ErrorCode.None)

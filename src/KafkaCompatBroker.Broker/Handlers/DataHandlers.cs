@@ -15,12 +15,12 @@ public sealed class DataHandlers(
     PartitionHost host, LogStore logs, ClusterView cluster, TimerQueue timers, TransactionVerifier verifier, FetchSessions sessions)
 {
     /// <summary>The fetches that wait for records.</summary>
-    public DelayedFetches DelayedFetches { get; } = new(timers);
+    public WaitingFetches WaitingFetches { get; } = new(timers);
 
     /// <summary>Registers what clients of brokers may ask.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
         .Add(new ProduceHandler(host, timers, verifier))
-        .Add(new FetchHandler(host, sessions, DelayedFetches, cluster.BrokerValues().Int("fetch.max.bytes")))
+        .Add(new FetchHandler(host, sessions, WaitingFetches, cluster.BrokerValues().Int("fetch.max.bytes")))
         .Add(new ListOffsetsHandler(host))
         .Add(new OffsetForLeaderEpochHandler(host))
         .Add(new DeleteRecordsHandler(host, timers))

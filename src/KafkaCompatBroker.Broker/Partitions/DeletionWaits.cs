@@ -7,28 +7,28 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// </summary>
 internal sealed class DeletionWaits
 {
-    private readonly List<PendingDeletionPart> _parts = [];
+    private readonly List<WaitingDeletionPart> _parts = [];
 
     public bool IsEmpty => _parts.Count == 0;
 
-    public void Add(PendingDeletionPart part) => _parts.Add(part);
+    public void Add(WaitingDeletionPart part) => _parts.Add(part);
 
-    public bool Remove(PendingDeletionPart part) => _parts.Remove(part);
+    public bool Remove(WaitingDeletionPart part) => _parts.Remove(part);
 
     /// <summary>Takes out what the low watermark has reached.</summary>
-    public List<PendingDeletionPart> Take(long lowWatermark)
+    public List<WaitingDeletionPart> Take(long lowWatermark)
     {
-        List<PendingDeletionPart> ready = _parts.FindAll(part => part.RequiredOffset <= lowWatermark);
+        List<WaitingDeletionPart> ready = _parts.FindAll(part => part.RequiredOffset <= lowWatermark);
         if (ready.Count > 0)
             _parts.RemoveAll(ready.Contains);
         return ready;
     }
 
-    public static void Complete(List<PendingDeletionPart>? parts, ErrorCode error, long lowWatermark)
+    public static void Complete(List<WaitingDeletionPart>? parts, ErrorCode error, long lowWatermark)
     {
         if (parts is null)
             return;
-        foreach (PendingDeletionPart part in parts)
+        foreach (WaitingDeletionPart part in parts)
             part.Complete(error, lowWatermark);
     }
 }

@@ -7,7 +7,7 @@ using KafkaCompatBroker.Storage.Policies;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// A replica on this broker: its log, the pure <see cref="PartitionLeader"/>, and the short lock that guards both. Nothing is awaited
+/// A replica on this broker: its log, the pure <see cref="LocalReplica"/>, and the short lock that guards both. Nothing is awaited
 /// and nobody is answered inside the lock. Reads of the log happen outside of it, on offsets seen inside.
 /// </summary>
 public sealed class Partition
@@ -15,7 +15,7 @@ public sealed class Partition
     private const int AnyEpoch = -1;
 
     private readonly Lock _lock = new();
-    private readonly PartitionLeader _leader;
+    private readonly LocalReplica _leader;
     private readonly LeaderSite _site;
     private readonly DeletionWaits _deletions = new();
     private PartitionLog _log;
@@ -27,7 +27,7 @@ public sealed class Partition
         Name = name;
         TopicId = topicId;
         _log = log;
-        _leader = new PartitionLeader(localId) { LagTimeMaxMs = _site.LagTimeMaxMs };
+        _leader = new LocalReplica(localId) { LagTimeMaxMs = _site.LagTimeMaxMs };
         _leader.Open(log.LogStartOffset, log.LogEndOffset, log.HighWatermark);
         PublishOffsets();
     }
@@ -78,7 +78,7 @@ public sealed class Partition
     public void Assign(in PartitionAssignment assignment, int minInSyncReplicas, long nowMs)
     {
         ReadyWaits ready;
-        List<PendingDeletionPart>? deletions = null;
+        List<WaitingDeletionPart>? deletions = null;
         lock (_lock)
         {
             bool isNewEpoch = _leader.Assign(assignment, nowMs);
@@ -159,12 +159,12 @@ public sealed class Partition
     }
 
     /// <summary>Notes how far a follower's copy reaches, wakes those who waited for it, and proposes it for the in-sync replicas.</summary>
-    public ErrorCode FollowerFetched(in FollowerFetch fetch, out long highWatermark)
+    public ErrorCode FollowerFetched(in IncomingFetch fetch, out long highWatermark)
     {
         ReadyWaits ready;
         ErrorCode error;
         IsrProposal? proposal;
-        List<PendingDeletionPart>? deletions = null;
+        List<WaitingDeletionPart>? deletions = null;
         long lowWatermark = -1;
         lock (_lock)
         {
@@ -255,21 +255,21 @@ public sealed class Partition
     }
 
     /// <summary>Parks one partition of a fetch. False when bytes came since it looked: it should read again.</summary>
-    public bool TryPark(WaitingFetch wait, long seenBytes, long missingBytes)
+    public bool TryPark(FetchWait wait, long seenBytes, long missingBytes)
     {
         lock (_lock)
             return _leader.TryPark(wait, seenBytes, missingBytes);
     }
 
     /// <summary>Parks a produce until it is committed. False when its outcome is known.</summary>
-    public bool TryPark(WaitingProduce wait)
+    public bool TryPark(ProduceWait wait)
     {
         lock (_lock)
             return _leader.TryPark(wait);
     }
 
     /// <summary>Has a DeleteRecords wait for the followers.</summary>
-    internal void Park(PendingDeletionPart wait)
+    internal void Park(WaitingDeletionPart wait)
     {
         ErrorCode error;
         long lowWatermark;
@@ -288,20 +288,20 @@ public sealed class Partition
     }
 
     /// <summary>False when the DeleteRecords was completed in the meantime.</summary>
-    internal bool Unpark(PendingDeletionPart wait)
+    internal bool Unpark(WaitingDeletionPart wait)
     {
         lock (_lock)
             return _deletions.Remove(wait);
     }
 
-    public void Unpark(WaitingFetch wait)
+    public void Unpark(FetchWait wait)
     {
         lock (_lock)
             _leader.Unpark(wait);
     }
 
     /// <summary>False when the produce was committed or refused in the meantime.</summary>
-    public bool Unpark(WaitingProduce wait)
+    public bool Unpark(ProduceWait wait)
     {
         lock (_lock)
             return _leader.Unpark(wait);
@@ -338,7 +338,7 @@ public sealed class Partition
     /// <param name="change">Changes the log and says so to the pure state.</param>
     /// <returns>FENCED_LEADER_EPOCH when it follows no more, or the error of the change.</returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
-    internal ErrorCode Follow(int leaderEpoch, Func<PartitionLog, PartitionLeader, ErrorCode> change)
+    internal ErrorCode Follow(int leaderEpoch, Func<PartitionLog, LocalReplica, ErrorCode> change)
     {
         ReadyWaits ready;
         ErrorCode error;
@@ -359,7 +359,7 @@ public sealed class Partition
     public void Abandon(ErrorCode result)
     {
         ReadyWaits ready;
-        List<PendingDeletionPart> deletions;
+        List<WaitingDeletionPart> deletions;
         lock (_lock)
         {
             _abandoned = result;

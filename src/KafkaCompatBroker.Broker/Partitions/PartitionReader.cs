@@ -70,7 +70,7 @@ internal static class PartitionReader
             return ErrorCode.NotLeaderOrFollower;
 
         return partition.FollowerFetched(
-            new FollowerFetch(
+            new IncomingFetch(
                 parameters.ReplicaId,
                 read.Asked.FetchOffset,
                 read.Asked.FollowerLogStartOffset,

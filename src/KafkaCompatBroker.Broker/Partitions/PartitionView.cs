@@ -38,7 +38,7 @@ public readonly struct PartitionView
 
     /// <summary>Looks at a partition; called under its lock.</summary>
     public static PartitionView Of(
-        PartitionLeader leader, ErrorCode error, ReadLimit limit, NearbyReader? reader = null, long offset = 0) => new()
+        LocalReplica leader, ErrorCode error, ReadLimit limit, NearbyReader? reader = null, long offset = 0) => new()
         {
             Error = error,
             Leader = leader.Assignment.Leader,

@@ -7,18 +7,18 @@ internal static class WaitCompletion
 {
     public static void Complete(this ReadyWaits ready)
     {
-        for (WaitingProduce? wait = ready.Produces; wait is not null;)
+        for (ProduceWait? wait = ready.Produces; wait is not null;)
         {
-            WaitingProduce? next = wait.NextReady;
+            ProduceWait? next = wait.NextReady;
             ((CommitWait)wait).Committed();
             wait = next;
         }
 
-        for (WaitingFetch? wait = ready.Fetches; wait is not null;)
+        for (FetchWait? wait = ready.Fetches; wait is not null;)
         {
             // A woken fetch may park again before the loop goes on.
-            WaitingFetch? next = wait.NextReady;
-            ((ParkedFetch)wait).Wake();
+            FetchWait? next = wait.NextReady;
+            ((ReadWait)wait).Wake();
             wait = next;
         }
     }

@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Broker.Quorum;
 /// </summary>
 internal sealed class CommittedFeed(RaftLogAdapter log, IMetadataStateMachine machine)
 {
-    private readonly Queue<(long BaseOffset, int Epoch, ProposedBatch Batch, PendingAppend? Completes)> _proposed = new();
+    private readonly Queue<(long BaseOffset, int Epoch, ProposedBatch Batch, WaitingAppend? Completes)> _proposed = new();
 
     // Records of a transaction (KIP-868) are applied when it ends, all at once or not at all; null outside of one.
     private List<IMessage>? _transaction;
@@ -36,7 +36,7 @@ internal sealed class CommittedFeed(RaftLogAdapter log, IMetadataStateMachine ma
         (_transaction, BytesSinceSnapshot) = (null, 0);
     }
 
-    public void Proposed(long baseOffset, int epoch, ProposedBatch batch, PendingAppend? completes) =>
+    public void Proposed(long baseOffset, int epoch, ProposedBatch batch, WaitingAppend? completes) =>
         _proposed.Enqueue((baseOffset, epoch, batch, completes));
 
     public void AdvanceTo(long highWatermark)

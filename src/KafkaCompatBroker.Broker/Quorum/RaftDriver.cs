@@ -77,7 +77,7 @@ internal sealed class RaftDriver
 
     public void Start() => _thread.Start();
 
-    public void Append(PendingAppend append)
+    public void Append(WaitingAppend append)
     {
         Post(() => Propose(append));
         // Nobody else would answer what comes after the end.
@@ -241,7 +241,7 @@ internal sealed class RaftDriver
         _started.TrySetResult();
     }
 
-    private void Propose(PendingAppend append)
+    private void Propose(WaitingAppend append)
     {
         if (_isStopping || _node is not { Role: RoleKind.Leader } node || node.Epoch != append.Epoch)
         {
@@ -390,7 +390,7 @@ internal sealed class RaftDriver
         _unannounced = null;
         BrokerLog.QuorumLeadership(_logger, leadership.Epoch, leadership.LeaderId);
         // The leader before died inside a transaction (KIP-868): what this one decides must not become a part of it.
-        if (isOwn && _feed.IsInTransaction) Propose(PendingAppend.AbortTransaction(leadership.Epoch, _clock.NowMs));
+        if (isOwn && _feed.IsInTransaction) Propose(WaitingAppend.AbortTransaction(leadership.Epoch, _clock.NowMs));
         _machine.LeadershipChanged(leadership);
         if (isOwn) _leading.TrySetResult();
     }

@@ -22,4 +22,4 @@ public enum FollowerStepKind
 /// <param name="Kind">What to do.</param>
 /// <param name="Replica">The replica.</param>
 /// <param name="Answer">What the leader said; its records are valid as long as its frame.</param>
-public readonly record struct FollowerStep(FollowerStepKind Kind, FollowedReplica Replica, FetchResponse.PartitionData Answer);
+public readonly record struct FollowerStep(FollowerStepKind Kind, FollowingReplica Replica, FetchResponse.PartitionData Answer);

@@ -44,7 +44,7 @@ internal sealed class InSyncReplicas(int localId)
         LookAround();
     }
 
-    public void Fetched(in FollowerFetch fetch, long leaderLogEndOffset, long lagTimeMaxMs)
+    public void Fetched(in IncomingFetch fetch, long leaderLogEndOffset, long lagTimeMaxMs)
     {
         ReplicaProgress follower = _followers[fetch.ReplicaId];
         follower.Fetched(fetch, leaderLogEndOffset);

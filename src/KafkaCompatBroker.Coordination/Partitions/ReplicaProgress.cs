@@ -49,7 +49,7 @@ public sealed class ReplicaProgress(int replicaId)
     /// <summary>Notes a fetch of the follower.</summary>
     /// <param name="fetch">What it says.</param>
     /// <param name="leaderLogEndOffset">The leader's log end offset at this moment.</param>
-    public void Fetched(in FollowerFetch fetch, long leaderLogEndOffset)
+    public void Fetched(in IncomingFetch fetch, long leaderLogEndOffset)
     {
         // A follower that always lags by the newest batch has still caught up with what was there at its previous fetch.
         if (fetch.Offset >= leaderLogEndOffset)

@@ -5,32 +5,32 @@ namespace KafkaCompatBroker.Coordination.Partitions;
 /// <summary>The parked produces and fetches of one partition: in chains, so that parking allocates nothing.</summary>
 internal sealed class WaitingLists
 {
-    private readonly Chain<WaitingProduce> _produces = new();
-    private readonly Chain<WaitingFetch> _fetches = new();
+    private readonly Chain<ProduceWait> _produces = new();
+    private readonly Chain<FetchWait> _fetches = new();
 
     public bool IsEmpty => _produces.First is null && _fetches.First is null;
 
     /// <summary>Adds a produce in the order of offsets; nearly always that is the end.</summary>
-    public void Add(WaitingProduce wait)
+    public void Add(ProduceWait wait)
     {
-        WaitingProduce? previous = _produces.Last;
+        ProduceWait? previous = _produces.Last;
         while (previous is not null && previous.RequiredOffset > wait.RequiredOffset)
             previous = previous.Previous;
 
         _produces.Insert(wait, previous);
     }
 
-    public void Add(WaitingFetch wait) => _fetches.Insert(wait, previous: null);
+    public void Add(FetchWait wait) => _fetches.Insert(wait, previous: null);
 
-    public bool Remove(WaitingFetch wait) => _fetches.Remove(wait);
+    public bool Remove(FetchWait wait) => _fetches.Remove(wait);
 
-    public bool Remove(WaitingProduce wait) => _produces.Remove(wait);
+    public bool Remove(ProduceWait wait) => _produces.Remove(wait);
 
     /// <summary>Unlinks the produces whose offset is reached: the list is in the order of offsets.</summary>
-    public WaitingProduce? TakeProduces(long highWatermark, ErrorCode result)
+    public ProduceWait? TakeProduces(long highWatermark, ErrorCode result)
     {
-        WaitingProduce? first = null;
-        WaitingProduce? last = null;
+        ProduceWait? first = null;
+        ProduceWait? last = null;
         while (_produces.First is { } wait && wait.RequiredOffset <= highWatermark)
         {
             Remove(wait);
@@ -47,11 +47,11 @@ internal sealed class WaitingLists
     }
 
     /// <summary>Unlinks the fetches that miss no more bytes, or know an old high watermark only.</summary>
-    public WaitingFetch? TakeFetches(in ReadableByteCounts readable, long highWatermark)
+    public FetchWait? TakeFetches(in ReadableByteCounts readable, long highWatermark)
     {
-        WaitingFetch? ready = null;
-        WaitingFetch? next;
-        for (WaitingFetch? wait = _fetches.First; wait is not null; wait = next)
+        FetchWait? ready = null;
+        FetchWait? next;
+        for (FetchWait? wait = _fetches.First; wait is not null; wait = next)
         {
             next = wait.Next;
             if (readable.Of(wait.Limit) - wait.SeenBytes < wait.MissingBytes && wait.KnownHighWatermark >= highWatermark)
@@ -65,9 +65,9 @@ internal sealed class WaitingLists
         return ready;
     }
 
-    public WaitingFetch? TakeAllFetches()
+    public FetchWait? TakeAllFetches()
     {
-        WaitingFetch? ready = null;
+        FetchWait? ready = null;
         while (_fetches.First is { } wait)
         {
             Remove(wait);

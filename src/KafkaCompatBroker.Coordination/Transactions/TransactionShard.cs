@@ -20,7 +20,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     private readonly Dictionary<string, TransactionState> _states = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TransactionState> _initialized = new(StringComparer.Ordinal);
     private readonly EarlyCommits _earlyCommits = new();
-    private readonly ParkedCommands _parked = new();
+    private readonly WaitingCommands _parked = new();
     private readonly TransactionDeadlines _deadlines = new();
     private readonly TransactionDeadlines _resends = new();
     private readonly IdExpiry _expiry = new(settings);
@@ -393,6 +393,6 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         if (step.NowMs >= untilMs)
             refuse(step, ErrorCode.ConcurrentTransactions);
         else
-            _parked.Add(new ParkedCommand(transactionalId, untilMs, run, refuse));
+            _parked.Add(new WaitingCommand(transactionalId, untilMs, run, refuse));
     }
 }

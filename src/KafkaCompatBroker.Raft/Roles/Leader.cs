@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Raft.Roles;
 /// </summary>
 internal sealed class Leader : Role
 {
-    private readonly ParkedFetches _parked;
+    private readonly WaitingFetches _parked;
     private readonly HashSet<int> _fetchedSinceCheck = [];
     private readonly long _epochStartOffset;
     private long _checkQuorumMs;
@@ -16,7 +16,7 @@ internal sealed class Leader : Role
     public Leader(RaftState state, long nowMs) : base(state)
     {
         _epochStartOffset = state.Log.EndOffset;
-        _parked = new ParkedFetches(state);
+        _parked = new WaitingFetches(state);
         Replicas = new ReplicaTable(state.Options.Local, state.Log.Voters);
         Changes = new VoterChanges(state, this);
         _checkQuorumMs = nowMs + CheckQuorumTimeoutMs;

@@ -14,8 +14,8 @@ public sealed class CommitQueueTests
     [Fact]
     public async Task Steps_are_carried_out_and_answered_in_order_as_the_log_is_committed()
     {
-        (ShardStep first, PendingReply<Seen> firstReply) = Add(endOffset: 1, deadlineMs: 10);
-        (ShardStep second, PendingReply<Seen> secondReply) = Add(endOffset: 2, deadlineMs: 10);
+        (ShardStep first, WaitingReply<Seen> firstReply) = Add(endOffset: 1, deadlineMs: 10);
+        (ShardStep second, WaitingReply<Seen> secondReply) = Add(endOffset: 2, deadlineMs: 10);
 
         _queue.Committed(1);
         Assert.Equal([first], _carriedOut);
@@ -30,8 +30,8 @@ public sealed class CommitQueueTests
     [Fact]
     public async Task What_an_overdue_step_wants_done_is_done_when_it_is_committed()
     {
-        (ShardStep late, PendingReply<Seen> lateReply) = Add(endOffset: 1, deadlineMs: 10);
-        (ShardStep next, PendingReply<Seen> nextReply) = Add(endOffset: 2, deadlineMs: 20);
+        (ShardStep late, WaitingReply<Seen> lateReply) = Add(endOffset: 1, deadlineMs: 10);
+        (ShardStep next, WaitingReply<Seen> nextReply) = Add(endOffset: 2, deadlineMs: 20);
 
         _queue.Expire(nowMs: 10);
         Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await lateReply.Answer).Error);
@@ -48,7 +48,7 @@ public sealed class CommitQueueTests
     public async Task Nothing_is_carried_out_when_the_broker_leads_no_longer()
     {
         _ = Add(endOffset: 1, deadlineMs: 10);
-        (_, PendingReply<Seen> reply) = Add(endOffset: 2, deadlineMs: 20);
+        (_, WaitingReply<Seen> reply) = Add(endOffset: 2, deadlineMs: 20);
         _queue.Expire(nowMs: 10);
 
         _queue.FailAll(ErrorCode.NotCoordinator);
@@ -57,10 +57,10 @@ public sealed class CommitQueueTests
         Assert.Empty(_carriedOut);
     }
 
-    private (ShardStep Step, PendingReply<Seen> Reply) Add(long endOffset, long deadlineMs)
+    private (ShardStep Step, WaitingReply<Seen> Reply) Add(long endOffset, long deadlineMs)
     {
         ShardStep step = new(nowMs: 0, wallClockMs: 0);
-        PendingReply<Seen> reply = new();
+        WaitingReply<Seen> reply = new();
         step.Answer(reply, new Seen(endOffset));
         step.Then(new Wanted());
         _queue.Add(step, endOffset, deadlineMs);

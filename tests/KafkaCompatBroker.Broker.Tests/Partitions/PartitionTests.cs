@@ -53,7 +53,7 @@ public sealed class PartitionTests : IDisposable
         Assert.Equal(ErrorCode.None, Append(partition, Batches.Of("a", "b"), -1, out PartitionView after).Error);
         Assert.Equal(0, after.HighWatermark);
         ProduceResponse.PartitionProduceResponse answer = new();
-        PendingProduce pending = new(_timers);
+        WaitingProduce pending = new(_timers);
         pending.Add(partition, after.LeaderEpoch, 2, answer);
         Task waiting = pending.WaitAsync(60_000).AsTask();
         Assert.False(waiting.IsCompleted);
@@ -72,7 +72,7 @@ public sealed class PartitionTests : IDisposable
         Partition partition = Open([Local, Follower], [Local, Follower]);
         Append(partition, Batches.Of("a"), -1, out PartitionView after);
         ProduceResponse.PartitionProduceResponse answer = new();
-        PendingProduce pending = new(_timers);
+        WaitingProduce pending = new(_timers);
         pending.Add(partition, after.LeaderEpoch, 1, answer);
 
         await pending.WaitAsync(1);
@@ -86,7 +86,7 @@ public sealed class PartitionTests : IDisposable
         Partition partition = Open([Local, Follower], [Local, Follower]);
         Append(partition, Batches.Of("a"), -1, out PartitionView after);
         ProduceResponse.PartitionProduceResponse answer = new();
-        PendingProduce pending = new(_timers);
+        WaitingProduce pending = new(_timers);
         pending.Add(partition, after.LeaderEpoch, 1, answer);
         Task waiting = pending.WaitAsync(60_000).AsTask();
 
@@ -101,7 +101,7 @@ public sealed class PartitionTests : IDisposable
     {
         Partition first = Open([Local, Follower], [Local, Follower], "first");
         Partition second = Open([Local, Follower], [Local, Follower], "second");
-        PendingProduce pending = new(_timers);
+        WaitingProduce pending = new(_timers);
         foreach (Partition partition in (Partition[])[first, second])
         {
             Append(partition, Batches.Of("a"), -1, out PartitionView after);

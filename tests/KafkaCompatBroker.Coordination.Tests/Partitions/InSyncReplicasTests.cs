@@ -12,7 +12,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Follower_that_lags_too_long_is_to_leave()
     {
-        PartitionLeader leader = Leader([Local, 2, 3], [Local, 2, 3]);
+        LocalReplica leader = Leader([Local, 2, 3], [Local, 2, 3]);
         leader.Appended(10, 100);
         Fetch(leader, 2, 5, 100);
         Fetch(leader, 3, 10, LagMs);
@@ -24,7 +24,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Follower_that_was_never_heard_leaves_although_nothing_was_appended()
     {
-        PartitionLeader leader = Leader([Local, 2], [Local, 2]);
+        LocalReplica leader = Leader([Local, 2], [Local, 2]);
 
         Assert.Null(leader.ProposeShrinking(LagMs));
         Assert.Equal([Local], Ids(leader.ProposeShrinking(LagMs + 1)));
@@ -33,7 +33,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Follower_with_everything_stays_however_long_it_was_silent()
     {
-        PartitionLeader leader = Leader([Local, 2], [Local, 2]);
+        LocalReplica leader = Leader([Local, 2], [Local, 2]);
         leader.Appended(10, 100);
         Fetch(leader, 2, 10, 1);
 
@@ -43,7 +43,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Follower_that_lags_by_the_newest_batch_only_stays()
     {
-        PartitionLeader leader = Leader([Local, 2], [Local, 2]);
+        LocalReplica leader = Leader([Local, 2], [Local, 2]);
         for (int i = 1; i <= 20; i++)
         {
             leader.Appended(i, 100);
@@ -56,7 +56,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void High_watermark_waits_for_a_laggard_until_the_controller_let_it_go()
     {
-        PartitionLeader leader = Leader([Local, 2], [Local, 2]);
+        LocalReplica leader = Leader([Local, 2], [Local, 2]);
         leader.Appended(10, 100);
         IsrProposal proposal = leader.ProposeShrinking(LagMs + 1)!;
         Assert.Equal(0, leader.HighWatermark);
@@ -70,7 +70,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Follower_that_reaches_the_high_watermark_is_to_enter_and_counts_at_once()
     {
-        PartitionLeader leader = Leader([Local, 2], [Local]);
+        LocalReplica leader = Leader([Local, 2], [Local]);
         leader.Appended(10, 100);
         Assert.Null(Fetch(leader, 2, 9, 100));
 
@@ -83,7 +83,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Follower_behind_the_start_of_the_leader_epoch_may_not_enter()
     {
-        PartitionLeader leader = new(Local);
+        LocalReplica leader = new(Local);
         leader.Open(0, 10, 5);
         leader.Assign(new(Local, 1, 1, [Local, 2, 3], [Local, 3]), 0);
 
@@ -94,7 +94,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Broker_that_is_fenced_or_shutting_down_may_not_enter()
     {
-        PartitionLeader leader = Leader([Local, 2], [Local]);
+        LocalReplica leader = Leader([Local, 2], [Local]);
 
         leader.FollowerFetched(new(2, 0, 0, 1, BrokerEpoch, IsEligible: false), out IsrProposal? proposal);
 
@@ -106,7 +106,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Proposal_names_the_broker_epochs_of_the_fetches_in_order_of_ids()
     {
-        PartitionLeader leader = Leader([Local, 2, 3], [Local, 3]);
+        LocalReplica leader = Leader([Local, 2, 3], [Local, 3]);
 
         leader.FollowerFetched(new(2, 0, 0, 1, BrokerEpoch), out IsrProposal? proposal);
 
@@ -116,7 +116,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void One_proposal_is_under_way_at_a_time()
     {
-        PartitionLeader leader = Leader([Local, 2, 3], [Local]);
+        LocalReplica leader = Leader([Local, 2, 3], [Local]);
 
         Assert.NotNull(Fetch(leader, 2, 0, 1));
         Assert.Null(Fetch(leader, 3, 0, 1));
@@ -128,7 +128,7 @@ public sealed class InSyncReplicasTests
     [InlineData(ErrorCode.OperationNotAttempted)]
     public void Proposal_that_was_surely_not_carried_out_is_dropped(ErrorCode error)
     {
-        PartitionLeader leader = Leader([Local, 2], [Local]);
+        LocalReplica leader = Leader([Local, 2], [Local]);
         IsrProposal proposal = Fetch(leader, 2, 0, 1)!;
         leader.Appended(5, 10);
         Assert.Equal(0, leader.HighWatermark);
@@ -146,7 +146,7 @@ public sealed class InSyncReplicasTests
     [InlineData(ErrorCode.UnknownTopicId)]
     public void Proposal_that_may_have_been_carried_out_counts_until_the_metadata_tells(ErrorCode error)
     {
-        PartitionLeader leader = Leader([Local, 2], [Local]);
+        LocalReplica leader = Leader([Local, 2], [Local]);
         IsrProposal proposal = Fetch(leader, 2, 0, 1)!;
         leader.Appended(5, 10);
 
@@ -164,7 +164,7 @@ public sealed class InSyncReplicasTests
     [InlineData(ErrorCode.UnknownServerError)]
     public void Proposal_is_sent_again_after_other_errors(ErrorCode error)
     {
-        PartitionLeader leader = Leader([Local, 2], [Local]);
+        LocalReplica leader = Leader([Local, 2], [Local]);
         IsrProposal proposal = Fetch(leader, 2, 0, 1)!;
 
         Assert.True(Answer(leader, proposal, error, 0, [Local]));
@@ -174,7 +174,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Metadata_of_the_same_partition_epoch_does_not_forget_a_proposal()
     {
-        PartitionLeader leader = Leader([Local, 2], [Local]);
+        LocalReplica leader = Leader([Local, 2], [Local]);
         IsrProposal proposal = Fetch(leader, 2, 0, 1)!;
 
         leader.Assign(new(Local, 0, 0, [Local, 2], [Local]), 2);
@@ -187,7 +187,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Answer_to_a_proposal_of_an_earlier_epoch_is_ignored()
     {
-        PartitionLeader leader = Leader([Local, 2], [Local]);
+        LocalReplica leader = Leader([Local, 2], [Local]);
         IsrProposal proposal = Fetch(leader, 2, 0, 1)!;
         leader.Assign(new(Local, 1, 1, [Local, 2], [Local]), 2);
 
@@ -200,7 +200,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void High_watermark_waits_for_a_follower_that_keeps_up_so_that_it_can_enter()
     {
-        PartitionLeader leader = Leader([Local, 2], [Local]);
+        LocalReplica leader = Leader([Local, 2], [Local]);
         leader.Appended(5, 10);
         Fetch(leader, 2, 0, 10_100);
         leader.Appended(10, 10);
@@ -215,7 +215,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Follower_that_stops_on_its_way_in_is_not_waited_for()
     {
-        PartitionLeader leader = Leader([Local, 2], [Local]);
+        LocalReplica leader = Leader([Local, 2], [Local]);
         leader.Appended(5, 10);
         Fetch(leader, 2, 0, 10_100);
         leader.Appended(10, 10);
@@ -230,7 +230,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Progress_is_forgotten_with_the_leader_epoch()
     {
-        PartitionLeader leader = Leader([Local, 2], [Local, 2]);
+        LocalReplica leader = Leader([Local, 2], [Local, 2]);
         leader.Appended(10, 100);
         Fetch(leader, 2, 8, 1);
         Assert.Equal(8, leader.HighWatermark);
@@ -246,7 +246,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Follower_wakes_when_the_high_watermark_is_above_what_it_was_told()
     {
-        PartitionLeader leader = Leader([Local, 2, 3], [Local, 2, 3]);
+        LocalReplica leader = Leader([Local, 2, 3], [Local, 2, 3]);
         leader.Appended(10, 100);
         Fetch(leader, 2, 10, 1);
         Wait wait = new() { Limit = ReadLimit.LogEnd, KnownHighWatermark = 0 };
@@ -264,7 +264,7 @@ public sealed class InSyncReplicasTests
     [InlineData(0, ErrorCode.UnknownLeaderEpoch)]
     public void Broker_without_a_replica_is_told_so(int epoch, ErrorCode expected)
     {
-        PartitionLeader leader = Leader([Local, 2], [Local, 2]);
+        LocalReplica leader = Leader([Local, 2], [Local, 2]);
 
         Assert.Equal(expected, leader.CheckReplica(9, epoch));
         Assert.Equal(ErrorCode.None, leader.CheckReplica(2, epoch));
@@ -273,7 +273,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Low_watermark_does_not_wait_for_the_dead()
     {
-        PartitionLeader leader = Leader([Local, 2, 3], [Local, 2]);
+        LocalReplica leader = Leader([Local, 2, 3], [Local, 2]);
         leader.Appended(10, 100);
         leader.FollowerFetched(new(2, 10, 6, 1), out _);
         leader.MoveLogStart(8);
@@ -284,7 +284,7 @@ public sealed class InSyncReplicasTests
     [Fact]
     public void Reader_is_sent_to_the_in_sync_replica_of_its_rack_that_reaches_furthest()
     {
-        PartitionLeader leader = Leader([Local, 2, 3, 4], [Local, 2, 3]);
+        LocalReplica leader = Leader([Local, 2, 3, 4], [Local, 2, 3]);
         leader.Appended(10, 100);
         Fetch(leader, 2, 5, 1);
         Fetch(leader, 3, 7, 1);
@@ -298,23 +298,23 @@ public sealed class InSyncReplicasTests
         Assert.Equal(-1, leader.NearestReplica(near with { RackOf = static _ => "far" }, 5));
     }
 
-    private static PartitionLeader Leader(int[] replicas, int[] isr)
+    private static LocalReplica Leader(int[] replicas, int[] isr)
     {
-        PartitionLeader leader = new(Local) { LagTimeMaxMs = LagMs };
+        LocalReplica leader = new(Local) { LagTimeMaxMs = LagMs };
         leader.Assign(new(Local, 0, 0, replicas, isr), 0);
         return leader;
     }
 
-    private static IsrProposal? Fetch(PartitionLeader leader, int replica, long offset, long nowMs)
+    private static IsrProposal? Fetch(LocalReplica leader, int replica, long offset, long nowMs)
     {
         Assert.Equal(ErrorCode.None, leader.FollowerFetched(new(replica, offset, 0, nowMs), out IsrProposal? proposal));
         return proposal;
     }
 
-    private static bool Answer(PartitionLeader leader, IsrProposal proposal, ErrorCode error, int partitionEpoch, int[] isr) =>
+    private static bool Answer(LocalReplica leader, IsrProposal proposal, ErrorCode error, int partitionEpoch, int[] isr) =>
         leader.ProposalAnswered(proposal, error, new(Local, 0, partitionEpoch, leader.Assignment.Replicas, isr), 0);
 
     private static IEnumerable<int> Ids(IsrProposal? proposal) => proposal!.Members.Select(static member => member.BrokerId);
 
-    private sealed class Wait : WaitingFetch;
+    private sealed class Wait : FetchWait;
 }

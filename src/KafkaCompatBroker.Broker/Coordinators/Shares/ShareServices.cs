@@ -2,7 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Shares;
+using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

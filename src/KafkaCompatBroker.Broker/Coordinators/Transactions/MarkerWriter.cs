@@ -36,7 +36,7 @@ public sealed class MarkerWriter(
             return outcome.Error;
 
         ProduceResponse.PartitionProduceResponse answer = new();
-        PendingProduce pending = new(timers);
+        WaitingProduce pending = new(timers);
         pending.Add(partition, after.LeaderEpoch, outcome.LastOffset + 1, answer);
         await pending.WaitAsync(commitTimeoutMs).ConfigureAwait(false);
         return answer.ErrorCode;

@@ -17,7 +17,7 @@ public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
 {
     public async ValueTask<DeleteRecordsResponse> HandleAsync(RequestContext context, DeleteRecordsRequest request, CancellationToken token)
     {
-        PendingDeletion pending = new(timers);
+        WaitingDeletion pending = new(timers);
         DeleteRecordsResponse response = new()
         {
             Topics = [.. request.Topics.Select(topic => new DeleteRecordsResponse.DeleteRecordsTopicResult
@@ -31,7 +31,7 @@ public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
     }
 
     private DeleteRecordsResponse.DeleteRecordsPartitionResult Delete(
-        string topic, DeleteRecordsRequest.DeleteRecordsPartition asked, PendingDeletion pending)
+        string topic, DeleteRecordsRequest.DeleteRecordsPartition asked, WaitingDeletion pending)
     {
         DeleteRecordsResponse.DeleteRecordsPartitionResult answer = new()
         {
@@ -49,7 +49,7 @@ public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
     }
 
     private static void Delete(
-        Partition partition, long offset, DeleteRecordsResponse.DeleteRecordsPartitionResult answer, PendingDeletion pending)
+        Partition partition, long offset, DeleteRecordsResponse.DeleteRecordsPartitionResult answer, WaitingDeletion pending)
     {
         LogConfig config = partition.Log.Config;
         if (config.IsCompacted && !config.IsDeleted)

@@ -14,7 +14,7 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 /// current leader and node endpoints (KIP-951), v17 directory ids (KIP-853), v18 high watermark of followers (KIP-1166).
 /// A consumer over its quota gets an empty answer (KIP-219).
 /// </summary>
-public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, DelayedFetches delayed, int bytesMax)
+public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, WaitingFetches delayed, int bytesMax)
     : IRequestHandler<FetchRequest, FetchResponse>
 {
     private const short TopicIdVersion = 13;

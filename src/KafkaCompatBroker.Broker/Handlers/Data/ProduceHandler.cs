@@ -110,7 +110,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         return progress.Pending is { } pending ? WaitAsync(pending, request.TimeoutMs, response) : new(response);
     }
 
-    private static async ValueTask<ProduceResponse?> WaitAsync(PendingProduce pending, int timeoutMs, ProduceResponse response)
+    private static async ValueTask<ProduceResponse?> WaitAsync(WaitingProduce pending, int timeoutMs, ProduceResponse response)
     {
         await pending.WaitAsync(timeoutMs);
         return response;
@@ -250,7 +250,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
     private struct ProduceProgress
     {
         public ProduceVerification? Verification;
-        public PendingProduce? Pending;
+        public WaitingProduce? Pending;
         public HashSet<int>? Leaders;
         public bool HasError;
     }

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Groups.Share;
 using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Shares;
+using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.DeleteShareGroupOffsetsResponse;

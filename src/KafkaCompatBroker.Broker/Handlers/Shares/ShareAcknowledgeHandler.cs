@@ -2,7 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
-using KafkaCompatBroker.Coordination.Shares.Delivery;
+using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.ShareAcknowledgeResponse;
 

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Coordination.Security;
-using KafkaCompatBroker.Coordination.Shares.Delivery;
+using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.ShareFetchResponse;

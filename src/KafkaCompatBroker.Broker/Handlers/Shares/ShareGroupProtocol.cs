@@ -2,7 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Coordination.Groups.Share;
 using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Shares;
+using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;

@@ -16,10 +16,10 @@ public sealed class FetchOperation : TimerEntry, IValueTaskSource
     private const int Parked = 2;
     private const int Done = 3;
 
-    private readonly DelayedFetches _delayed;
+    private readonly WaitingFetches _delayed;
     private readonly FetchParameters _parameters;
     private readonly FetchRead[] _reads;
-    private PendingFetchPart?[] _parts = [];
+    private WaitingFetchPart?[] _parts = [];
     private ManualResetValueTaskSourceCore<bool> _source;
     private CancellationTokenRegistration _cancellation;
     private int _state = Evaluating;
@@ -27,7 +27,7 @@ public sealed class FetchOperation : TimerEntry, IValueTaskSource
     private bool _mustAnswer;
     private bool _hasRead;
 
-    public FetchOperation(DelayedFetches delayed, in FetchParameters parameters, FetchRead[] reads)
+    public FetchOperation(WaitingFetches delayed, in FetchParameters parameters, FetchRead[] reads)
     {
         _delayed = delayed;
         _parameters = parameters;
@@ -70,9 +70,9 @@ public sealed class FetchOperation : TimerEntry, IValueTaskSource
     /// <summary>Completes when the fetch can be answered, at the latest after <paramref name="waitMsMax"/> milliseconds.</summary>
     public ValueTask WaitAsync(int waitMsMax, CancellationToken token)
     {
-        _parts = new PendingFetchPart?[_reads.Length];
+        _parts = new WaitingFetchPart?[_reads.Length];
         for (int i = 0; i < _reads.Length; i++)
-            _parts[i] = new PendingFetchPart(this) { Limit = _parameters.Limit, KnownHighWatermark = KnownHighWatermark(_reads[i]) };
+            _parts[i] = new WaitingFetchPart(this) { Limit = _parameters.Limit, KnownHighWatermark = KnownHighWatermark(_reads[i]) };
         if (token.CanBeCanceled)
             _cancellation = token.UnsafeRegister(static operation => ((FetchOperation)operation!).OnDue(), this);
         _delayed.Add(this, waitMsMax);
@@ -189,7 +189,7 @@ public sealed class FetchOperation : TimerEntry, IValueTaskSource
 }
 
 /// <summary>One partition of a parked <see cref="FetchOperation"/>.</summary>
-internal sealed class PendingFetchPart(FetchOperation owner) : ParkedFetch
+internal sealed class WaitingFetchPart(FetchOperation owner) : ReadWait
 {
     public override void Wake() => owner.Wake();
 }

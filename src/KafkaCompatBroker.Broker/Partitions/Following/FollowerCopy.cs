@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Following;
 /// have. Every change is made under the partition's lock, and not at all once the metadata log says something newer.
 /// </summary>
 internal sealed class FollowerCopy(Partition partition, int leaderId, int leaderEpoch, ReplicationThrottle throttle)
-    : FollowedReplica(new(partition.TopicId, partition.Name.Partition), partition.Name.Topic, leaderEpoch)
+    : FollowingReplica(new(partition.TopicId, partition.Name.Partition), partition.Name.Topic, leaderEpoch)
 {
     private volatile bool _hasCaughtUp;
     private volatile bool _isRetired;
@@ -98,10 +98,10 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
             ? ErrorCode.OffsetOutOfRange : ErrorCode.None;
     });
 
-    private ErrorCode Follow(Func<PartitionLog, PartitionLeader, ErrorCode> change) =>
+    private ErrorCode Follow(Func<PartitionLog, LocalReplica, ErrorCode> change) =>
         Partition.Follow(LeaderEpoch, (log, state) => _isRetired ? ErrorCode.FencedLeaderEpoch : change(log, state));
 
-    private static void TakeOver(PartitionLog log, PartitionLeader state, FetchResponse.PartitionData answer)
+    private static void TakeOver(PartitionLog log, LocalReplica state, FetchResponse.PartitionData answer)
     {
         state.Follow(answer.HighWatermark);
         log.UpdateHighWatermark(state.HighWatermark);

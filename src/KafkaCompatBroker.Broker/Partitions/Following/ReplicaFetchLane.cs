@@ -17,7 +17,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
     private const long EarliestOffset = -2;
 
     private readonly Lock _lock = new();
-    private readonly FollowerFetches _fetches = new(site.Limits);
+    private readonly OutgoingFetches _fetches = new(site.Limits);
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _running = Task.CompletedTask;
     private bool _isRunning;

@@ -1,8 +1,8 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Coordination.Shares;
-using KafkaCompatBroker.Coordination.Shares.Delivery;
+using KafkaCompatBroker.Coordination.SharedPartitions;
+using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

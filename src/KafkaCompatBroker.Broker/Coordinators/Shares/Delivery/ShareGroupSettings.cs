@@ -5,7 +5,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Partitions;
-using KafkaCompatBroker.Coordination.Shares.Delivery;
+using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 

@@ -1,12 +1,12 @@
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Coordination.Shares.Delivery;
+using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
 /// <summary>One partition of a <see cref="ShareFetchOperation"/>: where it is, and what the last reading found.</summary>
-internal sealed class SharedRead(ShareFetchOperation owner, Uuid topicId, int partition) : ParkedFetch
+internal sealed class SharedRead(ShareFetchOperation owner, Uuid topicId, int partition) : ReadWait
 {
     public Uuid TopicId { get; } = topicId;
 

@@ -1,0 +1,52 @@
+using KafkaCompatBroker.Coordination.Coordinators;
+using KafkaCompatBroker.Protocol.Messages;
+
+namespace KafkaCompatBroker.Coordination.SharedPartitions;
+
+/// <summary>The records of share group state. All values have only version 0.</summary>
+internal static class ShareStateRecords
+{
+    /// <summary>Everything; older records do not matter any more.</summary>
+    public static CoordinatorRecord Snapshot(SharePartitionKey key, int snapshotEpoch, ShareState state, long nowMs) => new(
+        SnapshotKey(key),
+        new ShareSnapshotValue
+        {
+            SnapshotEpoch = snapshotEpoch,
+            StateEpoch = state.StateEpoch,
+            LeaderEpoch = state.LeaderEpoch,
+            StartOffset = state.StartOffset,
+            DeliveryCompleteCount = state.DeliveryCompleteCount,
+            CreateTimestamp = nowMs,
+            WriteTimestamp = nowMs,
+            StateBatches = [.. state.Batches.Select(static batch => new ShareSnapshotValue.StateBatch
+            {
+                FirstOffset = batch.FirstOffset,
+                LastOffset = batch.LastOffset,
+                DeliveryState = batch.DeliveryState,
+                DeliveryCount = batch.DeliveryCount,
+            })],
+        });
+
+    /// <summary>What is new since the last record.</summary>
+    public static CoordinatorRecord Update(SharePartitionKey key, int snapshotEpoch, ShareState state) => new(
+        new ShareUpdateKey { GroupId = key.GroupId, TopicId = key.TopicId, Partition = key.Partition },
+        new ShareUpdateValue
+        {
+            SnapshotEpoch = snapshotEpoch,
+            LeaderEpoch = state.LeaderEpoch,
+            StartOffset = state.StartOffset,
+            DeliveryCompleteCount = state.DeliveryCompleteCount,
+            StateBatches = [.. state.Batches.Select(static batch => new ShareUpdateValue.StateBatch
+            {
+                FirstOffset = batch.FirstOffset,
+                LastOffset = batch.LastOffset,
+                DeliveryState = batch.DeliveryState,
+                DeliveryCount = batch.DeliveryCount,
+            })],
+        });
+
+    public static CoordinatorRecord Tombstone(SharePartitionKey key) => CoordinatorRecord.Tombstone(SnapshotKey(key));
+
+    private static ShareSnapshotKey SnapshotKey(SharePartitionKey key) =>
+        new() { GroupId = key.GroupId, TopicId = key.TopicId, Partition = key.Partition };
+}
