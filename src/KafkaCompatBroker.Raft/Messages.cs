@@ -27,11 +27,11 @@ public abstract record RaftResponse(long CorrelationId, int Source, int Destinat
 /// <param name="Voter">The replica that is asked, null when the candidate does not know directory ids.</param>
 /// <param name="LastLog">End of the candidate's log.</param>
 /// <param name="PreVote">Whether this only sounds out.</param>
-public sealed record VoteRequest(
+public sealed record RaftVoteRequest(
     long CorrelationId, int Source, int Destination, int Epoch, ReplicaKey Candidate, ReplicaKey? Voter, LogPosition LastLog, bool PreVote)
     : RaftMessage(CorrelationId, Source, Destination);
 
-/// <summary>Answer to <see cref="VoteRequest"/>.</summary>
+/// <summary>Answer to <see cref="RaftVoteRequest"/>.</summary>
 /// <param name="CorrelationId">That of the request.</param>
 /// <param name="Source">The voter.</param>
 /// <param name="Destination">The candidate.</param>
@@ -39,7 +39,8 @@ public sealed record VoteRequest(
 /// <param name="Epoch">The voter's epoch.</param>
 /// <param name="LeaderId">Leader known to the voter, or -1.</param>
 /// <param name="Granted">The vote.</param>
-public sealed record VoteResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId, bool Granted)
+public sealed record RaftVoteResponse(
+    long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId, bool Granted)
     : RaftResponse(CorrelationId, Source, Destination, Error, Epoch, LeaderId);
 
 /// <summary>
@@ -50,17 +51,17 @@ public sealed record VoteResponse(long CorrelationId, int Source, int Destinatio
 /// <param name="Destination">The voter.</param>
 /// <param name="Epoch">The leader's epoch.</param>
 /// <param name="Voter">The replica meant, null when its directory is not known.</param>
-public sealed record BeginQuorumEpochRequest(long CorrelationId, int Source, int Destination, int Epoch, ReplicaKey? Voter)
+public sealed record RaftBeginQuorumEpochRequest(long CorrelationId, int Source, int Destination, int Epoch, ReplicaKey? Voter)
     : RaftMessage(CorrelationId, Source, Destination);
 
-/// <summary>Answer to <see cref="BeginQuorumEpochRequest"/>.</summary>
+/// <summary>Answer to <see cref="RaftBeginQuorumEpochRequest"/>.</summary>
 /// <param name="CorrelationId">That of the request.</param>
 /// <param name="Source">The voter.</param>
 /// <param name="Destination">The leader.</param>
 /// <param name="Error">Why the request failed.</param>
 /// <param name="Epoch">The voter's epoch.</param>
 /// <param name="LeaderId">Leader known to the voter, or -1.</param>
-public sealed record BeginQuorumEpochResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
+public sealed record RaftBeginQuorumEpochResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
     : RaftResponse(CorrelationId, Source, Destination, Error, Epoch, LeaderId);
 
 /// <summary>A leader that steps down tells the voters, so that they need not wait for a time-out.</summary>
@@ -69,18 +70,18 @@ public sealed record BeginQuorumEpochResponse(long CorrelationId, int Source, in
 /// <param name="Destination">The voter.</param>
 /// <param name="Epoch">The epoch that ends.</param>
 /// <param name="PreferredSuccessors">Voters with the most complete logs first: each waits its turn before it stands.</param>
-public sealed record EndQuorumEpochRequest(
+public sealed record RaftEndQuorumEpochRequest(
     long CorrelationId, int Source, int Destination, int Epoch, IReadOnlyList<ReplicaKey> PreferredSuccessors)
     : RaftMessage(CorrelationId, Source, Destination);
 
-/// <summary>Answer to <see cref="EndQuorumEpochRequest"/>.</summary>
+/// <summary>Answer to <see cref="RaftEndQuorumEpochRequest"/>.</summary>
 /// <param name="CorrelationId">That of the request.</param>
 /// <param name="Source">The voter.</param>
 /// <param name="Destination">The former leader.</param>
 /// <param name="Error">Why the request failed.</param>
 /// <param name="Epoch">The voter's epoch.</param>
 /// <param name="LeaderId">Leader known to the voter, or -1.</param>
-public sealed record EndQuorumEpochResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
+public sealed record RaftEndQuorumEpochResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
     : RaftResponse(CorrelationId, Source, Destination, Error, Epoch, LeaderId);
 
 /// <summary>Pulls the log, and by its <paramref name="Position"/> acknowledges everything below as durable at the sender.</summary>
@@ -93,18 +94,18 @@ public sealed record EndQuorumEpochResponse(long CorrelationId, int Source, int 
 /// <param name="HighWatermark">What the follower knows to be committed (KIP-1166): a leader that knows more answers at once; long.MaxValue
 /// when it cannot say.</param>
 /// <param name="WaitMs">How long the leader may hold a request that has nothing to get.</param>
-public sealed record FetchRequest(
+public sealed record RaftFetchRequest(
     long CorrelationId, int Source, int Destination, ReplicaKey Replica, int Epoch, LogPosition Position, long HighWatermark, int WaitMs)
     : RaftMessage(CorrelationId, Source, Destination);
 
-/// <summary>Answer to <see cref="FetchRequest"/>.</summary>
+/// <summary>Answer to <see cref="RaftFetchRequest"/>.</summary>
 /// <param name="CorrelationId">That of the request.</param>
 /// <param name="Source">The node that answers.</param>
 /// <param name="Destination">The follower.</param>
 /// <param name="Error">Why the request failed.</param>
 /// <param name="Epoch">The answering node's epoch.</param>
 /// <param name="LeaderId">Leader known to it, or -1.</param>
-public sealed record FetchResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
+public sealed record RaftFetchResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
     : RaftResponse(CorrelationId, Source, Destination, Error, Epoch, LeaderId)
 {
     /// <summary>The leader's high watermark, -1 before it has one in its epoch.</summary>

@@ -72,11 +72,11 @@ public sealed class RaftNode
     {
         switch (message)
         {
-            case VoteRequest request: _requests.Handle(request, nowMs); break;
-            case BeginQuorumEpochRequest request: _requests.Handle(request, nowMs); break;
-            case EndQuorumEpochRequest request: _requests.Handle(request, nowMs); break;
-            case FetchRequest request: _requests.Handle(request, nowMs); break;
-            case FetchSnapshotRequest request: _requests.Handle(request, nowMs); break;
+            case RaftVoteRequest request: _requests.Handle(request, nowMs); break;
+            case RaftBeginQuorumEpochRequest request: _requests.Handle(request, nowMs); break;
+            case RaftEndQuorumEpochRequest request: _requests.Handle(request, nowMs); break;
+            case RaftFetchRequest request: _requests.Handle(request, nowMs); break;
+            case RaftFetchSnapshotRequest request: _requests.Handle(request, nowMs); break;
             case AddVoterRequest request: _requests.Handle(request, nowMs); break;
             case RemoveVoterRequest request: _requests.Handle(request, nowMs); break;
             case UpdateVoterRequest request: _requests.Handle(request, nowMs); break;
@@ -193,12 +193,12 @@ public sealed class RaftNode
         }
         switch (response)
         {
-            case VoteResponse vote: _state.Role.OnVoteResponse(vote, nowMs); break;
-            case FetchResponse fetch: _state.Role.OnFetchResponse(fetch, nowMs); break;
-            case FetchSnapshotResponse piece: _state.Role.OnFetchSnapshotResponse(piece, nowMs); break;
+            case RaftVoteResponse vote: _state.Role.OnVoteResponse(vote, nowMs); break;
+            case RaftFetchResponse fetch: _state.Role.OnFetchResponse(fetch, nowMs); break;
+            case RaftFetchSnapshotResponse piece: _state.Role.OnFetchSnapshotResponse(piece, nowMs); break;
             case UpdateVoterResponse update: _state.Role.OnVoterChangeResponse(update, nowMs); break;
-            case BeginQuorumEpochResponse begin: _state.Role.OnBeginQuorumEpochResponse(begin, nowMs); break;
-            case EndQuorumEpochResponse end: _state.Role.OnEndQuorumEpochResponse(end, nowMs); break;
+            case RaftBeginQuorumEpochResponse begin: _state.Role.OnBeginQuorumEpochResponse(begin, nowMs); break;
+            case RaftEndQuorumEpochResponse end: _state.Role.OnEndQuorumEpochResponse(end, nowMs); break;
         }
     }
 

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Raft;
 /// </summary>
 internal sealed class RequestHandling(RaftState state)
 {
-    public void Handle(VoteRequest request, long nowMs)
+    public void Handle(RaftVoteRequest request, long nowMs)
     {
         var error = Check(request);
         if (error != RaftError.None)
@@ -26,7 +26,7 @@ internal sealed class RequestHandling(RaftState state)
         state.Send(Responses.Vote(state, request, RaftError.None, granted));
     }
 
-    public void Handle(BeginQuorumEpochRequest request, long nowMs)
+    public void Handle(RaftBeginQuorumEpochRequest request, long nowMs)
     {
         RaftError error;
         if (request.Epoch < state.Epoch)
@@ -54,7 +54,7 @@ internal sealed class RequestHandling(RaftState state)
         state.Send(Responses.BeginQuorumEpoch(state, request, error));
     }
 
-    public void Handle(EndQuorumEpochRequest request, long nowMs)
+    public void Handle(RaftEndQuorumEpochRequest request, long nowMs)
     {
         var error = RaftError.None;
         if (request.Epoch < state.Epoch)
@@ -77,7 +77,7 @@ internal sealed class RequestHandling(RaftState state)
         state.Send(Responses.EndQuorumEpoch(state, request, error));
     }
 
-    public void Handle(FetchRequest request, long nowMs)
+    public void Handle(RaftFetchRequest request, long nowMs)
     {
         if (CheckLeader(request.Epoch) is var error and not RaftError.None) state.Send(Responses.Fetch(state, request, error));
         else if (request.Position.Offset < 0 || request.Position.Epoch < 0 || request.Position.Epoch > request.Epoch)
@@ -85,7 +85,7 @@ internal sealed class RequestHandling(RaftState state)
         else ((Leader)state.Role).OnFetch(request, nowMs);
     }
 
-    public void Handle(FetchSnapshotRequest request, long nowMs)
+    public void Handle(RaftFetchSnapshotRequest request, long nowMs)
     {
         if (CheckLeader(request.Epoch) is var error and not RaftError.None) state.Send(Responses.FetchSnapshot(state, request, error));
         else ((Leader)state.Role).OnFetchSnapshot(request, nowMs);
@@ -160,7 +160,7 @@ internal sealed class RequestHandling(RaftState state)
         return state.Role is Leader ? RaftError.None : RaftError.NotLeaderOrFollower;
     }
 
-    private RaftError Check(VoteRequest request)
+    private RaftError Check(RaftVoteRequest request)
     {
         if (request.Epoch < state.Epoch) return RaftError.FencedLeaderEpoch;
         if (request.Candidate.Id < 0 || request.Candidate.Id == state.Options.Local.Id) return RaftError.InvalidRequest;

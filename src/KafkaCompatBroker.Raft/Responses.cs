@@ -3,19 +3,20 @@ namespace KafkaCompatBroker.Raft;
 /// <summary>Answers, each with the epoch and the leader that this node knows.</summary>
 internal static class Responses
 {
-    public static VoteResponse Vote(RaftState state, VoteRequest request, RaftError error, bool granted = false) =>
+    public static RaftVoteResponse Vote(RaftState state, RaftVoteRequest request, RaftError error, bool granted = false) =>
         new(request.CorrelationId, state.Options.Local.Id, request.Source, error, state.Epoch, state.LeaderId, granted);
 
-    public static BeginQuorumEpochResponse BeginQuorumEpoch(RaftState state, BeginQuorumEpochRequest request, RaftError error) =>
+    public static RaftBeginQuorumEpochResponse BeginQuorumEpoch(RaftState state, RaftBeginQuorumEpochRequest request, RaftError error) =>
         new(request.CorrelationId, state.Options.Local.Id, request.Source, error, state.Epoch, state.LeaderId);
 
-    public static EndQuorumEpochResponse EndQuorumEpoch(RaftState state, EndQuorumEpochRequest request, RaftError error) =>
+    public static RaftEndQuorumEpochResponse EndQuorumEpoch(RaftState state, RaftEndQuorumEpochRequest request, RaftError error) =>
         new(request.CorrelationId, state.Options.Local.Id, request.Source, error, state.Epoch, state.LeaderId);
 
-    public static FetchResponse Fetch(RaftState state, FetchRequest request, RaftError error = RaftError.None) =>
+    public static RaftFetchResponse Fetch(RaftState state, RaftFetchRequest request, RaftError error = RaftError.None) =>
         new(request.CorrelationId, state.Options.Local.Id, request.Source, error, state.Epoch, state.LeaderId);
 
-    public static FetchSnapshotResponse FetchSnapshot(RaftState state, FetchSnapshotRequest request, RaftError error = RaftError.None) =>
+    public static RaftFetchSnapshotResponse FetchSnapshot(
+        RaftState state, RaftFetchSnapshotRequest request, RaftError error = RaftError.None) =>
         new(request.CorrelationId, state.Options.Local.Id, request.Source, error, state.Epoch,
             state.LeaderId)
         { Snapshot = request.Snapshot, Position = request.Position };

@@ -8,18 +8,18 @@ namespace KafkaCompatBroker.Raft;
 /// <param name="Epoch">The follower's epoch.</param>
 /// <param name="Snapshot">The snapshot.</param>
 /// <param name="Position">First byte wanted: as many as the follower has.</param>
-public sealed record FetchSnapshotRequest(
+public sealed record RaftFetchSnapshotRequest(
     long CorrelationId, int Source, int Destination, ReplicaKey Replica, int Epoch, LogPosition Snapshot, long Position)
     : RaftMessage(CorrelationId, Source, Destination);
 
-/// <summary>Answer to <see cref="FetchSnapshotRequest"/>.</summary>
+/// <summary>Answer to <see cref="RaftFetchSnapshotRequest"/>.</summary>
 /// <param name="CorrelationId">That of the request.</param>
 /// <param name="Source">The node that answers.</param>
 /// <param name="Destination">The follower.</param>
 /// <param name="Error">Why the request failed.</param>
 /// <param name="Epoch">The answering node's epoch.</param>
 /// <param name="LeaderId">Leader known to it, or -1.</param>
-public sealed record FetchSnapshotResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
+public sealed record RaftFetchSnapshotResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
     : RaftResponse(CorrelationId, Source, Destination, Error, Epoch, LeaderId)
 {
     /// <summary>The snapshot asked for.</summary>
@@ -42,9 +42,9 @@ public sealed record FetchSnapshotResponse(long CorrelationId, int Source, int D
     public bool IsToBeRead { get; init; }
 
     /// <summary>This answer with the bytes read.</summary>
-    public FetchSnapshotResponse WithPiece(long size, ReadOnlyMemory<byte> bytes) =>
+    public RaftFetchSnapshotResponse WithPiece(long size, ReadOnlyMemory<byte> bytes) =>
         this with { IsToBeRead = false, Size = size, Bytes = bytes };
 
     /// <summary>This answer when nothing can be read.</summary>
-    public FetchSnapshotResponse WithError(RaftError error) => this with { IsToBeRead = false, Error = error };
+    public RaftFetchSnapshotResponse WithError(RaftError error) => this with { IsToBeRead = false, Error = error };
 }

@@ -57,7 +57,7 @@ public sealed class LeaderTests
     public void A_replica_whose_log_differs_is_told_where(long offset, int epoch, long endOffset, int endEpoch)
     {
         var node = Elect();
-        var answer = Assert.IsType<FetchResponse>(Assert.Single(Step(node, Fetch(Second, new LogPosition(offset, epoch)))));
+        var answer = Assert.IsType<RaftFetchResponse>(Assert.Single(Step(node, Fetch(Second, new LogPosition(offset, epoch)))));
         if (epoch == 0) (endOffset, endEpoch) = (0, 0);
         Assert.Equal(new LogPosition(endOffset, endEpoch), answer.Diverging);
         Assert.Null(answer.ReadFrom);
@@ -69,12 +69,12 @@ public sealed class LeaderTests
         var node = Elect();
         Assert.Empty(Step(node, Fetch(Second, new LogPosition(3, 2)) with { HighWatermark = 3 }));
         node.Propose(1, new byte[1]);
-        var answer = Assert.IsType<FetchResponse>(Assert.Single(Carry(node)));
+        var answer = Assert.IsType<RaftFetchResponse>(Assert.Single(Carry(node)));
         Assert.Equal((3, 3), (answer.ReadFrom, answer.HighWatermark));
 
         Assert.Empty(Step(node, Fetch(Second, new LogPosition(4, 2)) with { HighWatermark = 4 }));
         node.Tick(10_000);
-        Assert.Single(Carry(node).OfType<FetchResponse>());
+        Assert.Single(Carry(node).OfType<RaftFetchResponse>());
     }
 
     [Theory]
@@ -83,7 +83,8 @@ public sealed class LeaderTests
     public void A_fetch_of_another_epoch_is_refused(int epoch, RaftError error)
     {
         var node = Elect();
-        var answer = Assert.IsType<FetchResponse>(Assert.Single(Step(node, Fetch(Second, new LogPosition(2, 1)) with { Epoch = epoch })));
+        var answer = Assert.IsType<RaftFetchResponse>(
+            Assert.Single(Step(node, Fetch(Second, new LogPosition(2, 1)) with { Epoch = epoch })));
         Assert.Equal((error, 2, 1), (answer.Error, answer.Epoch, answer.LeaderId));
     }
 
@@ -103,20 +104,20 @@ public sealed class LeaderTests
         var node = Elect();
         RaftMessage[] forged =
         [
-            new BeginQuorumEpochRequest(1, 3, 1, 2, null),
-            new BeginQuorumEpochRequest(1, 1, 1, 9, null),
-            new BeginQuorumEpochRequest(1, -5, 1, 9, null),
-            new EndQuorumEpochRequest(1, 3, 1, 2, []),
-            new EndQuorumEpochRequest(1, 1, 1, 9, []),
-            new VoteRequest(1, 3, 1, 9, Local, null, new LogPosition(9, 8), false),
-            new VoteRequest(1, 3, 1, 9, Second, new ReplicaKey(1, new DirectoryId(6, 6)), new LogPosition(9, 8), false),
-            new VoteRequest(1, 3, 1, 9, Second, null, new LogPosition(9, 9), false),
-            new VoteRequest(1, 3, 1, 9, Second, null, new LogPosition(-1, 1), false),
+            new RaftBeginQuorumEpochRequest(1, 3, 1, 2, null),
+            new RaftBeginQuorumEpochRequest(1, 1, 1, 9, null),
+            new RaftBeginQuorumEpochRequest(1, -5, 1, 9, null),
+            new RaftEndQuorumEpochRequest(1, 3, 1, 2, []),
+            new RaftEndQuorumEpochRequest(1, 1, 1, 9, []),
+            new RaftVoteRequest(1, 3, 1, 9, Local, null, new LogPosition(9, 8), false),
+            new RaftVoteRequest(1, 3, 1, 9, Second, new ReplicaKey(1, new DirectoryId(6, 6)), new LogPosition(9, 8), false),
+            new RaftVoteRequest(1, 3, 1, 9, Second, null, new LogPosition(9, 9), false),
+            new RaftVoteRequest(1, 3, 1, 9, Second, null, new LogPosition(-1, 1), false),
             Fetch(Second, new LogPosition(-1, 0)),
             Fetch(Second, new LogPosition(0, 5)),
             Fetch(Local, new LogPosition(0, 0)) with { Source = 1 },
-            new VoteResponse(77, 2, 1, RaftError.None, 99, 3, true),
-            new FetchResponse(78, 2, 1, RaftError.None, 99, 3),
+            new RaftVoteResponse(77, 2, 1, RaftError.None, 99, 3, true),
+            new RaftFetchResponse(78, 2, 1, RaftError.None, 99, 3),
         ];
         foreach (var message in forged)
         {
@@ -128,9 +129,9 @@ public sealed class LeaderTests
     }
 
     private static bool Vote(RaftNode node, int epoch) =>
-        Assert.IsType<VoteResponse>(
+        Assert.IsType<RaftVoteResponse>(
             Assert.Single(
-                Step(node, new VoteRequest(
+                Step(node, new RaftVoteRequest(
                     1, 3, 1, epoch, new ReplicaKey(3, new DirectoryId(7, 3)), null, new LogPosition(9, epoch - 1), false)))).Granted;
 
     private static RaftNode Elect(VoterSet? voters = null)
@@ -142,15 +143,16 @@ public sealed class LeaderTests
         for (var nowMs = 0; node.Role != RoleKind.Leader && nowMs < 20_000; nowMs += 100)
         {
             node.Tick(nowMs);
-            foreach (var request in Carry(node).OfType<VoteRequest>())
-                node.Step(new VoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, request.Epoch, -1, true), nowMs);
+            foreach (var request in Carry(node).OfType<RaftVoteRequest>())
+                node.Step(
+                    new RaftVoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, request.Epoch, -1, true), nowMs);
         }
         Assert.Equal((RoleKind.Leader, 2), (node.Role, node.Epoch));
         Carry(node);
         return node;
     }
 
-    private FetchRequest Fetch(ReplicaKey replica, LogPosition position) =>
+    private RaftFetchRequest Fetch(ReplicaKey replica, LogPosition position) =>
         new(++_correlationId, replica.Id, 1, replica, 2, position, -1, 500);
 
     private static List<RaftMessage> Step(RaftNode node, RaftMessage message)

@@ -130,8 +130,8 @@ internal sealed class SimulatedNode(int id, VoterSet staticVoters, int seed, IRe
         {
             sent.Add(message switch
             {
-                FetchResponse { ReadFrom: { } offset } fetch => fetch with { ReadFrom = null, Entries = Disk.Read(offset, 1000) },
-                FetchSnapshotResponse { IsToBeRead: true } piece => ReadPiece(piece),
+                RaftFetchResponse { ReadFrom: { } offset } fetch => fetch with { ReadFrom = null, Entries = Disk.Read(offset, 1000) },
+                RaftFetchSnapshotResponse { IsToBeRead: true } piece => ReadPiece(piece),
                 _ => message,
             });
         }
@@ -147,7 +147,7 @@ internal sealed class SimulatedNode(int id, VoterSet staticVoters, int seed, IRe
         foreach (var chunk in ready.SnapshotChunks) Keep(chunk, nowMs);
     }
 
-    private FetchSnapshotResponse ReadPiece(FetchSnapshotResponse piece)
+    private RaftFetchSnapshotResponse ReadPiece(RaftFetchSnapshotResponse piece)
     {
         if (Disk.Snapshot != piece.Snapshot) return piece.WithError(RaftError.SnapshotNotFound);
         if (piece.Position >= SnapshotBytes) return piece.WithError(RaftError.PositionOutOfRange);

@@ -15,13 +15,13 @@ public sealed class SnapshotTests
     {
         var node = Follow(new LogPosition(10, 2));
         Fetched(node, answer => answer with { Snapshot = Snapshot });
-        var ask = Sent<FetchSnapshotRequest>();
+        var ask = Sent<RaftFetchSnapshotRequest>();
         Assert.Equal((Snapshot, 0L), (ask.Snapshot, ask.Position));
 
         Step(node, Piece(ask, 0, 60, 100));
         var chunk = Assert.Single(_carried[0].SnapshotChunks);
         Assert.Equal((Snapshot, 0L, 60, false), (chunk.Snapshot, chunk.Position, chunk.Bytes.Length, chunk.IsLast));
-        ask = Sent<FetchSnapshotRequest>();
+        ask = Sent<RaftFetchSnapshotRequest>();
         Assert.Equal(60, ask.Position);
 
         Step(node, Piece(ask, 60, 40, 100));
@@ -33,7 +33,7 @@ public sealed class SnapshotTests
         Carry(node);
         Assert.Equal((Snapshot, 80L), (_carried[0].ResetTo, _carried[0].HighWatermark));
         Assert.Equal((80, 80), (node.EndOffset, node.HighWatermark));
-        Assert.Equal(Snapshot, Sent<FetchRequest>().Position);
+        Assert.Equal(Snapshot, Sent<RaftFetchRequest>().Position);
     }
 
     [Theory]
@@ -47,10 +47,10 @@ public sealed class SnapshotTests
     {
         var node = Follow(new LogPosition(10, 2));
         Fetched(node, answer => answer with { Snapshot = Snapshot });
-        Step(node, Piece(Sent<FetchSnapshotRequest>(), position, length, size) with { Error = error });
+        Step(node, Piece(Sent<RaftFetchSnapshotRequest>(), position, length, size) with { Error = error });
         Assert.DoesNotContain(_carried, ready => ready.SnapshotChunks.Count > 0);
         if (error != RaftError.SnapshotNotFound) Tick(node, 50);
-        Assert.Equal(10, Sent<FetchRequest>().Position.Offset);
+        Assert.Equal(10, Sent<RaftFetchRequest>().Position.Offset);
     }
 
     [Fact]
@@ -58,11 +58,11 @@ public sealed class SnapshotTests
     {
         var node = Follow(new LogPosition(10, 2));
         Fetched(node, answer => answer with { Snapshot = Snapshot });
-        Step(node, Piece(Sent<FetchSnapshotRequest>(), 0, 100, 100));
+        Step(node, Piece(Sent<RaftFetchSnapshotRequest>(), 0, 100, 100));
         node.SnapshotRefused(0);
         Tick(node, 50);
-        Step(node, Answer(Sent<FetchRequest>()) with { Snapshot = Snapshot });
-        Assert.Equal((0L, 10L), (Sent<FetchSnapshotRequest>().Position, node.EndOffset));
+        Step(node, Answer(Sent<RaftFetchRequest>()) with { Snapshot = Snapshot });
+        Assert.Equal((0L, 10L), (Sent<RaftFetchSnapshotRequest>().Position, node.EndOffset));
     }
 
     [Theory]
@@ -73,9 +73,9 @@ public sealed class SnapshotTests
     {
         var node = Follow(new LogPosition(10, 2));
         Fetched(node, answer => answer with { HighWatermark = 10 });
-        Step(node, Answer(Sent<FetchRequest>()) with { Snapshot = new LogPosition(offset, epoch) });
+        Step(node, Answer(Sent<RaftFetchRequest>()) with { Snapshot = new LogPosition(offset, epoch) });
         Tick(node, 50);
-        Sent<FetchRequest>();
+        Sent<RaftFetchRequest>();
     }
 
     [Theory]
@@ -107,10 +107,10 @@ public sealed class SnapshotTests
         Assert.Equal(RaftError.PositionOutOfRange, Serve(node, 1, new LogPosition(5, 1), -1).Error);
     }
 
-    private FetchSnapshotResponse Serve(RaftNode node, int epoch, LogPosition snapshot, long position = 0)
+    private RaftFetchSnapshotResponse Serve(RaftNode node, int epoch, LogPosition snapshot, long position = 0)
     {
-        Step(node, new FetchSnapshotRequest(1, 9, 1, new ReplicaKey(9, new DirectoryId(7, 9)), epoch, snapshot, position));
-        return Sent<FetchSnapshotResponse>();
+        Step(node, new RaftFetchSnapshotRequest(1, 9, 1, new ReplicaKey(9, new DirectoryId(7, 9)), epoch, snapshot, position));
+        return Sent<RaftFetchSnapshotResponse>();
     }
 
     private static RaftNode Follow(LogPosition end)
@@ -120,15 +120,15 @@ public sealed class SnapshotTests
     }
 
     /// <summary>Answers the follower's first fetch.</summary>
-    private void Fetched(RaftNode node, Func<FetchResponse, FetchResponse> change)
+    private void Fetched(RaftNode node, Func<RaftFetchResponse, RaftFetchResponse> change)
     {
         Tick(node, 0);
-        Step(node, change(Answer(Sent<FetchRequest>())));
+        Step(node, change(Answer(Sent<RaftFetchRequest>())));
     }
 
-    private static FetchResponse Answer(FetchRequest fetch) => new(fetch.CorrelationId, 2, 1, RaftError.None, 5, 2);
+    private static RaftFetchResponse Answer(RaftFetchRequest fetch) => new(fetch.CorrelationId, 2, 1, RaftError.None, 5, 2);
 
-    private static FetchSnapshotResponse Piece(FetchSnapshotRequest ask, long position, int length, long size) =>
+    private static RaftFetchSnapshotResponse Piece(RaftFetchSnapshotRequest ask, long position, int length, long size) =>
         new(ask.CorrelationId, 2, 1, RaftError.None, 5, 2)
         {
             Snapshot = ask.Snapshot,

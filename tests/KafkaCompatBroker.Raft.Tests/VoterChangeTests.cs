@@ -99,7 +99,7 @@ public sealed class VoterChangeTests
         Fetch(node, 3, node.EndOffset);
         Assert.Equal((node.EndOffset, RoleKind.Resigned), (node.HighWatermark, node.Role));
         Assert.Equal(RaftError.None, Assert.Single(_sent.OfType<RemoveVoterResponse>()).Error);
-        Assert.Equal([2, 3], _sent.OfType<EndQuorumEpochRequest>().Select(request => request.Destination).Order());
+        Assert.Equal([2, 3], _sent.OfType<RaftEndQuorumEpochRequest>().Select(request => request.Destination).Order());
     }
 
     [Fact]
@@ -164,8 +164,9 @@ public sealed class VoterChangeTests
         {
             node.Tick(nowMs);
             Carry(node);
-            foreach (var request in _sent.OfType<VoteRequest>().ToList())
-                node.Step(new VoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, request.Epoch, -1, true), nowMs);
+            foreach (var request in _sent.OfType<RaftVoteRequest>().ToList())
+                node.Step(
+                    new RaftVoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, request.Epoch, -1, true), nowMs);
         }
         Carry(node);
         if (commits) Fetch(node, 2, node.EndOffset);
@@ -189,7 +190,7 @@ public sealed class VoterChangeTests
     private static KRaftVersionResponse Versions(KRaftVersionRequest ask, RaftError error = RaftError.None, short min = 0, short max = 1) =>
         new(ask.CorrelationId, ask.Destination, 1, error, min, max);
 
-    private FetchRequest Fetched(int id, RaftNode node, long offset) =>
+    private RaftFetchRequest Fetched(int id, RaftNode node, long offset) =>
         new(++_correlationId, id, 1, KeyOf(id), node.Epoch, new LogPosition(offset, node.Epoch), -1, 0);
 
     private void Fetch(RaftNode node, int id, long offset) => Step(node, Fetched(id, node, offset));

@@ -15,7 +15,7 @@ public sealed class VoterTests
         node.Step(Ask(2, 5), 0);
         var ready = node.TakeReady();
         Assert.Equal((5, -1, 2), (ready.QuorumState!.LeaderEpoch, ready.QuorumState.LeaderId, ready.QuorumState.Voted!.Value.Id));
-        Assert.True(Assert.IsType<VoteResponse>(Assert.Single(ready.Messages)).Granted);
+        Assert.True(Assert.IsType<RaftVoteResponse>(Assert.Single(ready.Messages)).Granted);
         node.Advance(ready, 0);
 
         Assert.False(Vote(node, Ask(3, 5)));
@@ -50,8 +50,8 @@ public sealed class VoterTests
     {
         var node = Start(new QuorumStateRecord(1, -1, null));
         node.Tick(5_000);
-        foreach (var request in Carry(node).OfType<VoteRequest>().Where(request => request.PreVote))
-            node.Step(new VoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, 1, -1, true), 5_000);
+        foreach (var request in Carry(node).OfType<RaftVoteRequest>().Where(request => request.PreVote))
+            node.Step(new RaftVoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, 1, -1, true), 5_000);
         Assert.Equal((RoleKind.Candidate, 2), (node.Role, node.Epoch));
         Assert.False(Vote(node, Ask(3, 2), 5_000));
         Assert.True(Vote(node, Ask(3, 3), 5_000));
@@ -66,11 +66,11 @@ public sealed class VoterTests
         {
             node.Tick(nowMs);
             Assert.Equal(RoleKind.Prospective, node.Role);
-            foreach (var request in Carry(node).OfType<VoteRequest>().Where(request => request is { PreVote: true, Destination: 2 }))
-                node.Step(new VoteResponse(request.CorrelationId, 2, 1, RaftError.None, node.Epoch, -1, true), nowMs);
+            foreach (var request in Carry(node).OfType<RaftVoteRequest>().Where(request => request is { PreVote: true, Destination: 2 }))
+                node.Step(new RaftVoteResponse(request.CorrelationId, 2, 1, RaftError.None, node.Epoch, -1, true), nowMs);
             Assert.Equal(RoleKind.Candidate, node.Role);
-            foreach (var request in Carry(node).OfType<VoteRequest>().Where(request => request is { PreVote: false, Destination: 2 }))
-                node.Step(new VoteResponse(request.CorrelationId, 2, 1, RaftError.None, node.Epoch, -1, false), nowMs);
+            foreach (var request in Carry(node).OfType<RaftVoteRequest>().Where(request => request is { PreVote: false, Destination: 2 }))
+                node.Step(new RaftVoteResponse(request.CorrelationId, 2, 1, RaftError.None, node.Epoch, -1, false), nowMs);
             // Longer every time, so that the rivals come to stand at different times, and never longer than configured.
             var pauseMs = node.DeadlineMs - nowMs;
             var mostMs = Math.Min(1_000, 100 << contest);
@@ -84,8 +84,8 @@ public sealed class VoterTests
     {
         var node = Start(new QuorumStateRecord(1, -1, null));
         node.Tick(5_000);
-        foreach (var request in Carry(node).OfType<VoteRequest>().Where(request => request is { PreVote: true, Destination: 2 }))
-            node.Step(new VoteResponse(request.CorrelationId, 2, 1, RaftError.None, node.Epoch, -1, false), 5_000);
+        foreach (var request in Carry(node).OfType<RaftVoteRequest>().Where(request => request is { PreVote: true, Destination: 2 }))
+            node.Step(new RaftVoteResponse(request.CorrelationId, 2, 1, RaftError.None, node.Epoch, -1, false), 5_000);
         Assert.Equal((RoleKind.Prospective, 1), (node.Role, node.Epoch));
         Assert.InRange(node.DeadlineMs, 5_050, 5_100);
         node.Tick(node.DeadlineMs);
@@ -144,7 +144,7 @@ public sealed class VoterTests
         var node = Start(new QuorumStateRecord(5, 1, null));
         Assert.Equal((RoleKind.Resigned, 5), (node.Role, node.Epoch));
         Assert.Null(node.Propose(1, new byte[1]));
-        Assert.All(Carry(node), message => Assert.IsType<EndQuorumEpochRequest>(message));
+        Assert.All(Carry(node), message => Assert.IsType<RaftEndQuorumEpochRequest>(message));
         node.Tick(5_000);
         Assert.Equal((RoleKind.Unattached, 6), (node.Role, node.Epoch));
     }
@@ -194,13 +194,13 @@ public sealed class VoterTests
     }
 
     /// <summary>Answers the follower's next fetch; each answer is followed by another fetch, at once or after a pause.</summary>
-    private static void Answer(RaftNode node, Func<FetchResponse, FetchResponse> change)
+    private static void Answer(RaftNode node, Func<RaftFetchResponse, RaftFetchResponse> change)
     {
         for (var nowMs = 0; nowMs < 1_900; nowMs += 50)
         {
-            if (Carry(node).OfType<FetchRequest>().LastOrDefault() is { } request)
+            if (Carry(node).OfType<RaftFetchRequest>().LastOrDefault() is { } request)
             {
-                node.Step(change(new FetchResponse(request.CorrelationId, 2, 1, RaftError.None, 5, 2)), nowMs);
+                node.Step(change(new RaftFetchResponse(request.CorrelationId, 2, 1, RaftError.None, 5, 2)), nowMs);
                 return;
             }
             node.Tick(nowMs);
@@ -212,13 +212,13 @@ public sealed class VoterTests
         new(new RaftOptions(Local), disk
             ?? new RaftLogState(0, Log.Offset, [new EpochStart(Log.Epoch, 0)], null, null, []), saved, Voters, new Random(1), 0);
 
-    private static VoteRequest Ask(int candidate, int epoch) =>
+    private static RaftVoteRequest Ask(int candidate, int epoch) =>
         new(1, candidate, 1, epoch, new ReplicaKey(candidate, new DirectoryId(7, (ulong)candidate)), null, Log, false);
 
-    private static bool Vote(RaftNode node, VoteRequest request, long nowMs = 0)
+    private static bool Vote(RaftNode node, RaftVoteRequest request, long nowMs = 0)
     {
         node.Step(request, nowMs);
-        return Carry(node).OfType<VoteResponse>().Single().Granted;
+        return Carry(node).OfType<RaftVoteResponse>().Single().Granted;
     }
 
     private static List<RaftMessage> Carry(RaftNode node)

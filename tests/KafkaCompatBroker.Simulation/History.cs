@@ -217,10 +217,10 @@ internal sealed class History
     /// <summary>What makes one message differ from another.</summary>
     private static long Number(RaftMessage message) => message switch
     {
-        VoteRequest vote => 1 + (vote.Epoch * 10L) + (vote.PreVote ? 5 : 0),
-        VoteResponse vote => 2 + (vote.Epoch * 10L) + (vote.Granted ? 5 : 0),
-        FetchRequest fetch => 3 + (fetch.Position.Offset * 10) + (fetch.Epoch * 100_000L),
-        FetchResponse fetch => 4 + (fetch.HighWatermark * 10) + (fetch.Entries.Count * 100_000L),
+        RaftVoteRequest vote => 1 + (vote.Epoch * 10L) + (vote.PreVote ? 5 : 0),
+        RaftVoteResponse vote => 2 + (vote.Epoch * 10L) + (vote.Granted ? 5 : 0),
+        RaftFetchRequest fetch => 3 + (fetch.Position.Offset * 10) + (fetch.Epoch * 100_000L),
+        RaftFetchResponse fetch => 4 + (fetch.HighWatermark * 10) + (fetch.Entries.Count * 100_000L),
         RaftResponse response => 8 + ((int)response.Error * 10) + (response.Epoch * 100_000L),
         _ => 9,
     } + (message.CorrelationId * 1_000_003);

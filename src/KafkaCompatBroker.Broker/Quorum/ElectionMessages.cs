@@ -1,6 +1,6 @@
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
-using Wire = KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
@@ -12,18 +12,18 @@ internal static class ElectionMessages
 {
     private const int AnyVoter = -1;
 
-    public static Wire.VoteRequest ToWire(VoteRequest request, string clusterId) => new()
+    public static VoteRequest ToWire(RaftVoteRequest request, string clusterId) => new()
     {
         ClusterId = clusterId,
         VoterId = request.Voter?.Id ?? AnyVoter,
         Topics =
         [
-            new Wire.VoteRequest.TopicData
+            new VoteRequest.TopicData
             {
                 TopicName = TopicName.ClusterMetadata,
                 Partitions =
                 [
-                    new Wire.VoteRequest.PartitionData
+                    new VoteRequest.PartitionData
                     {
                         ReplicaEpoch = request.Epoch,
                         ReplicaId = request.Candidate.Id,
@@ -38,9 +38,9 @@ internal static class ElectionMessages
         ],
     };
 
-    public static VoteRequest? FromWire(Wire.VoteRequest request, long correlationId, int localId) =>
+    public static RaftVoteRequest? FromWire(VoteRequest request, long correlationId, int localId) =>
         request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 } partition] }]
-            ? new VoteRequest(
+            ? new RaftVoteRequest(
                 correlationId,
                 partition.ReplicaId,
                 localId,
@@ -51,16 +51,16 @@ internal static class ElectionMessages
                 partition.PreVote)
             : null;
 
-    public static Wire.VoteResponse ToWire(VoteResponse response) => new()
+    public static VoteResponse ToWire(RaftVoteResponse response) => new()
     {
         Topics =
         [
-            new Wire.VoteResponse.TopicData
+            new VoteResponse.TopicData
             {
                 TopicName = TopicName.ClusterMetadata,
                 Partitions =
                 [
-                    new Wire.VoteResponse.PartitionData
+                    new VoteResponse.PartitionData
                     {
                         ErrorCode = RaftErrors.ToWire(response.Error),
                         LeaderId = response.LeaderId,
@@ -72,26 +72,26 @@ internal static class ElectionMessages
         ],
     };
 
-    public static VoteResponse? FromWire(Wire.VoteResponse response, VoteRequest request) =>
-        response is { ErrorCode: Wire.ErrorCode.None, Topics: [{ Partitions: [var partition] }] }
-            ? new VoteResponse(
+    public static RaftVoteResponse? FromWire(VoteResponse response, RaftVoteRequest request) =>
+        response is { ErrorCode: ErrorCode.None, Topics: [{ Partitions: [var partition] }] }
+            ? new RaftVoteResponse(
                 request.CorrelationId, request.Destination, request.Source, RaftErrors.FromWire(partition.ErrorCode),
                 partition.LeaderEpoch, partition.LeaderId, partition.VoteGranted)
             : null;
 
-    public static Wire.BeginQuorumEpochRequest ToWire(
-        BeginQuorumEpochRequest request, string clusterId, IReadOnlyList<VoterEndpoint> leader) => new()
+    public static BeginQuorumEpochRequest ToWire(
+        RaftBeginQuorumEpochRequest request, string clusterId, IReadOnlyList<VoterEndpoint> leader) => new()
         {
             ClusterId = clusterId,
             VoterId = request.Voter?.Id ?? AnyVoter,
             Topics =
         [
-            new Wire.BeginQuorumEpochRequest.TopicData
+            new BeginQuorumEpochRequest.TopicData
             {
                 TopicName = TopicName.ClusterMetadata,
                 Partitions =
                 [
-                    new Wire.BeginQuorumEpochRequest.PartitionData
+                    new BeginQuorumEpochRequest.PartitionData
                     {
                         VoterDirectoryId = VoterRecords.ToUuid(request.Voter?.DirectoryId ?? DirectoryId.Zero),
                         LeaderId = request.Source,
@@ -102,24 +102,24 @@ internal static class ElectionMessages
         ],
             LeaderEndpoints =
             [.. leader.Select(static one =>
-                new Wire.BeginQuorumEpochRequest.LeaderEndpoint { Name = one.Listener, Host = one.Host, Port = (ushort)one.Port })],
+                new BeginQuorumEpochRequest.LeaderEndpoint { Name = one.Listener, Host = one.Host, Port = (ushort)one.Port })],
         };
 
-    public static BeginQuorumEpochRequest? FromWire(Wire.BeginQuorumEpochRequest request, long correlationId, int localId) =>
+    public static RaftBeginQuorumEpochRequest? FromWire(BeginQuorumEpochRequest request, long correlationId, int localId) =>
         request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 } partition] }]
-            ? new BeginQuorumEpochRequest(
+            ? new RaftBeginQuorumEpochRequest(
                 correlationId, partition.LeaderId, localId, partition.LeaderEpoch, Meant(request.VoterId, partition.VoterDirectoryId))
             : null;
 
-    public static Wire.BeginQuorumEpochResponse ToWire(BeginQuorumEpochResponse response) => new()
+    public static BeginQuorumEpochResponse ToWire(RaftBeginQuorumEpochResponse response) => new()
     {
         Topics =
         [
-            new Wire.BeginQuorumEpochResponse.TopicData
+            new BeginQuorumEpochResponse.TopicData
             {
                 TopicName = TopicName.ClusterMetadata,
                 Partitions =
-                    [new Wire.BeginQuorumEpochResponse.PartitionData
+                    [new BeginQuorumEpochResponse.PartitionData
                     {
                         ErrorCode = RaftErrors.ToWire(response.Error), LeaderId = response.LeaderId, LeaderEpoch = response.Epoch,
                     }],
@@ -127,32 +127,32 @@ internal static class ElectionMessages
         ],
     };
 
-    public static BeginQuorumEpochResponse? FromWire(Wire.BeginQuorumEpochResponse response, BeginQuorumEpochRequest request) =>
-        response is { ErrorCode: Wire.ErrorCode.None, Topics: [{ Partitions: [var partition] }] }
-            ? new BeginQuorumEpochResponse(
+    public static RaftBeginQuorumEpochResponse? FromWire(BeginQuorumEpochResponse response, RaftBeginQuorumEpochRequest request) =>
+        response is { ErrorCode: ErrorCode.None, Topics: [{ Partitions: [var partition] }] }
+            ? new RaftBeginQuorumEpochResponse(
                 request.CorrelationId, request.Destination, request.Source, RaftErrors.FromWire(partition.ErrorCode),
                 partition.LeaderEpoch, partition.LeaderId)
             : null;
 
-    public static Wire.EndQuorumEpochRequest ToWire(
-        EndQuorumEpochRequest request, string clusterId, IReadOnlyList<VoterEndpoint> leader) => new()
+    public static EndQuorumEpochRequest ToWire(
+        RaftEndQuorumEpochRequest request, string clusterId, IReadOnlyList<VoterEndpoint> leader) => new()
         {
             ClusterId = clusterId,
             Topics =
         [
-            new Wire.EndQuorumEpochRequest.TopicData
+            new EndQuorumEpochRequest.TopicData
             {
                 TopicName = TopicName.ClusterMetadata,
                 Partitions =
                 [
-                    new Wire.EndQuorumEpochRequest.PartitionData
+                    new EndQuorumEpochRequest.PartitionData
                     {
                         LeaderId = request.Source,
                         LeaderEpoch = request.Epoch,
                         PreferredSuccessors = [.. request.PreferredSuccessors.Select(static one => one.Id)],
                         PreferredCandidates =
                         [
-                            .. request.PreferredSuccessors.Select(static one => new Wire.EndQuorumEpochRequest.ReplicaInfo
+                            .. request.PreferredSuccessors.Select(static one => new EndQuorumEpochRequest.ReplicaInfo
                             {
                                 CandidateId = one.Id,
                                 CandidateDirectoryId = VoterRecords.ToUuid(one.DirectoryId),
@@ -164,23 +164,23 @@ internal static class ElectionMessages
         ],
             LeaderEndpoints =
             [.. leader.Select(static one =>
-                new Wire.EndQuorumEpochRequest.LeaderEndpoint { Name = one.Listener, Host = one.Host, Port = (ushort)one.Port })],
+                new EndQuorumEpochRequest.LeaderEndpoint { Name = one.Listener, Host = one.Host, Port = (ushort)one.Port })],
         };
 
-    public static EndQuorumEpochRequest? FromWire(Wire.EndQuorumEpochRequest request, long correlationId, int localId) =>
+    public static RaftEndQuorumEpochRequest? FromWire(EndQuorumEpochRequest request, long correlationId, int localId) =>
         request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 } partition] }]
-            ? new EndQuorumEpochRequest(correlationId, partition.LeaderId, localId, partition.LeaderEpoch, Successors(partition))
+            ? new RaftEndQuorumEpochRequest(correlationId, partition.LeaderId, localId, partition.LeaderEpoch, Successors(partition))
             : null;
 
-    public static Wire.EndQuorumEpochResponse ToWire(EndQuorumEpochResponse response) => new()
+    public static EndQuorumEpochResponse ToWire(RaftEndQuorumEpochResponse response) => new()
     {
         Topics =
         [
-            new Wire.EndQuorumEpochResponse.TopicData
+            new EndQuorumEpochResponse.TopicData
             {
                 TopicName = TopicName.ClusterMetadata,
                 Partitions =
-                    [new Wire.EndQuorumEpochResponse.PartitionData
+                    [new EndQuorumEpochResponse.PartitionData
                     {
                         ErrorCode = RaftErrors.ToWire(response.Error), LeaderId = response.LeaderId, LeaderEpoch = response.Epoch,
                     }],
@@ -188,14 +188,14 @@ internal static class ElectionMessages
         ],
     };
 
-    public static EndQuorumEpochResponse? FromWire(Wire.EndQuorumEpochResponse response, EndQuorumEpochRequest request) =>
-        response is { ErrorCode: Wire.ErrorCode.None, Topics: [{ Partitions: [var partition] }] }
-            ? new EndQuorumEpochResponse(
+    public static RaftEndQuorumEpochResponse? FromWire(EndQuorumEpochResponse response, RaftEndQuorumEpochRequest request) =>
+        response is { ErrorCode: ErrorCode.None, Topics: [{ Partitions: [var partition] }] }
+            ? new RaftEndQuorumEpochResponse(
                 request.CorrelationId, request.Destination, request.Source, RaftErrors.FromWire(partition.ErrorCode),
                 partition.LeaderEpoch, partition.LeaderId)
             : null;
 
-    private static ReplicaKey[] Successors(Wire.EndQuorumEpochRequest.PartitionData partition) => partition.PreferredCandidates.Length > 0
+    private static ReplicaKey[] Successors(EndQuorumEpochRequest.PartitionData partition) => partition.PreferredCandidates.Length > 0
         ? [.. partition.PreferredCandidates.Select(static one =>
             new ReplicaKey(one.CandidateId, VoterRecords.ToDirectoryId(one.CandidateDirectoryId)))]
         : [.. partition.PreferredSuccessors.Select(static id => new ReplicaKey(id, DirectoryId.Zero))];

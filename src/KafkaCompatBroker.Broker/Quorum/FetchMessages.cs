@@ -1,8 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
-using WireFetchRequest = KafkaCompatBroker.Protocol.Messages.FetchRequest;
-using WireFetchResponse = KafkaCompatBroker.Protocol.Messages.FetchResponse;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
@@ -14,23 +12,23 @@ internal static class FetchMessages
 
     private const short FirstVersionWithReplicaState = 15;
 
-    public static WireFetchRequest ToWire(Raft.FetchRequest request, short version, string clusterId, int bytesMax) => new()
+    public static FetchRequest ToWire(RaftFetchRequest request, short version, string clusterId, int bytesMax) => new()
     {
         ClusterId = clusterId,
         ReplicaId = version < FirstVersionWithReplicaState ? request.Replica.Id : -1,
         ReplicaState = version < FirstVersionWithReplicaState
-            ? new() : new WireFetchRequest.ReplicaStateData { ReplicaId = request.Replica.Id },
+            ? new() : new FetchRequest.ReplicaStateData { ReplicaId = request.Replica.Id },
         MaxWaitMs = request.WaitMs,
         MaxBytes = bytesMax,
         Topics =
         [
-            new WireFetchRequest.FetchTopic
+            new FetchRequest.FetchTopic
             {
                 Topic = TopicName.ClusterMetadata,
                 TopicId = Uuid.One,
                 Partitions =
                 [
-                    new WireFetchRequest.FetchPartition
+                    new FetchRequest.FetchPartition
                     {
                         CurrentLeaderEpoch = request.Epoch,
                         FetchOffset = request.Position.Offset,
@@ -45,12 +43,12 @@ internal static class FetchMessages
     };
 
     /// <summary>The fetch of the metadata log in a request; null when it asks for anything else.</summary>
-    public static Raft.FetchRequest? FromWire(WireFetchRequest request, short version, long correlationId, int localId)
+    public static RaftFetchRequest? FromWire(FetchRequest request, short version, long correlationId, int localId)
     {
         if (request.Topics is not [{ Partitions: [{ Partition: 0 } partition] } topic]) return null;
         if (version >= FirstVersionWithTopicIds ? topic.TopicId != Uuid.One : topic.Topic != TopicName.ClusterMetadata) return null;
         var replicaId = version >= FirstVersionWithReplicaState ? request.ReplicaState.ReplicaId : request.ReplicaId;
-        return new Raft.FetchRequest(
+        return new RaftFetchRequest(
             correlationId,
             replicaId,
             localId,
@@ -61,24 +59,24 @@ internal static class FetchMessages
             request.MaxWaitMs);
     }
 
-    public static WireFetchResponse ToWire(Raft.FetchResponse response, long logStartOffset)
+    public static FetchResponse ToWire(RaftFetchResponse response, long logStartOffset)
     {
-        var partition = new WireFetchResponse.PartitionData
+        var partition = new FetchResponse.PartitionData
         {
             ErrorCode = RaftErrors.ToWire(response.Error),
             HighWatermark = response.HighWatermark,
             LogStartOffset = logStartOffset,
-            CurrentLeader = new WireFetchResponse.LeaderIdAndEpoch { LeaderId = response.LeaderId, LeaderEpoch = response.Epoch },
+            CurrentLeader = new FetchResponse.LeaderIdAndEpoch { LeaderId = response.LeaderId, LeaderEpoch = response.Epoch },
             Records = Join(response.Entries),
         };
         if (response.Diverging is { } diverging)
-            partition.DivergingEpoch = new WireFetchResponse.EpochEndOffset { Epoch = diverging.Epoch, EndOffset = diverging.Offset };
+            partition.DivergingEpoch = new FetchResponse.EpochEndOffset { Epoch = diverging.Epoch, EndOffset = diverging.Offset };
         if (response.Snapshot is { } snapshot)
-            partition.SnapshotId = new WireFetchResponse.SnapshotIdData { EndOffset = snapshot.Offset, Epoch = snapshot.Epoch };
-        return new WireFetchResponse
+            partition.SnapshotId = new FetchResponse.SnapshotIdData { EndOffset = snapshot.Offset, Epoch = snapshot.Epoch };
+        return new FetchResponse
         {
             Responses =
-                [new WireFetchResponse.FetchableTopicResponse
+                [new FetchResponse.FetchableTopicResponse
                 {
                     Topic = TopicName.ClusterMetadata, TopicId = Uuid.One, Partitions = [partition],
                 }],
@@ -86,10 +84,10 @@ internal static class FetchMessages
     }
 
     /// <summary>Null when the answer is about another cluster or another partition.</summary>
-    public static Raft.FetchResponse? FromWire(WireFetchResponse response, Raft.FetchRequest request)
+    public static RaftFetchResponse? FromWire(FetchResponse response, RaftFetchRequest request)
     {
         if (response.ErrorCode != ErrorCode.None || response.Responses is not [{ Partitions: [var partition] }]) return null;
-        return new Raft.FetchResponse(
+        return new RaftFetchResponse(
             request.CorrelationId,
             request.Destination,
             request.Source,

@@ -23,9 +23,9 @@ internal sealed class LeaderWatch(int localId)
     /// <param name="node">The core.</param>
     /// <param name="nowMs">The time.</param>
     /// <returns>What the leader would have said; null while there is hope.</returns>
-    public EndQuorumEpochRequest? Note(FetchRequest fetch, RaftMessage answer, RaftNode node, long nowMs)
+    public RaftEndQuorumEpochRequest? Note(RaftFetchRequest fetch, RaftMessage answer, RaftNode node, long nowMs)
     {
-        if (answer is not FetchResponse { Error: RaftError.Disconnected })
+        if (answer is not RaftFetchResponse { Error: RaftError.Disconnected })
         {
             _failures = _alarms = 0;
             return null;
@@ -38,7 +38,7 @@ internal sealed class LeaderWatch(int localId)
         _failures = 0;
         _alarms++;
         // In one order on all nodes, so that they do not stand at once.
-        return new EndQuorumEpochRequest(
+        return new RaftEndQuorumEpochRequest(
             0, fetch.Destination, localId, node.Epoch,
             [.. node.Voters.Voters.Select(static voter => voter.Key).Where(key => key.Id != fetch.Destination)]);
     }

@@ -10,9 +10,9 @@ internal sealed record MetadataLogFiles(RaftLogAdapter Log, SnapshotStore Snapsh
     {
         switch (response)
         {
-            case FetchResponse { ReadFrom: { } offset } fetch:
+            case RaftFetchResponse { ReadFrom: { } offset } fetch:
                 return fetch with { Entries = Log.Read(offset, Math.Clamp(bytesMax, 0, options.Raft.FetchBytesMax)) };
-            case FetchSnapshotResponse { IsToBeRead: true } piece:
+            case RaftFetchSnapshotResponse { IsToBeRead: true } piece:
                 if (Snapshots.ReadPiece(
                     piece.Snapshot, piece.Position, Math.Clamp(bytesMax, 1, options.SnapshotPieceBytesMax)) is not { } read)
                 {

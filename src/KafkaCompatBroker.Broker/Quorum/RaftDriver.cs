@@ -369,9 +369,9 @@ internal sealed class RaftDriver
     private void Receive(RaftMessage request, RaftMessage answer)
     {
         // One that cannot be reached is not waited for: it has stopped too, or finds out by itself.
-        if (request is EndQuorumEpochRequest) _told.Add(request.Destination);
+        if (request is RaftEndQuorumEpochRequest) _told.Add(request.Destination);
         if (_node is not { } node) return;
-        var farewell = request is FetchRequest fetch ? _leaderWatch.Note(fetch, answer, node, _clock.NowMs) : null;
+        var farewell = request is RaftFetchRequest fetch ? _leaderWatch.Note(fetch, answer, node, _clock.NowMs) : null;
         lock (_gate)
         {
             node.Step(answer, _clock.NowMs);

@@ -1,9 +1,9 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
-using Wire = KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
@@ -54,20 +54,20 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     /// <summary>What the core is told when no answer came.</summary>
     internal static RaftResponse Unanswered(RaftMessage request) => request switch
     {
-        FetchRequest =>
-            new FetchResponse(
+        RaftFetchRequest =>
+            new RaftFetchResponse(
                 request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader),
-        FetchSnapshotRequest =>
-            new FetchSnapshotResponse(
+        RaftFetchSnapshotRequest =>
+            new RaftFetchSnapshotResponse(
                 request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader),
-        VoteRequest =>
-            new VoteResponse(
+        RaftVoteRequest =>
+            new RaftVoteResponse(
                 request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader, false),
-        BeginQuorumEpochRequest =>
-            new BeginQuorumEpochResponse(
+        RaftBeginQuorumEpochRequest =>
+            new RaftBeginQuorumEpochResponse(
                 request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader),
-        EndQuorumEpochRequest =>
-            new EndQuorumEpochResponse(
+        RaftEndQuorumEpochRequest =>
+            new RaftEndQuorumEpochResponse(
                 request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader),
         AddVoterRequest =>
             new AddVoterResponse(
@@ -86,7 +86,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     private DnsEndPoint? Named(RaftMessage request) => request is KRaftVersionRequest asked ? Endpoints.Choose(asked.Endpoints) : null;
 
     // After a start the leader may be known but not where it listens; whoever is asked instead says where.
-    private DnsEndPoint? Substitute(RaftMessage request) => request is FetchRequest ? Endpoints.NextBootstrap() : null;
+    private DnsEndPoint? Substitute(RaftMessage request) => request is RaftFetchRequest ? Endpoints.NextBootstrap() : null;
 
     private async Task SendAsync(NodeConnection connection, RaftMessage request, Action<RaftMessage> answer)
     {
@@ -105,68 +105,68 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     private async Task<RaftResponse?> CallAsync(NodeConnection connection, RaftMessage request) => request switch
     {
-        FetchRequest fetch => await FetchAsync(connection, fetch).ConfigureAwait(false),
-        FetchSnapshotRequest fetch => await FetchSnapshotAsync(connection, fetch).ConfigureAwait(false),
-        VoteRequest vote => await VoteAsync(connection, vote).ConfigureAwait(false),
-        BeginQuorumEpochRequest begin => await BeginAsync(connection, begin).ConfigureAwait(false),
-        EndQuorumEpochRequest end => await EndAsync(connection, end).ConfigureAwait(false),
+        RaftFetchRequest fetch => await FetchAsync(connection, fetch).ConfigureAwait(false),
+        RaftFetchSnapshotRequest fetch => await FetchSnapshotAsync(connection, fetch).ConfigureAwait(false),
+        RaftVoteRequest vote => await VoteAsync(connection, vote).ConfigureAwait(false),
+        RaftBeginQuorumEpochRequest begin => await BeginAsync(connection, begin).ConfigureAwait(false),
+        RaftEndQuorumEpochRequest end => await EndAsync(connection, end).ConfigureAwait(false),
         AddVoterRequest add => VoterMessages.FromWire(
-            await connection.CallAsync<Wire.AddRaftVoterRequest, Wire.AddRaftVoterResponse>(
+            await connection.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(
                 VoterMessages.ToWire(add, clusterId, options.RequestTimeoutMs), _requestTimeout).ConfigureAwait(false), add),
         RemoveVoterRequest remove => VoterMessages.FromWire(
-            await connection.CallAsync<Wire.RemoveRaftVoterRequest, Wire.RemoveRaftVoterResponse>(
+            await connection.CallAsync<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(
                 VoterMessages.ToWire(remove, clusterId), _requestTimeout).ConfigureAwait(false), remove),
         UpdateVoterRequest update => VoterMessages.FromWire(
-            await connection.CallAsync<Wire.UpdateRaftVoterRequest, Wire.UpdateRaftVoterResponse>(
+            await connection.CallAsync<UpdateRaftVoterRequest, UpdateRaftVoterResponse>(
                 VoterMessages.ToWire(update, clusterId), _requestTimeout).ConfigureAwait(false), update),
         KRaftVersionRequest version => await AskVersionAsync(connection, version).ConfigureAwait(false),
         _ => null,
     };
 
-    private async Task<RaftResponse?> FetchAsync(NodeConnection connection, FetchRequest request)
+    private async Task<RaftResponse?> FetchAsync(NodeConnection connection, RaftFetchRequest request)
     {
-        var answer = await connection.CallAsync<Wire.FetchRequest, Wire.FetchResponse>(
+        var answer = await connection.CallAsync<FetchRequest, FetchResponse>(
             version => FetchMessages.ToWire(request, version, clusterId, options.FetchBytesMax), _requestTimeout).ConfigureAwait(false);
         foreach (var node in answer.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return FetchMessages.FromWire(answer, request);
     }
 
-    private async Task<RaftResponse?> FetchSnapshotAsync(NodeConnection connection, FetchSnapshotRequest request)
+    private async Task<RaftResponse?> FetchSnapshotAsync(NodeConnection connection, RaftFetchSnapshotRequest request)
     {
-        var answer = await connection.CallAsync<Wire.FetchSnapshotRequest, Wire.FetchSnapshotResponse>(
+        var answer = await connection.CallAsync<FetchSnapshotRequest, FetchSnapshotResponse>(
             SnapshotMessages.ToWire(request, clusterId, options.SnapshotBytesMax), _requestTimeout).ConfigureAwait(false);
         foreach (var node in answer.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return SnapshotMessages.FromWire(answer, request);
     }
 
-    private async Task<RaftResponse?> VoteAsync(NodeConnection connection, VoteRequest request)
+    private async Task<RaftResponse?> VoteAsync(NodeConnection connection, RaftVoteRequest request)
     {
         // A controller that knows no pre-vote (KIP-996) says nothing against an election: the plain vote is what it is asked then.
         if (request.PreVote
-            && await connection.VersionOfAsync(Wire.ApiKey.Vote, _requestTimeout).ConfigureAwait(false) < FirstVersionWithPreVote)
+            && await connection.VersionOfAsync(ApiKey.Vote, _requestTimeout).ConfigureAwait(false) < FirstVersionWithPreVote)
         {
-            return new VoteResponse(
+            return new RaftVoteResponse(
                 request.CorrelationId, request.Destination, request.Source, RaftError.None, request.Epoch, QuorumStateRecord.NoLeader,
                 Granted: true);
         }
 
-        var answer = await connection.CallAsync<Wire.VoteRequest, Wire.VoteResponse>(
+        var answer = await connection.CallAsync<VoteRequest, VoteResponse>(
             ElectionMessages.ToWire(request, clusterId), _requestTimeout).ConfigureAwait(false);
         foreach (var node in answer.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return ElectionMessages.FromWire(answer, request);
     }
 
-    private async Task<RaftResponse?> BeginAsync(NodeConnection connection, BeginQuorumEpochRequest request)
+    private async Task<RaftResponse?> BeginAsync(NodeConnection connection, RaftBeginQuorumEpochRequest request)
     {
-        var answer = await connection.CallAsync<Wire.BeginQuorumEpochRequest, Wire.BeginQuorumEpochResponse>(
+        var answer = await connection.CallAsync<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
             ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).ConfigureAwait(false);
         foreach (var node in answer.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return ElectionMessages.FromWire(answer, request);
     }
 
-    private async Task<RaftResponse?> EndAsync(NodeConnection connection, EndQuorumEpochRequest request)
+    private async Task<RaftResponse?> EndAsync(NodeConnection connection, RaftEndQuorumEpochRequest request)
     {
-        var answer = await connection.CallAsync<Wire.EndQuorumEpochRequest, Wire.EndQuorumEpochResponse>(
+        var answer = await connection.CallAsync<EndQuorumEpochRequest, EndQuorumEpochResponse>(
             ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).ConfigureAwait(false);
         foreach (var node in answer.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return ElectionMessages.FromWire(answer, request);
@@ -174,9 +174,9 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     private async Task<RaftResponse?> AskVersionAsync(NodeConnection connection, KRaftVersionRequest request)
     {
-        var answer = await connection.CallAsync<Wire.ApiVersionsRequest, Wire.ApiVersionsResponse>(
+        var answer = await connection.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
             NodeConnection.WhatIsServed(), _requestTimeout).ConfigureAwait(false);
-        if (answer.ErrorCode != Wire.ErrorCode.None) return null;
+        if (answer.ErrorCode != ErrorCode.None) return null;
         var feature = answer.SupportedFeatures.FirstOrDefault(static one => one.Name == FeatureNames.KRaftVersion);
         return new KRaftVersionResponse(
             request.CorrelationId, request.Destination, request.Source, RaftError.None, feature?.MinVersion ?? 0, feature?.MaxVersion ?? 0);

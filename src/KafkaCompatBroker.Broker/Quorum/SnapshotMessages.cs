@@ -1,29 +1,29 @@
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
-using Wire = KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
 /// <summary>FetchSnapshot between the wire and the Raft core (KIP-630).</summary>
 internal static class SnapshotMessages
 {
-    public static Wire.FetchSnapshotRequest ToWire(FetchSnapshotRequest request, string clusterId, int bytesMax) => new()
+    public static FetchSnapshotRequest ToWire(RaftFetchSnapshotRequest request, string clusterId, int bytesMax) => new()
     {
         ClusterId = clusterId,
         ReplicaId = request.Replica.Id,
         MaxBytes = bytesMax,
         Topics =
         [
-            new Wire.FetchSnapshotRequest.TopicSnapshot
+            new FetchSnapshotRequest.TopicSnapshot
             {
                 Name = TopicName.ClusterMetadata,
                 Partitions =
                 [
-                    new Wire.FetchSnapshotRequest.PartitionSnapshot
+                    new FetchSnapshotRequest.PartitionSnapshot
                     {
                         CurrentLeaderEpoch = request.Epoch,
                         SnapshotId =
-                            new Wire.FetchSnapshotRequest.SnapshotIdData
+                            new FetchSnapshotRequest.SnapshotIdData
                             {
                                 EndOffset = request.Snapshot.Offset, Epoch = request.Snapshot.Epoch,
                             },
@@ -36,9 +36,9 @@ internal static class SnapshotMessages
     };
 
     /// <summary>Null when it asks for anything but the metadata log.</summary>
-    public static FetchSnapshotRequest? FromWire(Wire.FetchSnapshotRequest request, long correlationId, int localId) =>
+    public static RaftFetchSnapshotRequest? FromWire(FetchSnapshotRequest request, long correlationId, int localId) =>
         request.Topics is [{ Name: TopicName.ClusterMetadata, Partitions: [{ Partition: 0 } partition] }]
-            ? new FetchSnapshotRequest(
+            ? new RaftFetchSnapshotRequest(
                 correlationId,
                 request.ReplicaId,
                 localId,
@@ -48,25 +48,25 @@ internal static class SnapshotMessages
                 partition.Position)
             : null;
 
-    public static Wire.FetchSnapshotResponse ToWire(FetchSnapshotResponse response) => new()
+    public static FetchSnapshotResponse ToWire(RaftFetchSnapshotResponse response) => new()
     {
         Topics =
         [
-            new Wire.FetchSnapshotResponse.TopicSnapshot
+            new FetchSnapshotResponse.TopicSnapshot
             {
                 Name = TopicName.ClusterMetadata,
                 Partitions =
                 [
-                    new Wire.FetchSnapshotResponse.PartitionSnapshot
+                    new FetchSnapshotResponse.PartitionSnapshot
                     {
                         ErrorCode = RaftErrors.ToWire(response.Error),
                         SnapshotId =
-                            new Wire.FetchSnapshotResponse.SnapshotIdData
+                            new FetchSnapshotResponse.SnapshotIdData
                             {
                                 EndOffset = response.Snapshot.Offset, Epoch = response.Snapshot.Epoch,
                             },
                         CurrentLeader =
-                            new Wire.FetchSnapshotResponse.LeaderIdAndEpoch { LeaderId = response.LeaderId, LeaderEpoch = response.Epoch },
+                            new FetchSnapshotResponse.LeaderIdAndEpoch { LeaderId = response.LeaderId, LeaderEpoch = response.Epoch },
                         Size = response.Size,
                         Position = response.Position,
                         UnalignedRecords = response.Bytes,
@@ -77,9 +77,9 @@ internal static class SnapshotMessages
     };
 
     /// <summary>Null when the answer is about another cluster or another partition.</summary>
-    public static FetchSnapshotResponse? FromWire(Wire.FetchSnapshotResponse response, FetchSnapshotRequest request) =>
-        response is { ErrorCode: Wire.ErrorCode.None, Topics: [{ Partitions: [var partition] }] }
-            ? new FetchSnapshotResponse(
+    public static RaftFetchSnapshotResponse? FromWire(FetchSnapshotResponse response, RaftFetchSnapshotRequest request) =>
+        response is { ErrorCode: ErrorCode.None, Topics: [{ Partitions: [var partition] }] }
+            ? new RaftFetchSnapshotResponse(
                 request.CorrelationId, request.Destination, request.Source, RaftErrors.FromWire(partition.ErrorCode),
                 partition.CurrentLeader.LeaderEpoch, partition.CurrentLeader.LeaderId)
             {

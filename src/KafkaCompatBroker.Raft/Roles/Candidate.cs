@@ -32,9 +32,9 @@ internal sealed class Candidate(RaftState state, long nowMs) : Role(state)
     }
 
     /// <summary>Its own vote is given; a pre-vote costs nothing.</summary>
-    public override bool Grants(VoteRequest request, bool isLogUpToDate) => request.PreVote && isLogUpToDate;
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => request.PreVote && isLogUpToDate;
 
-    public override void OnVoteResponse(VoteResponse response, long nowMs)
+    public override void OnVoteResponse(RaftVoteResponse response, long nowMs)
     {
         if (response.Error != RaftError.None)
         {

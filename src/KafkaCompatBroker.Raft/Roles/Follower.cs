@@ -33,7 +33,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
     }
 
     /// <summary>Never against the leader; a pre-vote is granted only by a node that has not heard from its leader yet.</summary>
-    public override bool Grants(VoteRequest request, bool isLogUpToDate) => request.PreVote && !_hasFetched && isLogUpToDate;
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => request.PreVote && !_hasFetched && isLogUpToDate;
 
     public override void OnLeaderResigned(int timeoutMs, long nowMs)
     {
@@ -41,7 +41,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
         _fetchDeadlineMs = Math.Min(_fetchDeadlineMs, nowMs + timeoutMs);
     }
 
-    public override void OnFetchResponse(FetchResponse response, long nowMs)
+    public override void OnFetchResponse(RaftFetchResponse response, long nowMs)
     {
         if (response.Error != RaftError.None || response.Source != leaderId)
         {
@@ -66,7 +66,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
         HeardFromLeader(nowMs);
     }
 
-    public override void OnFetchSnapshotResponse(FetchSnapshotResponse response, long nowMs)
+    public override void OnFetchSnapshotResponse(RaftFetchSnapshotResponse response, long nowMs)
     {
         if (_download is not { IsWhole: false } download || response.Source != leaderId) return;
         if (response.Error == RaftError.None && response.Snapshot == download.Snapshot && response.Position == download.Position
@@ -104,7 +104,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
         Tick(nowMs);
     }
 
-    public static FetchRequest Fetch(RaftState state, int destination, long nowMs) =>
+    public static RaftFetchRequest Fetch(RaftState state, int destination, long nowMs) =>
         new(state.Requests.Sent(destination, nowMs), state.Options.Local.Id, destination, state.Options.Local, state.Epoch, state.Log.End,
             state.Log.HighWatermark, state.Options.FetchWaitMs);
 
@@ -116,7 +116,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
             if (WantedVoterChange(nowMs) is { } change) return change;
         }
         return _download is { } download
-            ? new FetchSnapshotRequest(
+            ? new RaftFetchSnapshotRequest(
                 State.Requests.Sent(leaderId, nowMs), State.Options.Local.Id, leaderId, State.Options.Local, State.Epoch,
                 download.Snapshot, download.Position)
             : Fetch(State, leaderId, nowMs);
@@ -150,7 +150,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
         Tick(nowMs);
     }
 
-    private void Append(FetchResponse response)
+    private void Append(RaftFetchResponse response)
     {
         foreach (var entry in response.Entries)
         {

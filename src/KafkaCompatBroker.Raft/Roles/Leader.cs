@@ -95,11 +95,11 @@ internal sealed class Leader : Role
         Changes.Tick(nowMs);
         if (nowMs < _announceMs) return;
         foreach (var (id, key) in Unaware())
-            State.Send(new BeginQuorumEpochRequest(State.Requests.Sent(id, nowMs), State.Options.Local.Id, id, State.Epoch, key));
+            State.Send(new RaftBeginQuorumEpochRequest(State.Requests.Sent(id, nowMs), State.Options.Local.Id, id, State.Epoch, key));
         _announceMs = nowMs + State.Options.FetchTimeoutMs / 2;
     }
 
-    public override bool Grants(VoteRequest request, bool isLogUpToDate) => false;
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => false;
 
     /// <summary>Hands over: the others are told, the most complete one first in line.</summary>
     public void Resign(long nowMs)
@@ -116,7 +116,7 @@ internal sealed class Leader : Role
     public override void OnKRaftVersionResponse(KRaftVersionResponse response, long nowMs) =>
         Changes.OnKRaftVersionResponse(response, nowMs);
 
-    public override void OnBeginQuorumEpochResponse(BeginQuorumEpochResponse response, long nowMs)
+    public override void OnBeginQuorumEpochResponse(RaftBeginQuorumEpochResponse response, long nowMs)
     {
         if (response.Error == RaftError.None && Replicas.Voter(response.Source) is { } voter) voter.KnowsLeader = true;
     }
@@ -128,7 +128,7 @@ internal sealed class Leader : Role
         RaiseHighWatermark(nowMs);
     }
 
-    public void OnFetch(FetchRequest request, long nowMs)
+    public void OnFetch(RaftFetchRequest request, long nowMs)
     {
         if (request.Source == State.Options.Local.Id)
         {
@@ -154,7 +154,7 @@ internal sealed class Leader : Role
     }
 
     /// <summary>The bootstrap snapshot is not for others: what it holds is in the log (KIP-853).</summary>
-    public void OnFetchSnapshot(FetchSnapshotRequest request, long nowMs)
+    public void OnFetchSnapshot(RaftFetchSnapshotRequest request, long nowMs)
     {
         var error = RaftError.None;
         if (request.Source == State.Options.Local.Id) error = RaftError.InvalidRequest;

@@ -31,9 +31,9 @@ internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
             if (State.Requests.CanSend(voter, nowMs)) State.Send(ElectionRules.Ask(State, voter, preVote: true, nowMs));
     }
 
-    public override bool Grants(VoteRequest request, bool isLogUpToDate) => ElectionRules.CanGrant(State, request, isLogUpToDate);
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => ElectionRules.CanGrant(State, request, isLogUpToDate);
 
-    public override void OnVoteResponse(VoteResponse response, long nowMs)
+    public override void OnVoteResponse(RaftVoteResponse response, long nowMs)
     {
         if (response.Error != RaftError.None)
         {

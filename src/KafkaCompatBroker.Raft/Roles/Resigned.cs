@@ -25,14 +25,14 @@ internal sealed class Resigned(RaftState state, IReadOnlyList<ReplicaKey> prefer
         {
             if (!State.Requests.CanSend(voter, nowMs)) continue;
             State.Send(
-                new EndQuorumEpochRequest(
+                new RaftEndQuorumEpochRequest(
                     State.Requests.Sent(voter, nowMs), State.Options.Local.Id, voter, State.Epoch, preferredSuccessors));
         }
     }
 
-    public override bool Grants(VoteRequest request, bool isLogUpToDate) => request.PreVote && isLogUpToDate;
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => request.PreVote && isLogUpToDate;
 
-    public override void OnEndQuorumEpochResponse(EndQuorumEpochResponse response, long nowMs)
+    public override void OnEndQuorumEpochResponse(RaftEndQuorumEpochResponse response, long nowMs)
     {
         if (response.Error == RaftError.None) _unaware.Remove(response.Source);
         else State.Requests.BackOff(response.Source, nowMs);

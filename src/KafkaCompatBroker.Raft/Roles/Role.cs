@@ -16,13 +16,13 @@ internal abstract class Role(RaftState state)
     public abstract void Tick(long nowMs);
 
     /// <summary>Whether the sender of this request, of the current epoch, gets this node's vote.</summary>
-    public abstract bool Grants(VoteRequest request, bool isLogUpToDate);
+    public abstract bool Grants(RaftVoteRequest request, bool isLogUpToDate);
 
-    public virtual void OnVoteResponse(VoteResponse response, long nowMs) { }
+    public virtual void OnVoteResponse(RaftVoteResponse response, long nowMs) { }
 
-    public virtual void OnFetchResponse(FetchResponse response, long nowMs) { }
+    public virtual void OnFetchResponse(RaftFetchResponse response, long nowMs) { }
 
-    public virtual void OnFetchSnapshotResponse(FetchSnapshotResponse response, long nowMs) { }
+    public virtual void OnFetchSnapshotResponse(RaftFetchSnapshotResponse response, long nowMs) { }
 
     /// <summary>The download of a snapshot ended: it has replaced the log, or it was not whole.</summary>
     public virtual void OnSnapshotDone(bool isInstalled, long nowMs) { }
@@ -32,9 +32,9 @@ internal abstract class Role(RaftState state)
 
     public virtual void OnKRaftVersionResponse(KRaftVersionResponse response, long nowMs) { }
 
-    public virtual void OnBeginQuorumEpochResponse(BeginQuorumEpochResponse response, long nowMs) { }
+    public virtual void OnBeginQuorumEpochResponse(RaftBeginQuorumEpochResponse response, long nowMs) { }
 
-    public virtual void OnEndQuorumEpochResponse(EndQuorumEpochResponse response, long nowMs) { }
+    public virtual void OnEndQuorumEpochResponse(RaftEndQuorumEpochResponse response, long nowMs) { }
 
     /// <summary>The leader of the current epoch is about to stop and named its successors.</summary>
     public virtual void OnLeaderResigned(int timeoutMs, long nowMs) { }

@@ -25,7 +25,7 @@ internal sealed class Unattached(RaftState state, long electionDeadlineMs) : Rol
         else if (_candidatesToAsk.Length > 0 && nowMs >= _askAgainMs) AskForLeader(nowMs);
     }
 
-    public override bool Grants(VoteRequest request, bool isLogUpToDate) => ElectionRules.CanGrant(State, request, isLogUpToDate);
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => ElectionRules.CanGrant(State, request, isLogUpToDate);
 
     public override void OnLeaderResigned(int timeoutMs, long nowMs) =>
         _electionDeadlineMs = Math.Min(_electionDeadlineMs, nowMs + timeoutMs);

@@ -3,11 +3,11 @@ namespace KafkaCompatBroker.Raft.Roles;
 /// <summary>Fetches that the leader holds because there is nothing new for them; at most one a replica.</summary>
 internal sealed class WaitingFetches(RaftState state)
 {
-    private readonly Dictionary<ReplicaKey, (FetchRequest Request, long UntilMs)> _parked = [];
+    private readonly Dictionary<ReplicaKey, (RaftFetchRequest Request, long UntilMs)> _parked = [];
 
     public long DeadlineMs => _parked.Count == 0 ? long.MaxValue : _parked.Values.Min(parked => parked.UntilMs);
 
-    public void AnswerOrPark(FetchRequest request, long highWatermark, long nowMs)
+    public void AnswerOrPark(RaftFetchRequest request, long highWatermark, long nowMs)
     {
         // A replica that asks again has given up its earlier request.
         if (_parked.Remove(request.Replica, out var earlier)) Answer(earlier.Request, highWatermark);
@@ -28,7 +28,7 @@ internal sealed class WaitingFetches(RaftState state)
         _parked.Clear();
     }
 
-    private void AnswerWhere(Func<(FetchRequest Request, long UntilMs), bool> condition, long highWatermark)
+    private void AnswerWhere(Func<(RaftFetchRequest Request, long UntilMs), bool> condition, long highWatermark)
     {
         foreach (var (replica, parked) in _parked.Where(parked => condition(parked.Value)).ToList())
         {
@@ -37,7 +37,7 @@ internal sealed class WaitingFetches(RaftState state)
         }
     }
 
-    private void Answer(FetchRequest request, long highWatermark) =>
+    private void Answer(RaftFetchRequest request, long highWatermark) =>
         state.Send(Responses.Fetch(state, request) with
         {
             HighWatermark = highWatermark,

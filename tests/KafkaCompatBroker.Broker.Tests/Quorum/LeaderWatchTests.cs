@@ -20,7 +20,7 @@ public class LeaderWatchTests
         Assert.Null(Note(isAnswered: false, 1000));
         Assert.Null(Note(isAnswered: false, 1020));
         Assert.Null(Note(isAnswered: false, 1040));
-        EndQuorumEpochRequest farewell = Note(isAnswered: false, 1060)!;
+        RaftEndQuorumEpochRequest farewell = Note(isAnswered: false, 1060)!;
         Assert.Equal((2, 5), (farewell.Source, farewell.Epoch));
         Assert.Equal([1, 3], farewell.PreferredSuccessors.Select(static one => one.Id));
     }
@@ -45,9 +45,9 @@ public class LeaderWatchTests
         Assert.InRange(farewells, 5, 20);
     }
 
-    private EndQuorumEpochRequest? Note(bool isAnswered, long nowMs)
+    private RaftEndQuorumEpochRequest? Note(bool isAnswered, long nowMs)
     {
-        FetchRequest fetch = new(1, 1, 2, new ReplicaKey(1, default), 5, default, 0, 500);
-        return _watch.Note(fetch, new FetchResponse(1, 2, 1, isAnswered ? RaftError.None : RaftError.Disconnected, 5, 2), _node, nowMs);
+        RaftFetchRequest fetch = new(1, 1, 2, new ReplicaKey(1, default), 5, default, 0, 500);
+        return _watch.Note(fetch, new RaftFetchResponse(1, 2, 1, isAnswered ? RaftError.None : RaftError.Disconnected, 5, 2), _node, nowMs);
     }
 }

@@ -5,8 +5,6 @@ using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
-using VoteRequest = KafkaCompatBroker.Raft.VoteRequest;
-using VoteResponse = KafkaCompatBroker.Raft.VoteResponse;
 
 namespace KafkaCompatBroker.Broker.Tests.Quorum;
 
@@ -25,9 +23,9 @@ public class OldControllerTests
             new QuorumEndpoints(new VoterSet([voter]), [], "CONTROLLER"), "cluster", 1, new RaftTransportOptions(20_000, 1024, 1024));
         TaskCompletionSource<RaftMessage> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         transport.Send(
-            new VoteRequest(7, 1, 2, 5, new ReplicaKey(1, DirectoryId.Zero), voter.Key, new LogPosition(3, 4), PreVote: true),
+            new RaftVoteRequest(7, 1, 2, 5, new ReplicaKey(1, DirectoryId.Zero), voter.Key, new LogPosition(3, 4), PreVote: true),
             answer.SetResult);
-        Assert.Equal(new VoteResponse(7, 2, 1, RaftError.None, 5, -1, true), await answer.Task);
+        Assert.Equal(new RaftVoteResponse(7, 2, 1, RaftError.None, 5, -1, true), await answer.Task);
         await serving;
     }
 

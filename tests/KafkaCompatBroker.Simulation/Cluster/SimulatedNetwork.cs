@@ -69,11 +69,11 @@ internal sealed class SimulatedNetwork(History history, SimulatedRandom random)
         var (id, from, to) = (request.CorrelationId, request.Destination, request.Source);
         return request switch
         {
-            VoteRequest => new VoteResponse(id, from, to, RaftError.Disconnected, 0, -1, false),
-            BeginQuorumEpochRequest => new BeginQuorumEpochResponse(id, from, to, RaftError.Disconnected, 0, -1),
-            EndQuorumEpochRequest => new EndQuorumEpochResponse(id, from, to, RaftError.Disconnected, 0, -1),
-            FetchRequest => new FetchResponse(id, from, to, RaftError.Disconnected, 0, -1),
-            FetchSnapshotRequest => new FetchSnapshotResponse(id, from, to, RaftError.Disconnected, 0, -1),
+            RaftVoteRequest => new RaftVoteResponse(id, from, to, RaftError.Disconnected, 0, -1, false),
+            RaftBeginQuorumEpochRequest => new RaftBeginQuorumEpochResponse(id, from, to, RaftError.Disconnected, 0, -1),
+            RaftEndQuorumEpochRequest => new RaftEndQuorumEpochResponse(id, from, to, RaftError.Disconnected, 0, -1),
+            RaftFetchRequest => new RaftFetchResponse(id, from, to, RaftError.Disconnected, 0, -1),
+            RaftFetchSnapshotRequest => new RaftFetchSnapshotResponse(id, from, to, RaftError.Disconnected, 0, -1),
             AddVoterRequest => new AddVoterResponse(id, from, to, RaftError.Disconnected, 0, -1),
             RemoveVoterRequest => new RemoveVoterResponse(id, from, to, RaftError.Disconnected, 0, -1),
             UpdateVoterRequest => new UpdateVoterResponse(id, from, to, RaftError.Disconnected, 0, -1),

@@ -272,15 +272,15 @@ internal sealed class SimulatedNode
             _history.Judge.Sending(this, message);
             _history.Network.Send(this, message switch
             {
-                FetchResponse { ReadFrom: { } offset } fetch =>
+                RaftFetchResponse { ReadFrom: { } offset } fetch =>
                     fetch with { ReadFrom = null, Entries = Disk.Read(offset, _history.ReadBatchesMax()) },
-                FetchSnapshotResponse { IsToBeRead: true } piece => ReadPiece(piece),
+                RaftFetchSnapshotResponse { IsToBeRead: true } piece => ReadPiece(piece),
                 _ => message,
             });
         }
     }
 
-    private FetchSnapshotResponse ReadPiece(FetchSnapshotResponse piece)
+    private RaftFetchSnapshotResponse ReadPiece(RaftFetchSnapshotResponse piece)
     {
         if (Disk.FindSnapshot(piece.Snapshot) is not { } snapshot)
         {

@@ -15,14 +15,14 @@ internal sealed class FetchesOfOneEpoch(History history) : Invariant(history)
     {
         switch (request)
         {
-            case FetchRequest fetch: _epochs[fetch.CorrelationId] = fetch.Epoch; break;
-            case FetchSnapshotRequest fetch: _epochs[fetch.CorrelationId] = fetch.Epoch; break;
+            case RaftFetchRequest fetch: _epochs[fetch.CorrelationId] = fetch.Epoch; break;
+            case RaftFetchSnapshotRequest fetch: _epochs[fetch.CorrelationId] = fetch.Epoch; break;
         }
     }
 
     public override void Sending(SimulatedNode node, RaftMessage message)
     {
-        if (message is not (FetchResponse or FetchSnapshotResponse)) return;
+        if (message is not (RaftFetchResponse or RaftFetchSnapshotResponse)) return;
         var answer = (RaftResponse)message;
         if (!_epochs.Remove(answer.CorrelationId, out var epoch)) return;
         Check(answer.Error != RaftError.None

@@ -13,15 +13,15 @@ internal sealed class PersistedBeforeSent(History history) : Invariant(history)
         var state = node.Disk.State;
         var epoch = message switch
         {
-            VoteRequest { PreVote: false } request => request.Epoch,
-            VoteResponse { Error: RaftError.None } response => response.Epoch,
-            FetchRequest request => request.Epoch,
+            RaftVoteRequest { PreVote: false } request => request.Epoch,
+            RaftVoteResponse { Error: RaftError.None } response => response.Epoch,
+            RaftFetchRequest request => request.Epoch,
             _ => 0,
         };
         Check((state?.LeaderEpoch ?? 0) >= epoch, $"Node {node.Id} sends {message} with epoch {state?.LeaderEpoch} on its disk.");
         if (state?.Voted is { } voted) Note(state.LeaderEpoch, node.Key, voted);
-        if (message is VoteRequest { PreVote: false } candidacy) Note(candidacy.Epoch, node.Key, candidacy.Candidate);
-        if (message is FetchRequest fetch && fetch.Epoch == node.Raft?.Epoch)
+        if (message is RaftVoteRequest { PreVote: false } candidacy) Note(candidacy.Epoch, node.Key, candidacy.Candidate);
+        if (message is RaftFetchRequest fetch && fetch.Epoch == node.Raft?.Epoch)
         {
             Check(node.Disk.EndOffset >= fetch.Position.Offset,
                 $"Node {node.Id} acknowledges {fetch.Position} with a log that ends at {node.Disk.EndOffset}.");

@@ -9,7 +9,7 @@ internal sealed class PreVoteChangesNothing(History history) : Invariant(history
     private (int Epoch, RoleKind Role)? _before;
 
     public override void Received(SimulatedNode node, RaftMessage request) =>
-        _before = request is VoteRequest { PreVote: true } vote && vote.Epoch <= node.Raft!.Epoch && node.Raft.Role != RoleKind.Leader
+        _before = request is RaftVoteRequest { PreVote: true } vote && vote.Epoch <= node.Raft!.Epoch && node.Raft.Role != RoleKind.Leader
             ? (node.Raft.Epoch, node.Raft.Role) : null;
 
     public override void TakenIn(SimulatedNode node)

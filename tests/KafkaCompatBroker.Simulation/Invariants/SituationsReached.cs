@@ -12,16 +12,16 @@ internal sealed class SituationsReached(History history) : Invariant(history)
     {
         switch (message)
         {
-            case FetchResponse { Diverging: not null }: Coverage.Reach(Point.DivergingEpoch); break;
-            case VoteResponse { Error: RaftError.InvalidVoterKey }: Coverage.Reach(Point.VoteForOtherDirectory); break;
-            case VoteResponse
+            case RaftFetchResponse { Diverging: not null }: Coverage.Reach(Point.DivergingEpoch); break;
+            case RaftVoteResponse { Error: RaftError.InvalidVoterKey }: Coverage.Reach(Point.VoteForOtherDirectory); break;
+            case RaftVoteResponse
             {
                 Error: RaftError.None,
                 Granted: false
             } when node.Raft is { Role: RoleKind.Follower or RoleKind.Leader }:
                 Coverage.Reach(
                     Point.PreVoteRefused); break;
-            case VoteResponse { Error: RaftError.None, Granted: false }: Coverage.Reach(Point.VoteRefused); break;
+            case RaftVoteResponse { Error: RaftError.None, Granted: false }: Coverage.Reach(Point.VoteRefused); break;
             case AddVoterResponse { Error: RaftError.None, Destination: >= 0 }: Coverage.Reach(Point.JoinedByItself); break;
             case UpdateVoterResponse { Error: RaftError.None } when node.Raft is { AreVotersRecorded: true }:
                 Coverage.Reach(

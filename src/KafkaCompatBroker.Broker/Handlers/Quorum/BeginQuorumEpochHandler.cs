@@ -3,8 +3,6 @@ using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Raft;
-using BeginQuorumEpochRequest = KafkaCompatBroker.Protocol.Messages.BeginQuorumEpochRequest;
-using BeginQuorumEpochResponse = KafkaCompatBroker.Protocol.Messages.BeginQuorumEpochResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -28,7 +26,7 @@ public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster
             return new BeginQuorumEpochResponse { ErrorCode = ErrorCode.InvalidRequest };
         try
         {
-            var answer = (Raft.BeginQuorumEpochResponse)await log.AskAsync(id => asked with { CorrelationId = id }).WaitAsync(token)
+            var answer = (RaftBeginQuorumEpochResponse)await log.AskAsync(id => asked with { CorrelationId = id }).WaitAsync(token)
                 .ConfigureAwait(false);
             if (answer.Error == RaftError.None)
             {

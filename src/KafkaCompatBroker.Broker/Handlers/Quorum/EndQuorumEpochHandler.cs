@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -25,7 +26,7 @@ public sealed class EndQuorumEpochHandler(MetadataLog log, ClusterView cluster, 
             return new EndQuorumEpochResponse { ErrorCode = ErrorCode.InvalidRequest };
         try
         {
-            var answer = (Raft.EndQuorumEpochResponse)await log.AskAsync(id => asked with { CorrelationId = id }).WaitAsync(token)
+            var answer = (RaftEndQuorumEpochResponse)await log.AskAsync(id => asked with { CorrelationId = id }).WaitAsync(token)
                 .ConfigureAwait(false);
             EndQuorumEpochResponse response = ElectionMessages.ToWire(answer);
             if (context.ApiVersion >= FirstVersionWithEndpoints && endpoints.Find(answer.LeaderId) is { } leader)

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -25,7 +26,7 @@ public sealed class FetchHandler(MetadataLog log, ClusterView cluster, QuorumEnd
             return new FetchResponse { ErrorCode = ErrorCode.InvalidRequest };
         try
         {
-            var answer = (Raft.FetchResponse)await log.AskAsync(id => fetch with { CorrelationId = id }, request.MaxBytes).WaitAsync(token)
+            var answer = (RaftFetchResponse)await log.AskAsync(id => fetch with { CorrelationId = id }, request.MaxBytes).WaitAsync(token)
                 .ConfigureAwait(false);
             FetchResponse response = FetchMessages.ToWire(answer, log.StartOffset);
             if (context.ApiVersion >= FirstVersionWithEndpoints && endpoints.Find(answer.LeaderId) is { } leader)

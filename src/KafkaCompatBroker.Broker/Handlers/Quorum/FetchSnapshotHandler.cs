@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -23,7 +24,7 @@ public sealed class FetchSnapshotHandler(MetadataLog log, ClusterView cluster, Q
             return new FetchSnapshotResponse { ErrorCode = ErrorCode.InvalidRequest };
         try
         {
-            var answer = (Raft.FetchSnapshotResponse)await log.AskAsync(id => asked with { CorrelationId = id }, request.MaxBytes)
+            var answer = (RaftFetchSnapshotResponse)await log.AskAsync(id => asked with { CorrelationId = id }, request.MaxBytes)
                 .WaitAsync(token).ConfigureAwait(false);
             FetchSnapshotResponse response = SnapshotMessages.ToWire(answer);
             if (context.ApiVersion >= FirstVersionWithEndpoints && endpoints.Find(answer.LeaderId) is { } leader)

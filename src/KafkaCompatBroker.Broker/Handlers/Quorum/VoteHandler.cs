@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -23,7 +24,7 @@ public sealed class VoteHandler(MetadataLog log, ClusterView cluster, QuorumEndp
             return new VoteResponse { ErrorCode = ErrorCode.InvalidRequest };
         try
         {
-            var answer = (Raft.VoteResponse)await log.AskAsync(id => asked with { CorrelationId = id }).WaitAsync(token)
+            var answer = (RaftVoteResponse)await log.AskAsync(id => asked with { CorrelationId = id }).WaitAsync(token)
                 .ConfigureAwait(false);
             VoteResponse response = ElectionMessages.ToWire(answer);
             if (context.ApiVersion >= FirstVersionWithEndpoints && endpoints.Find(answer.LeaderId) is { } leader)
