@@ -202,7 +202,9 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
 
         // While a compacted log is read, another member may have got the task already.
         foreach (AssignedTask task in member.Assigned.Active.All.Concat(member.PendingRevocation.Active.All))
+        {
             if (_owners.GetValueOrDefault((task.Subtopology, task.Partition)) == member.MemberId)
                 _owners.Remove((task.Subtopology, task.Partition));
+        }
     }
 }

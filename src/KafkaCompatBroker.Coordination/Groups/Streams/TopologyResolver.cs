@@ -30,8 +30,8 @@ internal sealed class TopologyResolver
     private static ResolvedTopology Unequal(string detail) => ResolvedTopology.Failed(StreamsStatus.IncorrectlyPartitionedTopics, detail);
 
     /// <summary>The first names, and how many more there are.</summary>
-    private static string Summary(IReadOnlyCollection<string> names) =>
-        string.Join(", ", names.Take(NamesTold)) + (names.Count > NamesTold ? $" and {names.Count - NamesTold} additional topics" : "");
+    private static string Summary(string[] names) =>
+        string.Join(", ", names.Take(NamesTold)) + (names.Length > NamesTold ? $" and {names.Length - NamesTold} additional topics" : "");
 
     private ResolvedTopology Resolve()
     {
