@@ -204,8 +204,7 @@ public sealed class BrokerServer : IAsyncDisposable
         ControllerHandlers.Forward(brokers, requests, shell is null ? null : controllers, requestTimeout);
         // Half of a session: a heartbeat that is lost leaves time for another.
         TimeSpan heartbeatTimeout = TimeSpan.FromMilliseconds(_config.Values.Int("broker.session.timeout.ms") / 2.0);
-        return new ActiveController(
-            shell is null ? null : new LocalController(shell), lifecycle, requests, heartbeatTimeout, requestTimeout);
+        return new ActiveController(shell, lifecycle, requests, heartbeatTimeout, requestTimeout);
     }
 
     /// <summary>Takes part in the quorum, as a voter or as one who follows.</summary>

@@ -20,15 +20,14 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
     private NodeConnection? _connection;
 
     /// <summary>Asks the active controller.</summary>
-    /// <param name="request">What to ask.</param>
+    /// <param name="request">Makes what another node is asked.</param>
     /// <param name="here">Asks the controller of this node; null when it has none.</param>
     /// <param name="errorOf">The error in which an answer says NOT_CONTROLLER.</param>
     /// <param name="timeout">Longest wait for the answer.</param>
     /// <param name="token">Gives up at once.</param>
     /// <exception cref="TimeoutException">It could not be reached, or did not answer in time.</exception>
     public async Task<TResponse> CallAsync<TRequest, TResponse>(
-        TRequest request, Func<TRequest, CancellationToken, Task<TResponse>>? here, Func<TResponse, ErrorCode> errorOf, TimeSpan timeout,
-        CancellationToken token)
+        Func<TRequest> request, Func<Task<TResponse>>? here, Func<TResponse, ErrorCode> errorOf, TimeSpan timeout, CancellationToken token)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
     {
@@ -42,11 +41,11 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
             try
             {
                 if (here is not null && endpoints.LeaderId == nodeId)
-                    return await here(request, token).WaitAsync(token).ConfigureAwait(false);
+                    return await here().WaitAsync(token).ConfigureAwait(false);
                 Task change = endpoints.LeaderChange;
                 if (Connection() is { } connection)
                 {
-                    TResponse answer = await UnlessDeposedAsync(connection.CallAsync<TRequest, TResponse>(request, left), change, token)
+                    TResponse answer = await UnlessDeposedAsync(connection.CallAsync<TRequest, TResponse>(request(), left), change, token)
                         .ConfigureAwait(false);
                     if (errorOf(answer) != ErrorCode.NotController) return answer;
                 }

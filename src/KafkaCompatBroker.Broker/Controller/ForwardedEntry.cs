@@ -28,8 +28,8 @@ internal sealed class ForwardedEntry<TResponse>(ApiKey key, ControllerChannel co
         try
         {
             answer = await controller.CallAsync<EnvelopeRequest, EnvelopeResponse>(
-                ForwardedRequest.Seal(context, body), here is null
-                    ? null : HereAsync, static envelope => envelope.ErrorCode, timeout, context.Session.Closed).ConfigureAwait(false);
+                () => ForwardedRequest.Seal(context, body), here is null ? null : HereAsync, static envelope => envelope.ErrorCode, timeout,
+                context.Session.Closed).ConfigureAwait(false);
         }
         catch (TimeoutException cause)
         {
@@ -41,7 +41,7 @@ internal sealed class ForwardedEntry<TResponse>(ApiKey key, ControllerChannel co
             throw new CloseConnectionException($"the controller answers {answer.ErrorCode}");
         return ForwardedRequest.Decode<TResponse>(response, context);
 
-        async Task<EnvelopeResponse> HereAsync(EnvelopeRequest sealedRequest, CancellationToken token)
+        async Task<EnvelopeResponse> HereAsync()
         {
             try
             {

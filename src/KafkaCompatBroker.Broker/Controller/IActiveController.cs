@@ -1,23 +1,11 @@
-using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>What a node itself asks of the active controller, in this process or another. Any thread.</summary>
+/// <summary>The active controller, in this process or another; <see cref="ControllerCalls"/> has what nodes ask it. Any thread.</summary>
 public interface IActiveController
 {
-    Task<BrokerRegistrationResponse> RegisterAsync(BrokerRegistrationRequest request, CancellationToken token);
-
-    Task<ControllerRegistrationResponse> RegisterControllerAsync(ControllerRegistrationRequest request, CancellationToken token);
-
-    Task<BrokerHeartbeatResponse> HeartbeatAsync(BrokerHeartbeatRequest request, CancellationToken token);
-
-    Task<AssignReplicasToDirsResponse> AssignReplicasToDirsAsync(AssignReplicasToDirsRequest request, CancellationToken token);
-
-    Task<AllocateProducerIdsResponse> AllocateProducerIdsAsync(AllocateProducerIdsRequest request, CancellationToken token);
-
-    Task<AlterPartitionResponse> AlterPartitionAsync(AlterPartitionRequest request, CancellationToken token);
-
-    Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request, CancellationToken token);
-
-    Task<IncrementalAlterConfigsResponse> IncrementalAlterConfigsAsync(IncrementalAlterConfigsRequest request, CancellationToken token);
+    Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)
+        where TRequest : IRequest<TRequest>
+        where TResponse : IMessage<TResponse>;
 }

@@ -30,9 +30,9 @@ public sealed class QuorumHandlers(
             .AddActive(new BrokerRegistrationHandler(active), WholeRequestErrors.To)
             .AddActive(new BrokerHeartbeatHandler(active), WholeRequestErrors.To)
             .AddActive(new AllocateProducerIdsHandler(active), WholeRequestErrors.To)
-            .AddActive(new AssignReplicasToDirsHandler(controller), WholeRequestErrors.To)
-            .AddActive(new AlterPartitionHandler(controller), WholeRequestErrors.To)
-            .AddActive(new ControllerRegistrationHandler(controller), WholeRequestErrors.To)
+            .AddActive(new AssignReplicasToDirsHandler(active), WholeRequestErrors.To)
+            .AddActive(new AlterPartitionHandler(active), WholeRequestErrors.To)
+            .AddActive(new ControllerRegistrationHandler(active), WholeRequestErrors.To)
             .Add(new EnvelopeHandler(table, controller, quotas));
     }
 }

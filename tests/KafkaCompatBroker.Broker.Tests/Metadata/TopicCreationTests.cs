@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
@@ -60,31 +61,12 @@ public sealed class TopicCreationTests
 
         public List<string> Asked { get; } = [];
 
-        public Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request, CancellationToken token)
+        public Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)
+            where TRequest : IRequest<TRequest>
+            where TResponse : IMessage<TResponse>
         {
-            lock (Asked) Asked.AddRange(request.Topics.Select(static topic => topic.Name));
-            return Answer.Task;
+            lock (Asked) Asked.AddRange(Assert.IsType<CreateTopicsRequest>(request).Topics.Select(static topic => topic.Name));
+            return Assert.IsType<Task<TResponse>>(Answer.Task);
         }
-
-        public Task<BrokerRegistrationResponse> RegisterAsync(BrokerRegistrationRequest request, CancellationToken token) =>
-            throw new NotSupportedException();
-
-        public Task<ControllerRegistrationResponse> RegisterControllerAsync(
-            ControllerRegistrationRequest request, CancellationToken token) => throw new NotSupportedException();
-
-        public Task<BrokerHeartbeatResponse> HeartbeatAsync(BrokerHeartbeatRequest request, CancellationToken token) =>
-            throw new NotSupportedException();
-
-        public Task<AssignReplicasToDirsResponse> AssignReplicasToDirsAsync(
-            AssignReplicasToDirsRequest request, CancellationToken token) => throw new NotSupportedException();
-
-        public Task<AllocateProducerIdsResponse> AllocateProducerIdsAsync(AllocateProducerIdsRequest request, CancellationToken token) =>
-            throw new NotSupportedException();
-
-        public Task<AlterPartitionResponse> AlterPartitionAsync(AlterPartitionRequest request, CancellationToken token) =>
-            throw new NotSupportedException();
-
-        public Task<IncrementalAlterConfigsResponse> IncrementalAlterConfigsAsync(
-            IncrementalAlterConfigsRequest request, CancellationToken token) => throw new NotSupportedException();
     }
 }

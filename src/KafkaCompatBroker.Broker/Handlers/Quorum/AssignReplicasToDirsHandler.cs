@@ -9,10 +9,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 /// UNSUPPORTED_VERSION at a metadata.version that keeps no directories; errors of each partition, NOT_LEADER_OR_FOLLOWER for another
 /// broker's replica.
 /// </summary>
-public sealed class AssignReplicasToDirsHandler(ControllerShell controller)
+public sealed class AssignReplicasToDirsHandler(IActiveController controller)
     : IRequestHandler<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse>
 {
     public async ValueTask<AssignReplicasToDirsResponse> HandleAsync(
         RequestContext context, AssignReplicasToDirsRequest request, CancellationToken token) =>
-        await controller.ExecuteAsync((active, _) => active.AssignReplicasToDirs(request), token).ConfigureAwait(false);
+        await controller.AssignReplicasToDirsAsync(request, token).ConfigureAwait(false);
 }

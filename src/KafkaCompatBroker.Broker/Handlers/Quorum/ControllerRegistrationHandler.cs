@@ -7,10 +7,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 /// <summary>
 /// ControllerRegistration (70): a controller of the quorum puts its listeners and features into the log (KIP-919).
 /// </summary>
-public sealed class ControllerRegistrationHandler(ControllerShell controller)
+public sealed class ControllerRegistrationHandler(IActiveController controller)
     : IRequestHandler<ControllerRegistrationRequest, ControllerRegistrationResponse>
 {
     public async ValueTask<ControllerRegistrationResponse> HandleAsync(
         RequestContext context, ControllerRegistrationRequest request, CancellationToken token) =>
-        await controller.ExecuteAsync((active, _) => active.RegisterController(request), token).ConfigureAwait(false);
+        await controller.RegisterControllerAsync(request, token).ConfigureAwait(false);
 }

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 
-namespace KafkaCompatBroker.Broker.Handlers;
+namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>What a controller answers that refuses a request as a whole: the error where the API has its errors.</summary>
 internal static class WholeRequestErrors
