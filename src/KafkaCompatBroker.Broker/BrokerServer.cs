@@ -167,9 +167,8 @@ public sealed class BrokerServer : IAsyncDisposable
         _listeners = BindListeners(cluster, metadataLog, publisher, quotas, brokers, controllers);
 
         transport.OwnEndpoints = OwnAddress.Of(_config, Endpoints, endpoints.Find(NodeId));
-        IMetadataStateMachine machine = shell is null
-            ? new MetadataFollower(publisher, endpoints)
-            : new MetadataStateMachine(shell, publisher, endpoints, metadataLog.BootstrapRecords, NodeId, _logger);
+        ControllerActivation activation = new(shell, endpoints, metadataLog.BootstrapRecords, NodeId, _logger);
+        MetadataStateMachine machine = new(shell is null ? publisher.Publish : shell.Publish, activation.LeadershipChanged);
         await JoinAsync(metadataLog, machine, transport, token).ConfigureAwait(false);
         if (shell is not null) StartController(shell, controller, cluster, timers, transport.OwnEndpoints);
         if (host is not null)

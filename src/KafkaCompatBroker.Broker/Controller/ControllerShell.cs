@@ -113,36 +113,10 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
         lock (_gate) _leadingEpoch = _activeEpoch = NotActive;
     }
 
-    /// <summary>Applies committed records; called by the quorum in order.</summary>
-    /// <param name="offset">Offset of the last record.</param>
-    /// <param name="epoch">Leader epoch of the last record.</param>
-    public void Committed(long offset, int epoch, IReadOnlyList<IMessage> records)
+    /// <summary>Takes the image of what is committed, before anybody else sees it; called by the quorum in order.</summary>
+    public void Publish(MetadataImage image, MetadataChanges changes)
     {
-        MetadataChanges changes;
-        MetadataImage image;
-        lock (_gate)
-        {
-            changes = controller.Apply(records, offset, epoch);
-            image = controller.Image;
-        }
-
-        publisher.Publish(image, changes);
-    }
-
-    /// <summary>Takes the contents of a snapshot for everything before; called by the quorum.</summary>
-    /// <param name="offset">Offset of the last record that the snapshot replaces.</param>
-    /// <param name="epoch">Leader epoch of that record.</param>
-    /// <param name="records">The state as records.</param>
-    public void Load(long offset, int epoch, IEnumerable<IMessage> records)
-    {
-        MetadataChanges changes;
-        MetadataImage image;
-        lock (_gate)
-        {
-            changes = controller.Load(records, offset, epoch);
-            image = controller.Image;
-        }
-
+        lock (_gate) controller.Show(image, changes);
         publisher.Publish(image, changes);
     }
 

@@ -221,7 +221,8 @@ public sealed class MetadataController
     public Decision<UpdateFeaturesResponse> UpdateFeatures(UpdateFeaturesRequest request, short version, short kraftVersion) =>
         FeaturesCommand.Decide(Context, request, version, kraftVersion);
 
-    private void Show(MetadataImage image, MetadataChanges changes)
+    /// <summary>Takes an image that the caller made by applying committed records to the last one.</summary>
+    public void Show(MetadataImage image, MetadataChanges changes)
     {
         _names.Changed(Image, image, changes);
         Image = image;

@@ -24,6 +24,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
     public const string ClusterId = "cHJvYmUtY2x1c3Rlci1pZA";
 
     private ulong _ids = 1000;
+    private readonly MetadataStateMachine _machine;
     private long _end;
 
     private AdministrationFixture(params (string Name, string Value)[] properties)
@@ -32,6 +33,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         var controller = new MetadataController(new ControllerSettings(1, ClusterId, resolver), () => new Uuid(3, ++_ids));
         Shell = new ControllerShell(controller, this, Publisher, TimeProvider.System);
         Cluster = new ClusterView(1, ClusterId, resolver, Publisher, this);
+        _machine = new MetadataStateMachine(Shell.Publish, static _ => { });
         Controller = new LocalController(Shell);
         Handlers = new AdministrationHandlers(Cluster, Controller, Loggers, TimeProvider.System);
     }
@@ -90,7 +92,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         Log.AddRange(records);
         Appends.Add((records.Count, atomic));
         _end += records.Count;
-        Shell.Committed(_end - 1, 1, [.. records.Select(one => one.Record)]);
+        _machine.Committed(_end - 1, 1, [.. records.Select(one => one.Record)]);
         return Task.FromResult(_end - 1);
     }
 

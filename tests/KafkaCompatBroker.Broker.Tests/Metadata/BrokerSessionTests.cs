@@ -21,12 +21,14 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
     private readonly ControllerShell _shell;
     private readonly LocalController _controller;
     private TaskCompletionSource? _disk;
+    private readonly MetadataStateMachine _machine;
     private long _end;
 
     public BrokerSessionTests()
     {
         ControllerSettings settings = new(1, "c", new ConfigResolver(new Dictionary<string, string>()));
         _shell = new ControllerShell(new MetadataController(settings, static () => new Uuid(1, 1)), this, _publisher, _time);
+        _machine = new MetadataStateMachine(_shell.Publish, static _ => { });
         _controller = new LocalController(_shell);
     }
 
@@ -69,7 +71,7 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
     {
         if (_disk is { } disk) await disk.Task;
         _end += records.Count;
-        _shell.Committed(_end - 1, 1, [.. records.Select(static one => one.Record)]);
+        _machine.Committed(_end - 1, 1, [.. records.Select(static one => one.Record)]);
         return _end - 1;
     }
 

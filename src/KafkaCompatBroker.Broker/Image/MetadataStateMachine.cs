@@ -5,15 +5,18 @@ using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Image;
 
-/// <summary>Builds the image of a node that is no controller from the log that it follows. On the log's thread.</summary>
-internal sealed class MetadataFollower(MetadataPublisher publisher, QuorumEndpoints endpoints) : IMetadataStateMachine
+/// <summary>Builds a node's image from the quorum's log, on brokers and controllers alike. On the log's thread.</summary>
+/// <param name="publish">Takes every new image.</param>
+/// <param name="leadershipChanged">Hears who leads the quorum.</param>
+internal sealed class MetadataStateMachine(Action<MetadataImage, MetadataChanges> publish, Action<Leadership> leadershipChanged)
+    : IMetadataStateMachine
 {
     private MetadataImage _image = MetadataImage.Empty;
 
     public void Load(long offset, int epoch, IEnumerable<IMessage> records)
     {
         (_image, MetadataChanges changes) = SnapshotImage.Of(records, offset, epoch, _image);
-        publisher.Publish(_image, changes);
+        publish(_image, changes);
     }
 
     public void Committed(long offset, int epoch, IReadOnlyList<IMessage> records)
@@ -21,10 +24,10 @@ internal sealed class MetadataFollower(MetadataPublisher publisher, QuorumEndpoi
         var delta = new MetadataDelta(_image);
         foreach (IMessage record in records) delta.Apply(record);
         _image = delta.ToImage(offset, epoch);
-        publisher.Publish(_image, delta.Changes);
+        publish(_image, delta.Changes);
     }
 
-    public void LeadershipChanged(Leadership leadership) => endpoints.LeaderIs(leadership.LeaderId);
+    public void LeadershipChanged(Leadership leadership) => leadershipChanged(leadership);
 
     public IEnumerable<(IMessage Record, short Version)> SnapshotRecords()
     {

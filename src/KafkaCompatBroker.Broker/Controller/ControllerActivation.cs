@@ -1,0 +1,33 @@
+using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Raft;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Broker.Controller;
+
+/// <summary>Follows the leadership of the quorum: this node's controller, if it has one, is active while the node leads.</summary>
+/// <param name="bootstrap">What the first leader of a cluster writes.</param>
+internal sealed class ControllerActivation(
+    ControllerShell? controller, QuorumEndpoints endpoints, IReadOnlyList<IMessage> bootstrap, int nodeId, ILogger logger)
+{
+    public void LeadershipChanged(Leadership leadership)
+    {
+        controller?.Deactivate();
+        endpoints.LeaderIs(leadership.LeaderId);
+        if (controller is not null && leadership.LeaderId == nodeId) _ = ActivateAsync(controller, leadership.Epoch);
+    }
+
+    private async Task ActivateAsync(ControllerShell leading, int epoch)
+    {
+        try
+        {
+            await leading.ActivateAsync(epoch, bootstrap).ConfigureAwait(false);
+            BrokerLog.ControllerActive(logger, nodeId, epoch);
+        }
+        catch (NotLeaderException cause)
+        {
+            // The next leader, which may be this node again, activates itself.
+            BrokerLog.ActivationFailed(logger, nodeId, epoch, cause.Message);
+        }
+    }
+}
