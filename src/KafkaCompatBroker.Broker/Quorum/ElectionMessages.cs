@@ -12,31 +12,25 @@ internal static class ElectionMessages
 {
     private const int AnyVoter = -1;
 
-    public static VoteRequest ToWire(RaftVoteRequest request, string clusterId) => new()
+    public static VoteRequest ToWire(RaftVoteRequest request, string clusterId)
     {
-        ClusterId = clusterId,
-        VoterId = request.Voter?.Id ?? AnyVoter,
-        Topics =
-        [
-            new VoteRequest.TopicData
-            {
-                TopicName = TopicName.ClusterMetadata,
-                Partitions =
-                [
-                    new VoteRequest.PartitionData
-                    {
-                        ReplicaEpoch = request.Epoch,
-                        ReplicaId = request.Candidate.Id,
-                        ReplicaDirectoryId = VoterRecords.ToUuid(request.Candidate.DirectoryId),
-                        VoterDirectoryId = VoterRecords.ToUuid(request.Voter?.DirectoryId ?? DirectoryId.Zero),
-                        LastOffsetEpoch = request.LastLog.Epoch,
-                        LastOffset = request.LastLog.Offset,
-                        PreVote = request.PreVote,
-                    },
-                ],
-            },
-        ],
-    };
+        VoteRequest.PartitionData partition = new()
+        {
+            ReplicaEpoch = request.Epoch,
+            ReplicaId = request.Candidate.Id,
+            ReplicaDirectoryId = VoterRecords.ToUuid(request.Candidate.DirectoryId),
+            VoterDirectoryId = VoterRecords.ToUuid(request.Voter?.DirectoryId ?? DirectoryId.Zero),
+            LastOffsetEpoch = request.LastLog.Epoch,
+            LastOffset = request.LastLog.Offset,
+            PreVote = request.PreVote,
+        };
+        return new()
+        {
+            ClusterId = clusterId,
+            VoterId = request.Voter?.Id ?? AnyVoter,
+            Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [partition] }],
+        };
+    }
 
     public static RaftVoteRequest? FromWire(VoteRequest request, long correlationId, int localId) =>
         request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 } partition] }]
@@ -51,26 +45,17 @@ internal static class ElectionMessages
                 partition.PreVote)
             : null;
 
-    public static VoteResponse ToWire(RaftVoteResponse response) => new()
+    public static VoteResponse ToWire(RaftVoteResponse response)
     {
-        Topics =
-        [
-            new VoteResponse.TopicData
-            {
-                TopicName = TopicName.ClusterMetadata,
-                Partitions =
-                [
-                    new VoteResponse.PartitionData
-                    {
-                        ErrorCode = RaftErrors.ToWire(response.Error),
-                        LeaderId = response.LeaderId,
-                        LeaderEpoch = response.Epoch,
-                        VoteGranted = response.Granted,
-                    },
-                ],
-            },
-        ],
-    };
+        VoteResponse.PartitionData partition = new()
+        {
+            ErrorCode = RaftErrors.ToWire(response.Error),
+            LeaderId = response.LeaderId,
+            LeaderEpoch = response.Epoch,
+            VoteGranted = response.Granted,
+        };
+        return new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [partition] }] };
+    }
 
     public static RaftVoteResponse? FromWire(VoteResponse response, RaftVoteRequest request) =>
         response is { ErrorCode: ErrorCode.None, Topics: [{ Partitions: [var partition] }] }
@@ -80,30 +65,23 @@ internal static class ElectionMessages
             : null;
 
     public static BeginQuorumEpochRequest ToWire(
-        RaftBeginQuorumEpochRequest request, string clusterId, IReadOnlyList<VoterEndpoint> leader) => new()
+        RaftBeginQuorumEpochRequest request, string clusterId, IReadOnlyList<VoterEndpoint> leader)
+    {
+        BeginQuorumEpochRequest.PartitionData partition = new()
+        {
+            VoterDirectoryId = VoterRecords.ToUuid(request.Voter?.DirectoryId ?? DirectoryId.Zero),
+            LeaderId = request.Source,
+            LeaderEpoch = request.Epoch,
+        };
+        return new()
         {
             ClusterId = clusterId,
             VoterId = request.Voter?.Id ?? AnyVoter,
-            Topics =
-        [
-            new BeginQuorumEpochRequest.TopicData
-            {
-                TopicName = TopicName.ClusterMetadata,
-                Partitions =
-                [
-                    new BeginQuorumEpochRequest.PartitionData
-                    {
-                        VoterDirectoryId = VoterRecords.ToUuid(request.Voter?.DirectoryId ?? DirectoryId.Zero),
-                        LeaderId = request.Source,
-                        LeaderEpoch = request.Epoch,
-                    },
-                ],
-            },
-        ],
-            LeaderEndpoints =
-            [.. leader.Select(static one =>
+            Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [partition] }],
+            LeaderEndpoints = [.. leader.Select(static one =>
                 new BeginQuorumEpochRequest.LeaderEndpoint { Name = one.Listener, Host = one.Host, Port = (ushort)one.Port })],
         };
+    }
 
     public static RaftBeginQuorumEpochRequest? FromWire(BeginQuorumEpochRequest request, long correlationId, int localId) =>
         request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 } partition] }]
@@ -111,21 +89,16 @@ internal static class ElectionMessages
                 correlationId, partition.LeaderId, localId, partition.LeaderEpoch, Meant(request.VoterId, partition.VoterDirectoryId))
             : null;
 
-    public static BeginQuorumEpochResponse ToWire(RaftBeginQuorumEpochResponse response) => new()
+    public static BeginQuorumEpochResponse ToWire(RaftBeginQuorumEpochResponse response)
     {
-        Topics =
-        [
-            new BeginQuorumEpochResponse.TopicData
-            {
-                TopicName = TopicName.ClusterMetadata,
-                Partitions =
-                    [new BeginQuorumEpochResponse.PartitionData
-                    {
-                        ErrorCode = RaftErrors.ToWire(response.Error), LeaderId = response.LeaderId, LeaderEpoch = response.Epoch,
-                    }],
-            },
-        ],
-    };
+        BeginQuorumEpochResponse.PartitionData partition = new()
+        {
+            ErrorCode = RaftErrors.ToWire(response.Error),
+            LeaderId = response.LeaderId,
+            LeaderEpoch = response.Epoch,
+        };
+        return new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [partition] }] };
+    }
 
     public static RaftBeginQuorumEpochResponse? FromWire(BeginQuorumEpochResponse response, RaftBeginQuorumEpochRequest request) =>
         response is { ErrorCode: ErrorCode.None, Topics: [{ Partitions: [var partition] }] }
@@ -135,58 +108,46 @@ internal static class ElectionMessages
             : null;
 
     public static EndQuorumEpochRequest ToWire(
-        RaftEndQuorumEpochRequest request, string clusterId, IReadOnlyList<VoterEndpoint> leader) => new()
+        RaftEndQuorumEpochRequest request, string clusterId, IReadOnlyList<VoterEndpoint> leader)
+    {
+        EndQuorumEpochRequest.PartitionData partition = new()
+        {
+            LeaderId = request.Source,
+            LeaderEpoch = request.Epoch,
+            PreferredSuccessors = [.. request.PreferredSuccessors.Select(static one => one.Id)],
+            PreferredCandidates =
+            [
+                .. request.PreferredSuccessors.Select(static one => new EndQuorumEpochRequest.ReplicaInfo
+                {
+                    CandidateId = one.Id,
+                    CandidateDirectoryId = VoterRecords.ToUuid(one.DirectoryId),
+                }),
+            ],
+        };
+        return new()
         {
             ClusterId = clusterId,
-            Topics =
-        [
-            new EndQuorumEpochRequest.TopicData
-            {
-                TopicName = TopicName.ClusterMetadata,
-                Partitions =
-                [
-                    new EndQuorumEpochRequest.PartitionData
-                    {
-                        LeaderId = request.Source,
-                        LeaderEpoch = request.Epoch,
-                        PreferredSuccessors = [.. request.PreferredSuccessors.Select(static one => one.Id)],
-                        PreferredCandidates =
-                        [
-                            .. request.PreferredSuccessors.Select(static one => new EndQuorumEpochRequest.ReplicaInfo
-                            {
-                                CandidateId = one.Id,
-                                CandidateDirectoryId = VoterRecords.ToUuid(one.DirectoryId),
-                            }),
-                        ],
-                    },
-                ],
-            },
-        ],
-            LeaderEndpoints =
-            [.. leader.Select(static one =>
+            Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [partition] }],
+            LeaderEndpoints = [.. leader.Select(static one =>
                 new EndQuorumEpochRequest.LeaderEndpoint { Name = one.Listener, Host = one.Host, Port = (ushort)one.Port })],
         };
+    }
 
     public static RaftEndQuorumEpochRequest? FromWire(EndQuorumEpochRequest request, long correlationId, int localId) =>
         request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 } partition] }]
             ? new RaftEndQuorumEpochRequest(correlationId, partition.LeaderId, localId, partition.LeaderEpoch, Successors(partition))
             : null;
 
-    public static EndQuorumEpochResponse ToWire(RaftEndQuorumEpochResponse response) => new()
+    public static EndQuorumEpochResponse ToWire(RaftEndQuorumEpochResponse response)
     {
-        Topics =
-        [
-            new EndQuorumEpochResponse.TopicData
-            {
-                TopicName = TopicName.ClusterMetadata,
-                Partitions =
-                    [new EndQuorumEpochResponse.PartitionData
-                    {
-                        ErrorCode = RaftErrors.ToWire(response.Error), LeaderId = response.LeaderId, LeaderEpoch = response.Epoch,
-                    }],
-            },
-        ],
-    };
+        EndQuorumEpochResponse.PartitionData partition = new()
+        {
+            ErrorCode = RaftErrors.ToWire(response.Error),
+            LeaderId = response.LeaderId,
+            LeaderEpoch = response.Epoch,
+        };
+        return new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [partition] }] };
+    }
 
     public static RaftEndQuorumEpochResponse? FromWire(EndQuorumEpochResponse response, RaftEndQuorumEpochRequest request) =>
         response is { ErrorCode: ErrorCode.None, Topics: [{ Partitions: [var partition] }] }

@@ -52,36 +52,25 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     }
 
     /// <summary>What the core is told when no answer came.</summary>
-    internal static RaftResponse Unanswered(RaftMessage request) => request switch
+    internal static RaftResponse Unanswered(RaftMessage request)
     {
-        RaftFetchRequest =>
-            new RaftFetchResponse(
-                request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader),
-        RaftFetchSnapshotRequest =>
-            new RaftFetchSnapshotResponse(
-                request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader),
-        RaftVoteRequest =>
-            new RaftVoteResponse(
-                request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader, false),
-        RaftBeginQuorumEpochRequest =>
-            new RaftBeginQuorumEpochResponse(
-                request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader),
-        RaftEndQuorumEpochRequest =>
-            new RaftEndQuorumEpochResponse(
-                request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader),
-        AddVoterRequest =>
-            new AddVoterResponse(
-                request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader),
-        RemoveVoterRequest =>
-            new RemoveVoterResponse(
-                request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader),
-        UpdateVoterRequest =>
-            new UpdateVoterResponse(
-                request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, QuorumStateRecord.NoLeader),
-        KRaftVersionRequest =>
-            new KRaftVersionResponse(request.CorrelationId, request.Destination, request.Source, RaftError.Disconnected, 0, 0),
-        _ => throw new ArgumentException($"{request.GetType().Name} is no request.", nameof(request)),
-    };
+        const RaftError Error = RaftError.Disconnected;
+        const int NoLeader = QuorumStateRecord.NoLeader;
+        (long id, int asking, int silent) = request;
+        return request switch
+        {
+            RaftFetchRequest => new RaftFetchResponse(id, silent, asking, Error, 0, NoLeader),
+            RaftFetchSnapshotRequest => new RaftFetchSnapshotResponse(id, silent, asking, Error, 0, NoLeader),
+            RaftVoteRequest => new RaftVoteResponse(id, silent, asking, Error, 0, NoLeader, false),
+            RaftBeginQuorumEpochRequest => new RaftBeginQuorumEpochResponse(id, silent, asking, Error, 0, NoLeader),
+            RaftEndQuorumEpochRequest => new RaftEndQuorumEpochResponse(id, silent, asking, Error, 0, NoLeader),
+            AddVoterRequest => new AddVoterResponse(id, silent, asking, Error, 0, NoLeader),
+            RemoveVoterRequest => new RemoveVoterResponse(id, silent, asking, Error, 0, NoLeader),
+            UpdateVoterRequest => new UpdateVoterResponse(id, silent, asking, Error, 0, NoLeader),
+            KRaftVersionRequest => new KRaftVersionResponse(id, silent, asking, Error, 0, 0),
+            _ => throw new ArgumentException($"{request.GetType().Name} is no request.", nameof(request)),
+        };
+    }
 
     private DnsEndPoint? Named(RaftMessage request) => request is KRaftVersionRequest asked ? Endpoints.Choose(asked.Endpoints) : null;
 

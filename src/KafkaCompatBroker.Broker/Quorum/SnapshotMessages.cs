@@ -7,33 +7,23 @@ namespace KafkaCompatBroker.Broker.Quorum;
 /// <summary>FetchSnapshot between the wire and the Raft core (KIP-630).</summary>
 internal static class SnapshotMessages
 {
-    public static FetchSnapshotRequest ToWire(RaftFetchSnapshotRequest request, string clusterId, int bytesMax) => new()
+    public static FetchSnapshotRequest ToWire(RaftFetchSnapshotRequest request, string clusterId, int bytesMax)
     {
-        ClusterId = clusterId,
-        ReplicaId = request.Replica.Id,
-        MaxBytes = bytesMax,
-        Topics =
-        [
-            new FetchSnapshotRequest.TopicSnapshot
-            {
-                Name = TopicName.ClusterMetadata,
-                Partitions =
-                [
-                    new FetchSnapshotRequest.PartitionSnapshot
-                    {
-                        CurrentLeaderEpoch = request.Epoch,
-                        SnapshotId =
-                            new FetchSnapshotRequest.SnapshotIdData
-                            {
-                                EndOffset = request.Snapshot.Offset, Epoch = request.Snapshot.Epoch,
-                            },
-                        Position = request.Position,
-                        ReplicaDirectoryId = VoterRecords.ToUuid(request.Replica.DirectoryId),
-                    },
-                ],
-            },
-        ],
-    };
+        FetchSnapshotRequest.PartitionSnapshot partition = new()
+        {
+            CurrentLeaderEpoch = request.Epoch,
+            SnapshotId = new() { EndOffset = request.Snapshot.Offset, Epoch = request.Snapshot.Epoch },
+            Position = request.Position,
+            ReplicaDirectoryId = VoterRecords.ToUuid(request.Replica.DirectoryId),
+        };
+        return new()
+        {
+            ClusterId = clusterId,
+            ReplicaId = request.Replica.Id,
+            MaxBytes = bytesMax,
+            Topics = [new() { Name = TopicName.ClusterMetadata, Partitions = [partition] }],
+        };
+    }
 
     /// <summary>Null when it asks for anything but the metadata log.</summary>
     public static RaftFetchSnapshotRequest? FromWire(FetchSnapshotRequest request, long correlationId, int localId) =>
@@ -48,33 +38,19 @@ internal static class SnapshotMessages
                 partition.Position)
             : null;
 
-    public static FetchSnapshotResponse ToWire(RaftFetchSnapshotResponse response) => new()
+    public static FetchSnapshotResponse ToWire(RaftFetchSnapshotResponse response)
     {
-        Topics =
-        [
-            new FetchSnapshotResponse.TopicSnapshot
-            {
-                Name = TopicName.ClusterMetadata,
-                Partitions =
-                [
-                    new FetchSnapshotResponse.PartitionSnapshot
-                    {
-                        ErrorCode = RaftErrors.ToWire(response.Error),
-                        SnapshotId =
-                            new FetchSnapshotResponse.SnapshotIdData
-                            {
-                                EndOffset = response.Snapshot.Offset, Epoch = response.Snapshot.Epoch,
-                            },
-                        CurrentLeader =
-                            new FetchSnapshotResponse.LeaderIdAndEpoch { LeaderId = response.LeaderId, LeaderEpoch = response.Epoch },
-                        Size = response.Size,
-                        Position = response.Position,
-                        UnalignedRecords = response.Bytes,
-                    },
-                ],
-            },
-        ],
-    };
+        FetchSnapshotResponse.PartitionSnapshot partition = new()
+        {
+            ErrorCode = RaftErrors.ToWire(response.Error),
+            SnapshotId = new() { EndOffset = response.Snapshot.Offset, Epoch = response.Snapshot.Epoch },
+            CurrentLeader = new() { LeaderId = response.LeaderId, LeaderEpoch = response.Epoch },
+            Size = response.Size,
+            Position = response.Position,
+            UnalignedRecords = response.Bytes,
+        };
+        return new() { Topics = [new() { Name = TopicName.ClusterMetadata, Partitions = [partition] }] };
+    }
 
     /// <summary>Null when the answer is about another cluster or another partition.</summary>
     public static RaftFetchSnapshotResponse? FromWire(FetchSnapshotResponse response, RaftFetchSnapshotRequest request) =>

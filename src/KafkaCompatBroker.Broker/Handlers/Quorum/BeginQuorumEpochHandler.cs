@@ -17,38 +17,25 @@ public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster
 {
     private const short FirstVersionWithEndpoints = 1;
 
+    private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
     public async ValueTask<BeginQuorumEpochResponse> HandleAsync(
         RequestContext context, BeginQuorumEpochRequest request, CancellationToken token)
     {
-        if (request.ClusterId is { } clusterId && clusterId != cluster.ClusterId)
-            return new BeginQuorumEpochResponse { ErrorCode = ErrorCode.InconsistentClusterId };
-        if (ElectionMessages.FromWire(request, 0, cluster.NodeId) is not { } asked)
-            return new BeginQuorumEpochResponse { ErrorCode = ErrorCode.InvalidRequest };
-        try
+        RaftBeginQuorumEpochRequest? asked = ElectionMessages.FromWire(request, 0, cluster.NodeId);
+        var (answer, leader, error) = await _quorum.AskAsync<RaftBeginQuorumEpochResponse>(request.ClusterId, asked, token)
+            .ConfigureAwait(false);
+        if (answer is null) return new() { ErrorCode = error };
+        if (answer.Error == RaftError.None)
         {
-            var answer = (RaftBeginQuorumEpochResponse)await log.AskAsync(id => asked with { CorrelationId = id }).WaitAsync(token)
-                .ConfigureAwait(false);
-            if (answer.Error == RaftError.None)
-            {
-                endpoints.Learn(
-                    asked.Source, [.. request.LeaderEndpoints.Select(static one => new VoterEndpoint(one.Name, one.Host, one.Port))]);
-            }
-
-            BeginQuorumEpochResponse response = ElectionMessages.ToWire(answer);
-            if (context.ApiVersion >= FirstVersionWithEndpoints && endpoints.Find(answer.LeaderId) is { } leader)
-            {
-                response.NodeEndpoints =
-                    [new BeginQuorumEpochResponse.NodeEndpoint
-                    {
-                        NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port,
-                    }];
-            }
-
-            return response;
+            endpoints.Learn(
+                asked!.Source, [.. request.LeaderEndpoints.Select(static one => new VoterEndpoint(one.Name, one.Host, one.Port))]);
+            leader = endpoints.Find(answer.LeaderId);
         }
-        catch (NotLeaderException)
-        {
-            return new BeginQuorumEpochResponse { ErrorCode = ErrorCode.BrokerNotAvailable };
-        }
+
+        BeginQuorumEpochResponse response = ElectionMessages.ToWire(answer);
+        if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
+            response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+        return response;
     }
 }

@@ -17,29 +17,18 @@ public sealed class EndQuorumEpochHandler(MetadataLog log, ClusterView cluster, 
 {
     private const short FirstVersionWithEndpoints = 1;
 
+    private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
     public async ValueTask<EndQuorumEpochResponse> HandleAsync(
         RequestContext context, EndQuorumEpochRequest request, CancellationToken token)
     {
-        if (request.ClusterId is { } clusterId && clusterId != cluster.ClusterId)
-            return new EndQuorumEpochResponse { ErrorCode = ErrorCode.InconsistentClusterId };
-        if (ElectionMessages.FromWire(request, 0, cluster.NodeId) is not { } asked)
-            return new EndQuorumEpochResponse { ErrorCode = ErrorCode.InvalidRequest };
-        try
-        {
-            var answer = (RaftEndQuorumEpochResponse)await log.AskAsync(id => asked with { CorrelationId = id }).WaitAsync(token)
-                .ConfigureAwait(false);
-            EndQuorumEpochResponse response = ElectionMessages.ToWire(answer);
-            if (context.ApiVersion >= FirstVersionWithEndpoints && endpoints.Find(answer.LeaderId) is { } leader)
-            {
-                response.NodeEndpoints =
-                    [new EndQuorumEpochResponse.NodeEndpoint { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
-            }
-
-            return response;
-        }
-        catch (NotLeaderException)
-        {
-            return new EndQuorumEpochResponse { ErrorCode = ErrorCode.BrokerNotAvailable };
-        }
+        RaftEndQuorumEpochRequest? asked = ElectionMessages.FromWire(request, 0, cluster.NodeId);
+        var (answer, leader, error) = await _quorum.AskAsync<RaftEndQuorumEpochResponse>(request.ClusterId, asked, token)
+            .ConfigureAwait(false);
+        if (answer is null) return new() { ErrorCode = error };
+        EndQuorumEpochResponse response = ElectionMessages.ToWire(answer);
+        if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
+            response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+        return response;
     }
 }

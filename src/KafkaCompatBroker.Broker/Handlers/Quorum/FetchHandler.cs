@@ -17,29 +17,18 @@ public sealed class FetchHandler(MetadataLog log, ClusterView cluster, QuorumEnd
 {
     private const short FirstVersionWithEndpoints = 16;
 
+    private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
     public async ValueTask<FetchResponse> HandleAsync(RequestContext context, FetchRequest request, CancellationToken token)
     {
         context.Quota?.ExemptTime();
-        if (request.ClusterId is { } clusterId && clusterId != cluster.ClusterId)
-            return new FetchResponse { ErrorCode = ErrorCode.InconsistentClusterId };
-        if (FetchMessages.FromWire(request, context.ApiVersion, 0, cluster.NodeId) is not { } fetch)
-            return new FetchResponse { ErrorCode = ErrorCode.InvalidRequest };
-        try
-        {
-            var answer = (RaftFetchResponse)await log.AskAsync(id => fetch with { CorrelationId = id }, request.MaxBytes).WaitAsync(token)
-                .ConfigureAwait(false);
-            FetchResponse response = FetchMessages.ToWire(answer, log.StartOffset);
-            if (context.ApiVersion >= FirstVersionWithEndpoints && endpoints.Find(answer.LeaderId) is { } leader)
-            {
-                response.NodeEndpoints =
-                    [new FetchResponse.NodeEndpoint { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
-            }
-
-            return response;
-        }
-        catch (NotLeaderException)
-        {
-            return new FetchResponse { ErrorCode = ErrorCode.BrokerNotAvailable };
-        }
+        RaftFetchRequest? asked = FetchMessages.FromWire(request, context.ApiVersion, 0, cluster.NodeId);
+        var (answer, leader, error) = await _quorum.AskAsync<RaftFetchResponse>(request.ClusterId, asked, token, request.MaxBytes)
+            .ConfigureAwait(false);
+        if (answer is null) return new() { ErrorCode = error };
+        FetchResponse response = FetchMessages.ToWire(answer, log.StartOffset);
+        if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
+            response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+        return response;
     }
 }

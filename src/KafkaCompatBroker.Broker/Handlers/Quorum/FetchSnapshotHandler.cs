@@ -16,28 +16,17 @@ public sealed class FetchSnapshotHandler(MetadataLog log, ClusterView cluster, Q
 {
     private const short FirstVersionWithEndpoints = 1;
 
+    private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
     public async ValueTask<FetchSnapshotResponse> HandleAsync(RequestContext context, FetchSnapshotRequest request, CancellationToken token)
     {
-        if (request.ClusterId is { } clusterId && clusterId != cluster.ClusterId)
-            return new FetchSnapshotResponse { ErrorCode = ErrorCode.InconsistentClusterId };
-        if (SnapshotMessages.FromWire(request, 0, cluster.NodeId) is not { } asked)
-            return new FetchSnapshotResponse { ErrorCode = ErrorCode.InvalidRequest };
-        try
-        {
-            var answer = (RaftFetchSnapshotResponse)await log.AskAsync(id => asked with { CorrelationId = id }, request.MaxBytes)
-                .WaitAsync(token).ConfigureAwait(false);
-            FetchSnapshotResponse response = SnapshotMessages.ToWire(answer);
-            if (context.ApiVersion >= FirstVersionWithEndpoints && endpoints.Find(answer.LeaderId) is { } leader)
-            {
-                response.NodeEndpoints =
-                    [new FetchSnapshotResponse.NodeEndpoint { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
-            }
-
-            return response;
-        }
-        catch (NotLeaderException)
-        {
-            return new FetchSnapshotResponse { ErrorCode = ErrorCode.BrokerNotAvailable };
-        }
+        RaftFetchSnapshotRequest? asked = SnapshotMessages.FromWire(request, 0, cluster.NodeId);
+        var (answer, leader, error) = await _quorum.AskAsync<RaftFetchSnapshotResponse>(request.ClusterId, asked, token, request.MaxBytes)
+            .ConfigureAwait(false);
+        if (answer is null) return new() { ErrorCode = error };
+        FetchSnapshotResponse response = SnapshotMessages.ToWire(answer);
+        if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
+            response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+        return response;
     }
 }

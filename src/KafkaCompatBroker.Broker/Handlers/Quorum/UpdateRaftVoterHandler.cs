@@ -13,32 +13,19 @@ namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 public sealed class UpdateRaftVoterHandler(MetadataLog log, ClusterView cluster, QuorumEndpoints endpoints)
     : IRequestHandler<UpdateRaftVoterRequest, UpdateRaftVoterResponse>
 {
+    private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
     public async ValueTask<UpdateRaftVoterResponse> HandleAsync(
         RequestContext context, UpdateRaftVoterRequest request, CancellationToken token)
     {
-        if (request.ClusterId is { } clusterId && clusterId != cluster.ClusterId)
-            return new UpdateRaftVoterResponse { ErrorCode = ErrorCode.InconsistentClusterId };
-        try
+        var (answer, leader, error) = await _quorum.AskAsync<UpdateVoterResponse>(
+            request.ClusterId, VoterMessages.FromWire(request, 0, cluster.NodeId), token).ConfigureAwait(false);
+        if (answer is null) return new() { ErrorCode = error };
+        return new()
         {
-            var answer = (UpdateVoterResponse)await log.AskAsync(asked => VoterMessages.FromWire(request, asked, cluster.NodeId))
-                .WaitAsync(token).ConfigureAwait(false);
-            var leader = endpoints.Find(answer.LeaderId);
-            return new UpdateRaftVoterResponse
-            {
-                ErrorCode = RaftErrors.ToWire(answer.Error),
-                CurrentLeader =
-                    new UpdateRaftVoterResponse.CurrentLeaderData
-                    {
-                        LeaderId = answer.LeaderId,
-                        LeaderEpoch = answer.Epoch,
-                        Host = leader?.Host ?? "",
-                        Port = leader?.Port ?? 0,
-                    },
-            };
-        }
-        catch (NotLeaderException)
-        {
-            return new UpdateRaftVoterResponse { ErrorCode = ErrorCode.BrokerNotAvailable };
-        }
+            ErrorCode = RaftErrors.ToWire(answer.Error),
+            CurrentLeader =
+                new() { LeaderId = answer.LeaderId, LeaderEpoch = answer.Epoch, Host = leader?.Host ?? "", Port = leader?.Port ?? 0 },
+        };
     }
 }

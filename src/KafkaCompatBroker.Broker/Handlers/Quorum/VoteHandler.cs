@@ -16,28 +16,17 @@ public sealed class VoteHandler(MetadataLog log, ClusterView cluster, QuorumEndp
 {
     private const short FirstVersionWithEndpoints = 1;
 
+    private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
     public async ValueTask<VoteResponse> HandleAsync(RequestContext context, VoteRequest request, CancellationToken token)
     {
-        if (request.ClusterId is { } clusterId && clusterId != cluster.ClusterId)
-            return new VoteResponse { ErrorCode = ErrorCode.InconsistentClusterId };
-        if (ElectionMessages.FromWire(request, 0, cluster.NodeId) is not { } asked)
-            return new VoteResponse { ErrorCode = ErrorCode.InvalidRequest };
-        try
-        {
-            var answer = (RaftVoteResponse)await log.AskAsync(id => asked with { CorrelationId = id }).WaitAsync(token)
-                .ConfigureAwait(false);
-            VoteResponse response = ElectionMessages.ToWire(answer);
-            if (context.ApiVersion >= FirstVersionWithEndpoints && endpoints.Find(answer.LeaderId) is { } leader)
-            {
-                response.NodeEndpoints =
-                    [new VoteResponse.NodeEndpoint { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
-            }
-
-            return response;
-        }
-        catch (NotLeaderException)
-        {
-            return new VoteResponse { ErrorCode = ErrorCode.BrokerNotAvailable };
-        }
+        RaftVoteRequest? asked = ElectionMessages.FromWire(request, 0, cluster.NodeId);
+        var (answer, leader, error) = await _quorum.AskAsync<RaftVoteResponse>(request.ClusterId, asked, token)
+            .ConfigureAwait(false);
+        if (answer is null) return new() { ErrorCode = error };
+        VoteResponse response = ElectionMessages.ToWire(answer);
+        if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
+            response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+        return response;
     }
 }
