@@ -12,65 +12,56 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
 
     /// <summary>From this version on producers know the errors of consumer groups.</summary>
     private const short FirstTransactionalVersionWithEpochs = 6;
+
     public void Commit(ShardStep step, GroupClient client, OffsetCommitRequest request, Reply<OffsetCommitResponse> reply)
     {
-        ErrorCode error = CheckCommit(client, request);
+        Committer who = new(request.GroupId, request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch);
+        ErrorCode error = Check(client, who, isTransactional: false, request.Topics.SelectMany(
+            static topic => topic.Partitions, static (topic, one) => (topic.TopicId, new TopicPartition(topic.Name, one.PartitionIndex))));
         if (error == ErrorCode.None && table.TryFind(request.GroupId, out Group? group)) group.OffsetsCommitted(step, request.MemberId);
 
         long expireTimestampMs = request.RetentionTimeMs < 0 ? -1 : step.WallClockMs + request.RetentionTimeMs;
-        var response = new OffsetCommitResponse { Topics = new OffsetCommitResponse.OffsetCommitResponseTopic[request.Topics.Length] };
-        for (int i = 0; i < request.Topics.Length; i++)
+        step.Answer(reply, new OffsetCommitResponse
         {
-            OffsetCommitRequest.OffsetCommitRequestTopic topic = request.Topics[i];
-            response.Topics[i] = new OffsetCommitResponse.OffsetCommitResponseTopic
+            Topics = Array.ConvertAll(request.Topics, topic => new OffsetCommitResponse.OffsetCommitResponseTopic
             {
                 Name = topic.Name,
                 TopicId = topic.TopicId,
-                Partitions = [.. topic.Partitions.Select(partition => new OffsetCommitResponse.OffsetCommitResponsePartition
+                Partitions = Array.ConvertAll(topic.Partitions, one => new OffsetCommitResponse.OffsetCommitResponsePartition
                 {
-                    PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = error != ErrorCode.None ? error
-                        : Write(step, request.GroupId, new TopicPartition(topic.Name, partition.PartitionIndex), new OffsetCommitValue
-                    {
-                        Offset = partition.CommittedOffset,
-                        LeaderEpoch = partition.CommittedLeaderEpoch,
-                        Metadata = partition.CommittedMetadata ?? "",
-                        CommitTimestamp = step.WallClockMs,
-                        ExpireTimestamp = expireTimestampMs,
-                        TopicId = IdOf(topic.TopicId, topic.Name),
-                    }),
-                })],
-            };
-        }
-
-        step.Answer(reply, response);
+                    PartitionIndex = one.PartitionIndex,
+                    ErrorCode = error != ErrorCode.None ? error : Write(
+                        step, request.GroupId, topic.TopicId, new(topic.Name, one.PartitionIndex),
+                        new(one.CommittedOffset, one.CommittedLeaderEpoch, one.CommittedMetadata ?? "", expireTimestampMs)),
+                }),
+            }),
+        });
     }
 
     public void CommitInTransaction(
         ShardStep step, GroupClient client, TxnOffsetCommitRequest request, Reply<TxnOffsetCommitResponse> reply)
     {
-        ErrorCode error = CheckCommitInTransaction(client, request);
+        Committer who = new(request.GroupId, request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch);
+        ErrorCode error = Check(client, who, isTransactional: true, request.Topics.SelectMany(
+            static topic => topic.Partitions, static (topic, one) => (topic.TopicId, new TopicPartition(topic.Name, one.PartitionIndex))));
+        if (error == ErrorCode.StaleMemberEpoch && client.ApiVersion < FirstTransactionalVersionWithEpochs)
+            error = ErrorCode.IllegalGeneration;
+
         step.BelongTo(request.ProducerId, request.ProducerEpoch);
         step.Answer(reply, new TxnOffsetCommitResponse
         {
-            Topics = [.. request.Topics.Select(topic => new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic
+            Topics = Array.ConvertAll(request.Topics, topic => new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic
             {
                 Name = topic.Name,
                 TopicId = topic.TopicId,
-                Partitions = [.. topic.Partitions.Select(partition => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
+                Partitions = Array.ConvertAll(topic.Partitions, one => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
                 {
-                    PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = error != ErrorCode.None ? error
-                        : Write(step, request.GroupId, new TopicPartition(topic.Name, partition.PartitionIndex), new OffsetCommitValue
-                    {
-                        Offset = partition.CommittedOffset,
-                        LeaderEpoch = partition.CommittedLeaderEpoch,
-                        Metadata = partition.CommittedMetadata ?? "",
-                        CommitTimestamp = step.WallClockMs,
-                        TopicId = IdOf(topic.TopicId, topic.Name),
-                    }),
-                })],
-            })],
+                    PartitionIndex = one.PartitionIndex,
+                    ErrorCode = error != ErrorCode.None ? error : Write(
+                        step, request.GroupId, topic.TopicId, new(topic.Name, one.PartitionIndex),
+                        new(one.CommittedOffset, one.CommittedLeaderEpoch, one.CommittedMetadata ?? "")),
+                }),
+            }),
         });
     }
 
@@ -103,64 +94,39 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
         });
     }
 
-    private ErrorCode CheckCommit(GroupClient client, OffsetCommitRequest request)
+    private ErrorCode Check(GroupClient client, Committer who, bool isTransactional, IEnumerable<(Uuid, TopicPartition)> partitions)
     {
-        if (!table.TryFind(request.GroupId, out Group? group))
+        if (!table.TryFind(who.GroupId, out Group? group))
         {
             // Whoever is no member may commit to a group that does not exist; it comes to be with its first offset.
-            if (request.GenerationIdOrMemberEpoch < 0) return ErrorCode.None;
-            return client.ApiVersion >= FirstVersionWithGroupNotFound ? ErrorCode.GroupIdNotFound : ErrorCode.IllegalGeneration;
+            if (who.Epoch < 0) return ErrorCode.None;
+            return client.ApiVersion >= (isTransactional ? FirstTransactionalVersionWithEpochs : FirstVersionWithGroupNotFound)
+                ? ErrorCode.GroupIdNotFound : ErrorCode.IllegalGeneration;
         }
 
-        ErrorCode error = group.CheckOffsetCommit(
-            request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch, isTransactional: false, client.ApiVersion);
-        if (error != ErrorCode.None) return error;
-        foreach (OffsetCommitRequest.OffsetCommitRequestTopic topic in request.Topics)
+        ErrorCode error = group.CheckOffsetCommit(who.MemberId, who.InstanceId, who.Epoch, isTransactional, client.ApiVersion);
+        foreach ((Uuid topicId, TopicPartition partition) in partitions)
         {
-            foreach (OffsetCommitRequest.OffsetCommitRequestPartition partition in topic.Partitions)
-            {
-                error = group.CheckOffsetCommitOf(
-                    request.MemberId, request.GenerationIdOrMemberEpoch, topic.TopicId,
-                    new TopicPartition(topic.Name, partition.PartitionIndex));
-                if (error != ErrorCode.None) return error;
-            }
+            if (error != ErrorCode.None) break;
+            error = group.CheckOffsetCommitOf(who.MemberId, who.Epoch, topicId, partition);
         }
 
-        return ErrorCode.None;
+        return error;
     }
 
-    private ErrorCode CheckCommitInTransaction(GroupClient client, TxnOffsetCommitRequest request)
+    private ErrorCode Write(ShardStep step, string groupId, Uuid topicId, TopicPartition partition, Position position)
     {
-        bool knowsEpochs = client.ApiVersion >= FirstTransactionalVersionWithEpochs;
-        if (!table.TryFind(request.GroupId, out Group? group))
+        if (position.Metadata.Length > table.Settings.OffsetMetadataMaxBytes) return ErrorCode.OffsetMetadataTooLarge;
+        step.Write(OffsetRecords.Commit(groupId, partition, new OffsetCommitValue
         {
-            return request.GenerationIdOrMemberEpoch < 0 ? ErrorCode.None
-                : knowsEpochs ? ErrorCode.GroupIdNotFound : ErrorCode.IllegalGeneration;
-        }
-
-        ErrorCode error = group.CheckOffsetCommit(
-            request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch, isTransactional: true, client.ApiVersion);
-        foreach (TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic topic in request.Topics)
-        {
-            foreach (TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition partition in topic.Partitions)
-            {
-                if (error != ErrorCode.None) break;
-                error = group.CheckOffsetCommitOf(
-                    request.MemberId, request.GenerationIdOrMemberEpoch, topic.TopicId,
-                    new TopicPartition(topic.Name, partition.PartitionIndex));
-            }
-        }
-
-        return error == ErrorCode.StaleMemberEpoch && !knowsEpochs ? ErrorCode.IllegalGeneration : error;
-    }
-
-    // Who names the topic means the one of now: offsets must not pass to a later one of that name.
-    private Uuid IdOf(Uuid given, string name) => given != Uuid.Zero ? given : table.Image.Topic(name)?.Id ?? Uuid.Zero;
-
-    private ErrorCode Write(ShardStep step, string groupId, TopicPartition partition, OffsetCommitValue value)
-    {
-        if (value.Metadata.Length > table.Settings.OffsetMetadataMaxBytes) return ErrorCode.OffsetMetadataTooLarge;
-        step.Write(OffsetRecords.Commit(groupId, partition, value));
+            Offset = position.Offset,
+            LeaderEpoch = position.LeaderEpoch,
+            Metadata = position.Metadata,
+            CommitTimestamp = step.WallClockMs,
+            ExpireTimestamp = position.ExpireTimestampMs,
+            // Who names the topic means the one of now: offsets must not pass to a later one of that name.
+            TopicId = topicId != Uuid.Zero ? topicId : table.Image.Topic(partition.Topic)?.Id ?? Uuid.Zero,
+        }));
         return ErrorCode.None;
     }
 
@@ -171,4 +137,8 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
         if (exists) step.Write(OffsetRecords.Tombstone(group.GroupId, partition));
         return ErrorCode.None;
     }
+
+    private readonly record struct Committer(string GroupId, string MemberId, string? InstanceId, int Epoch);
+
+    private readonly record struct Position(long Offset, int LeaderEpoch, string Metadata, long ExpireTimestampMs = -1);
 }
