@@ -14,7 +14,7 @@ internal static class JsonEmitter
         code.Line("writer.WriteStartObject();");
         foreach (FieldSpec field in item.Fields)
         {
-            code.Under(field.IsTagged ? WriterEmitter.TagCondition(field, scope) : scope.Within(field.Versions));
+            code.Under(field.IsTagged ? TaggedFields.Condition(field, scope) : scope.Within(field.Versions));
             EmitField(code, field);
         }
 

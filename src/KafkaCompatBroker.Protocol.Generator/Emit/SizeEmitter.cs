@@ -90,17 +90,12 @@ internal static class SizeEmitter
             return;
         }
 
-        VersionScope flexibleScope = scope.Narrow(scope.FlexibleVersions);
         code.Line("int tags = 0;");
-        foreach (FieldSpec field in tagged)
+        TaggedFields.WhenSent(code, tagged, scope, (field, fieldScope) =>
         {
-            code.Open($"if ({WriterEmitter.TagCondition(field, flexibleScope)})");
             code.Line("tags++;");
-            code.Line($"size += WireSize.TaggedField({field.Tag}, {Expression(field, flexibleScope.Narrow(field.Versions))});");
-            code.Close();
-            code.Line();
-        }
-
+            code.Line($"size += WireSize.TaggedField({field.Tag}, {Expression(field, fieldScope)});");
+        });
         code.Line("size += WireSize.UnsignedVarint(tags);");
     }
 }

@@ -49,13 +49,6 @@ internal static class WriterEmitter
         code.Close();
     }
 
-    public static string TagCondition(FieldSpec field, VersionScope scope)
-    {
-        string version = scope.Within(field.Versions);
-        string differs = FieldDefaults.Differs(field);
-        return version.Length > 0 ? $"{version} && {differs}" : differs;
-    }
-
     private static void EmitField(CodeWriter code, MessageSpec message, StructSpec item, FieldSpec field, VersionScope scope)
     {
         string nullWhen = field.IsNullable ? scope.Within(field.Nullable) : "";
@@ -108,26 +101,14 @@ internal static class WriterEmitter
             return;
         }
 
-        VersionScope flexibleScope = scope.Narrow(scope.FlexibleVersions);
         code.Line("int tags = 0;");
-        foreach (FieldSpec field in tagged)
-        {
-            code.Open($"if ({TagCondition(field, flexibleScope)})");
-            code.Line("tags++;");
-            code.Close();
-            code.Line();
-        }
-
+        TaggedFields.WhenSent(code, tagged, scope, (_, _) => code.Line("tags++;"));
         code.Line("buffer.WriteUnsignedVarint((uint)tags);");
-        foreach (FieldSpec field in tagged)
+        TaggedFields.WhenSent(code, tagged, scope, (field, fieldScope) =>
         {
-            VersionScope fieldScope = flexibleScope.Narrow(field.Versions);
-            code.Open($"if ({TagCondition(field, flexibleScope)})");
             code.Line($"buffer.WriteTag({field.Tag}, {SizeEmitter.Expression(field, fieldScope)});");
             EmitField(code, message, item, field, fieldScope);
-            code.Close();
-            code.Line();
-        }
+        });
     }
 
     private static string Path(MessageSpec message, StructSpec item, FieldSpec field) =>
