@@ -1,6 +1,7 @@
 using System.Reflection;
 using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools;
 
 namespace KafkaCompatBroker.Host;

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Storage.Checkpoints;
 
 namespace KafkaCompatBroker.Host.Configuration;
 

@@ -1,4 +1,5 @@
 using System.Collections;
+using KafkaCompatBroker.Storage.Checkpoints;
 
 namespace KafkaCompatBroker.Host.Configuration;
 

@@ -28,7 +28,7 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid? Director
             return null;
         }
 
-        Dictionary<string, string> values = JavaProperties.Parse(Encoding.UTF8.GetString(content));
+        Dictionary<string, string> values = Parse(content, path);
         string version = Required(values, VersionKey, path);
         if (version != "1")
         {
@@ -53,18 +53,25 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid? Director
 
     public void Write(IFileStore store, DateTimeOffset writtenAt)
     {
-        var values = new List<KeyValuePair<string, string>>
-        {
-            new(NodeIdKey, NodeId.ToString(CultureInfo.InvariantCulture)),
-            new(VersionKey, "1"),
-            new(ClusterIdKey, ClusterId),
-        };
-        if (DirectoryId is { } directoryId)
-        {
-            values.Insert(1, new(DirectoryIdKey, directoryId.ToString()));
-        }
+        string directory = DirectoryId is { } id ? $"{DirectoryIdKey}={id}\n" : "";
+        string text = string.Create(
+            CultureInfo.InvariantCulture,
+            $"#\n#{writtenAt.ToUniversalTime():ddd MMM dd HH:mm:ss 'UTC' yyyy}\n"
+            + $"{NodeIdKey}={NodeId}\n{directory}{VersionKey}=1\n{ClusterIdKey}={ClusterId}\n");
+        store.Replace(Path.Combine(store.Root, FileName), Encoding.UTF8.GetBytes(text), durable: true);
+    }
 
-        store.Replace(Path.Combine(store.Root, FileName), Encoding.UTF8.GetBytes(JavaProperties.Format(values, writtenAt)), durable: true);
+    private static Dictionary<string, string> Parse(byte[] content, string path)
+    {
+        try
+        {
+            // Operators edit this file by hand, and leave blanks behind values.
+            return JavaProperties.Parse(Encoding.UTF8.GetString(content)).ToDictionary(one => one.Key, one => one.Value.TrimEnd());
+        }
+        catch (FormatException cause)
+        {
+            throw new InvalidDataException($"{path}: {cause.Message}", cause);
+        }
     }
 
     private static string Required(Dictionary<string, string> values, string key, string path)

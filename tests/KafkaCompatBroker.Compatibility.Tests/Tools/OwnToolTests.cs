@@ -1,6 +1,7 @@
 using System.Text;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;

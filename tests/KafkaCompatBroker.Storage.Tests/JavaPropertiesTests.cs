@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Storage.Checkpoints;
 
-namespace KafkaCompatBroker.Compatibility.Tests.HostUnits;
+namespace KafkaCompatBroker.Storage.Tests;
 
 public sealed class JavaPropertiesTests
 {
