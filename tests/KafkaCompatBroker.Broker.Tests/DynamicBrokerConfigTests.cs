@@ -84,12 +84,6 @@ public sealed class DynamicBrokerConfigTests
         Assert.Equal((ErrorCode.InvalidRequest, true), await TryAlterAsync(admin, message, (name, value)));
     }
 
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(30));
-        while (!await condition()) await Task.Delay(20, timeout.Token);
-    }
-
     private static bool IsServed(int port)
     {
         using TcpClient socket = new();

@@ -44,7 +44,7 @@ public sealed class BackPressureTests
         for (int i = 0; i < 20; i++)
         {
             ResponseSlot? slot = null;
-            await Wait.Until(() => slots.TryDequeue(out slot), "a request is read when another completes");
+            await UntilAsync(() => slots.TryDequeue(out slot), "a request is read when another completes");
             slot!.Complete(new ResponseFrame(new[] { (byte)i }));
         }
         for (int i = 0; i < 20; i++) Assert.Equal([(byte)i], client.ReadFrame());
@@ -65,11 +65,11 @@ public sealed class BackPressureTests
             time);
         using RawClient client = server.Connect(receiveBufferBytes: 64 * 1024);
         client.SendFrame(1);
-        await Wait.Until(() => server.Handler.Opened.Count == 1, "connected");
+        await UntilAsync(() => server.Handler.Opened.Count == 1, "connected");
         client.Read(1);
         for (int i = 0; i < 4; i++) time.Advance(1_000);
         Assert.Equal(0, lease.Disposed);
-        await Wait.Until(
+        await UntilAsync(
             () =>
             {
                 time.Advance(1_000);
@@ -77,7 +77,7 @@ public sealed class BackPressureTests
             },
             "the stalled peer is closed");
         Assert.Equal(CloseReason.WriteStalled, server.Handler.NextClose());
-        await Wait.Until(() => lease.Disposed == 1, "the lease is released");
+        await UntilAsync(() => lease.Disposed == 1, "the lease is released");
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class BackPressureTests
         using RawClient second = server.Connect(receiveBufferBytes: 64 * 1024);
         second.SendFrame(new byte[8]);
         second.Read(1);
-        await Wait.Until(
+        await UntilAsync(
             () =>
             {
                 time.Advance(1_000);
@@ -134,7 +134,7 @@ public sealed class BackPressureTests
         Assert.Equal("head"u8.ToArray(), answer[..4]);
         Assert.Equal("tail"u8.ToArray(), answer[^4..]);
         Assert.Equal(3_000_008, answer.Length);
-        await Wait.Until(() => lease.Disposed == 2, "both leases are released");
+        await UntilAsync(() => lease.Disposed == 2, "both leases are released");
     }
 
     [Fact]
@@ -156,7 +156,7 @@ public sealed class BackPressureTests
             second.Complete(new ResponseFrame(new byte[1], lease));
             client.Dispose();
             server.Handler.NextClose();
-            await Wait.Until(() => lease.Disposed == 1, "the waiting answer is dropped");
+            await UntilAsync(() => lease.Disposed == 1, "the waiting answer is dropped");
             first.Complete(new ResponseFrame(new byte[1], lease));
             Assert.Equal(2, lease.Disposed);
         }
@@ -173,13 +173,13 @@ public sealed class BackPressureTests
             time);
         using RawClient holder = server.Connect();
         holder.Send(RawClient.Frame(new byte[Large]).AsSpan(..(Large - 10)));
-        await Wait.Until(() => server.Network.ReceiveMemoryUsedBytes == Large, "the holder has its memory");
+        await UntilAsync(() => server.Network.ReceiveMemoryUsedBytes == Large, "the holder has its memory");
         using RawClient waiter = server.Connect();
         Task sending = SendUntilClosed(waiter, RawClient.Frame(new byte[Large]), Large - 10);
         using RawClient small = server.Connect();
         small.SendFrame(9);
         Assert.Equal([9], small.ReadFrame());
-        await Wait.Until(
+        await UntilAsync(
             () =>
             {
                 time.Advance(500);
@@ -205,10 +205,10 @@ public sealed class BackPressureTests
         byte[] frame = RawClient.Frame(new byte[Large - FrameReader.PrefixBytes]);
         using RawClient one = server.Connect();
         using RawClient other = server.Connect();
-        await Wait.Until(() => server.Network.ConnectionCount == 2, "both are connected");
+        await UntilAsync(() => server.Network.ConnectionCount == 2, "both are connected");
         Task oneSent = SendUntilClosed(one, frame, frame.Length - Unsent);
         Task otherSent = SendUntilClosed(other, frame, frame.Length - Unsent);
-        await Wait.Until(
+        await UntilAsync(
             () =>
             {
                 // Slow enough that whoever gets memory has time to take it on a busy machine.

@@ -23,7 +23,7 @@ public sealed class IdleMemoryTests
                     client.ReadFrame();
                 }
 
-                await Wait.Until(() => server.Network.ConnectionCount == round * Count, "all are connected");
+                await UntilAsync(() => server.Network.ConnectionCount == round * Count, "all are connected");
                 usedBytes.Add(GC.GetTotalMemory(forceFullCollection: true));
             }
 

@@ -23,7 +23,7 @@ public sealed class LifetimeTests
         using RawClient waiting = server.Connect();
         using RawClient talking = server.Connect();
         waiting.SendFrame(1);
-        await Wait.Until(() => parked.Count == 1 && server.Network.ConnectionCount == 3, "all are connected");
+        await UntilAsync(() => parked.Count == 1 && server.Network.ConnectionCount == 3, "all are connected");
         for (int second = 0; second < 12; second++)
         {
             talking.SendFrame(2);
@@ -45,8 +45,8 @@ public sealed class LifetimeTests
         await using var server = new TestServer(TestServer.Echo, new NetworkOptions { FrameGraceMs = 10_000 }, time);
         using RawClient client = server.Connect();
         client.Send(RawClient.Frame(new byte[1000]).AsSpan(..50));
-        await Wait.Until(() => server.Network.ConnectionCount == 1, "connected");
-        await Wait.Until(
+        await UntilAsync(() => server.Network.ConnectionCount == 1, "connected");
+        await UntilAsync(
             () =>
             {
                 time.Advance(1_000);
@@ -62,7 +62,7 @@ public sealed class LifetimeTests
         await using var server = new TestServer(TestServer.Echo, new NetworkOptions { ConnectionsPerAddressMax = 2 });
         using RawClient first = server.Connect();
         using RawClient second = server.Connect();
-        await Wait.Until(() => server.Network.ConnectionCount == 2, "two are admitted");
+        await UntilAsync(() => server.Network.ConnectionCount == 2, "two are admitted");
         using (RawClient third = server.Connect()) Assert.True(third.IsClosedByServer());
         first.Dispose();
         server.Handler.NextClose();
@@ -168,7 +168,7 @@ public sealed class LifetimeTests
         first.ReadFrame();
         using RawClient second = server.Connect();
         second.SendFrame(2);
-        await Wait.Until(() => server.Log.Lines.Any(line => line.Text.Contains("CreationRate")), "the second waits");
+        await UntilAsync(() => server.Log.Lines.Any(line => line.Text.Contains("CreationRate")), "the second waits");
         Assert.Equal(1, server.Network.ConnectionCount);
         time.Advance(1_000);
         Assert.Equal([2], second.ReadFrame());
@@ -182,7 +182,7 @@ public sealed class LifetimeTests
         using RawClient client = server.Connect();
         client.SendFrame(1);
         ResponseSlot slot = opened.Take();
-        await Wait.Until(() => server.Network.ConnectionCount == 2, "connected");
+        await UntilAsync(() => server.Network.ConnectionCount == 2, "connected");
         Task stopping = server.Network.StopAsync(TimeSpan.FromSeconds(20));
         Assert.True(idle.IsClosedByServer());
         Assert.Throws<SocketException>(() => server.Connect());
@@ -243,7 +243,7 @@ public sealed class LifetimeTests
         CancellationToken token = tokens.Take();
         Assert.False(token.IsCancellationRequested);
         client.Dispose();
-        await Wait.Until(() => token.IsCancellationRequested, "the token is cancelled");
+        await UntilAsync(() => token.IsCancellationRequested, "the token is cancelled");
     }
 
     private static RawClient Connect(TestServer server, ListenerOptions options)

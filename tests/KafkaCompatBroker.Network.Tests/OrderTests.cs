@@ -16,7 +16,7 @@ public sealed class OrderTests
         });
         using RawClient client = server.Connect();
         for (byte i = 0; i < Count; i++) client.SendFrame(i);
-        await Wait.Until(() => slots.Count == Count, "all requests are read before any answer");
+        await UntilAsync(() => slots.Count == Count, "all requests are read before any answer");
 
         (ResponseSlot Slot, byte[] Body)[] shuffled = [.. slots];
         new Random(3).Shuffle(shuffled);
@@ -55,7 +55,7 @@ public sealed class OrderTests
         });
         using RawClient client = server.Connect();
         client.Send([.. RawClient.Frame([1]), .. RawClient.Frame([2]), .. RawClient.Frame([3])]);
-        await Wait.Until(() => Volatile.Read(ref offered) == 1, "the second request is offered");
+        await UntilAsync(() => Volatile.Read(ref offered) == 1, "the second request is offered");
         parked!.Complete(new ResponseFrame(new byte[] { 1 }));
         for (byte i = 1; i <= 3; i++) Assert.Equal([i], client.ReadFrame());
         Assert.Equal(3, offered);
@@ -77,7 +77,7 @@ public sealed class OrderTests
             Array.Fill(body, i);
             client.SendFrame(body);
         }
-        await Wait.Until(() => held.Count == 50, "all requests are read");
+        await UntilAsync(() => held.Count == 50, "all requests are read");
         byte expected = 0;
         foreach ((ResponseSlot slot, ReadOnlyMemory<byte> frame) in held)
         {

@@ -74,7 +74,7 @@ public sealed class ReadinessTests
             }
         }
 
-        await Wait.Until(() => server.Network.ConnectionCount == 0, "all are closed");
+        await UntilAsync(() => server.Network.ConnectionCount == 0, "all are closed");
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class ReadinessTests
         Assert.True(server.Handler.Opened.TryPeek(out Connection? connection));
         connection.Close(CloseReason.ClosedByHandler);
         Assert.Equal(CloseReason.ClosedByHandler, server.Handler.NextClose());
-        await Wait.Until(() => server.Network.ReceiveMemoryUsedBytes == 0, "the half-read frame is given back");
+        await UntilAsync(() => server.Network.ReceiveMemoryUsedBytes == 0, "the half-read frame is given back");
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class ReadinessTests
             return TestServer.Echo(connection, frame);
         });
         RawClient[] clients = [.. Enumerable.Range(0, 40).Select(_ => server.Connect())];
-        await Wait.Until(() => server.Network.ConnectionCount == clients.Length, "all are connected");
+        await UntilAsync(() => server.Network.ConnectionCount == clients.Length, "all are connected");
         // Most of these wait for the threads that serve the first: frame and end are one event then.
         foreach (RawClient client in clients)
         {
@@ -123,7 +123,7 @@ public sealed class ReadinessTests
             client.Dispose();
         }
 
-        await Wait.Until(() => server.Network.ConnectionCount == 0, "all are closed");
+        await UntilAsync(() => server.Network.ConnectionCount == 0, "all are closed");
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class ReadinessTests
         using RawClient client = server.Connect();
         Assert.True(client.IsClosedByServer());
         Assert.Equal(CloseReason.ClosedByHandler, server.Handler.NextClose());
-        await Wait.Until(() => server.Network.ConnectionCount == 0, "it is gone");
+        await UntilAsync(() => server.Network.ConnectionCount == 0, "it is gone");
         await server.Network.StopAsync(TimeSpan.Zero);
     }
 

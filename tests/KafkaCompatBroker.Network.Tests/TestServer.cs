@@ -101,17 +101,3 @@ internal sealed class RecordingLog : ILogger<NetworkServer>
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
         Lines.Enqueue((logLevel, formatter(state, exception)));
 }
-
-internal static class Wait
-{
-    /// <summary>Waits for another thread to make something true; the limit only turns a hang into a failure.</summary>
-    public static async Task Until(Func<bool> condition, string what)
-    {
-        for (int attempt = 0; attempt < 2_000; attempt++)
-        {
-            if (condition()) return;
-            await Task.Delay(10);
-        }
-        throw new TimeoutException(what);
-    }
-}

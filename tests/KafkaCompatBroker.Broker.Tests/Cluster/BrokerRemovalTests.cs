@@ -11,7 +11,6 @@ public class BrokerRemovalTests
     [Fact]
     public async Task A_broker_is_cordoned_emptied_and_removed()
     {
-        using CancellationTokenSource patience = new(TimeSpan.FromSeconds(60));
         await using TestCluster cluster = await TestCluster.StartAsync(2, new() { ["broker.heartbeat.interval.ms"] = "50" });
         await cluster.Brokers[0].CreateTopicAsync("t", Partitions);
         using TestClient leaving = await cluster.Brokers[1].ConnectAsync();
@@ -23,7 +22,7 @@ public class BrokerRemovalTests
                 Resources = [new() { ResourceType = 4, ResourceName = "2", Configs = [new() { Name = "cordoned.log.dirs", Value = "*" }] }],
             }, 1);
         Assert.Equal(ErrorCode.None, cordoned.Responses[0].ErrorCode);
-        while (await CheckPlacementAsync(staying) != ErrorCode.InvalidReplicationFactor) await Task.Delay(20, patience.Token);
+        await UntilAsync(async () => await CheckPlacementAsync(staying) == ErrorCode.InvalidReplicationFactor);
 
         AlterPartitionReassignmentsResponse moved =
             await staying.CallAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
@@ -33,14 +32,14 @@ public class BrokerRemovalTests
                         [new() { Name = "t", Partitions = [.. Enumerable.Range(0, Partitions).Select(Move)] }],
                 }, 1);
         Assert.All(moved.Responses[0].Partitions, static one => Assert.Equal(ErrorCode.None, one.ErrorCode));
-        while ((await DescribeAsync(staying)).Topics[0].Partitions.Any(static one => one is not { LeaderId: 1, ReplicaNodes: [1] }))
-            await Task.Delay(20, patience.Token);
+        await UntilAsync(async () =>
+            (await DescribeAsync(staying)).Topics[0].Partitions.All(static one => one is { LeaderId: 1, ReplicaNodes: [1] }));
 
         await cluster.Brokers[1].Server.StopAsync();
         UnregisterBrokerResponse removed = await staying.CallAsync<UnregisterBrokerRequest, UnregisterBrokerResponse>(
             new() { BrokerId = 2 }, 0);
         Assert.Equal(ErrorCode.None, removed.ErrorCode);
-        while ((await DescribeAsync(staying)).Brokers is not [{ NodeId: 1 }]) await Task.Delay(20, patience.Token);
+        await UntilAsync(async () => (await DescribeAsync(staying)).Brokers is [{ NodeId: 1 }]);
         await cluster.Brokers[0].CreateTopicAsync("after", Partitions);
     }
 

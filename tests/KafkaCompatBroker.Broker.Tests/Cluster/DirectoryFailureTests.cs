@@ -170,18 +170,12 @@ public sealed class DirectoryFailureTests
 
     private static async Task WaitAsync(TestClient client, string topic, Func<MetadataResponse.MetadataResponsePartition, bool> isRight)
     {
-        using CancellationTokenSource tooLate = new(TimeSpan.FromMinutes(1));
-        while (true)
-        {
-            MetadataResponse answer = await client.CallAsync<MetadataRequest, MetadataResponse>(
-                new() { Topics = [new() { Name = topic }] }, 9);
-            MetadataResponse.MetadataResponsePartition[] partitions = answer.Topics[0].Partitions;
-            if (partitions.Length == Partitions && partitions.All(isRight)) return;
-            Assert.False(tooLate.IsCancellationRequested, string.Join(" | ", partitions.Select(static one =>
+        await UntilAsync(
+            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = topic }] }, 9),
+            answer => answer.Topics[0].Partitions is { Length: Partitions } partitions && partitions.All(isRight),
+            static answer => string.Join(" | ", answer.Topics[0].Partitions.Select(static one =>
                 $"{one.PartitionIndex}: leader {one.LeaderId}, in sync {string.Join(',', one.IsrNodes)}, offline "
                 + $"{string.Join(',', one.OfflineReplicas)}")));
-            await Task.Delay(20);
-        }
     }
 
     private static async Task CreateAsync(TestBroker broker, string topic, int[][] replicas)

@@ -291,14 +291,11 @@ public sealed class LeaderTests : IAsyncLifetime
 
     /// <param name="count">How many replicas are to be in sync.</param>
     /// <param name="fetch">What a follower goes on with that would lag otherwise.</param>
-    private async Task<string> UntilIsrAsync(int count, Func<Task>? fetch = null)
-    {
-        for (int tries = 0; ; tries++)
+    private Task<string> UntilIsrAsync(int count, Func<Task>? fetch = null) => UntilAsync(
+        async () =>
         {
             if (fetch is not null) await fetch();
-            string isr = await IsrAsync();
-            if (isr.Split(',').Length == count || tries == 1000) return isr;
-            await Task.Delay(20);
-        }
-    }
+            return await IsrAsync();
+        },
+        isr => isr.Split(',').Length == count);
 }

@@ -66,7 +66,7 @@ public class QuorumTests
         await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, joins);
         await quorum.Prepare(joins).RunAsync();
         await quorum.Prepare(joins).RunAsync();
-        while ((await DescribeAsync(quorum.Nodes[0])).CurrentVoters.Length < 3) await Task.Delay(50);
+        await UntilAsync(async () => (await DescribeAsync(quorum.Nodes[0])).CurrentVoters.Length >= 3);
         await quorum.Nodes[2].CreateTopicAsync("of-three");
     }
 
@@ -83,11 +83,7 @@ public class QuorumTests
         await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, trimmed);
         for (int index = 0; index < 60; index++) await quorum.Nodes[0].CreateTopicAsync($"topic-{index}");
         string log = Path.Combine(quorum.Nodes[0].Directory, "data", "__cluster_metadata-0");
-        while (!Directory.GetFiles(log, "*.checkpoint")
-            .All(static file => !file.Contains("00000000000000000000-", StringComparison.Ordinal)))
-        {
-            await Task.Delay(50);
-        }
+        await UntilAsync(() => Directory.GetFiles(log, "00000000000000000000-*.checkpoint").Length == 0);
 
         TestBroker late = quorum.Prepare(trimmed);
         await late.RunAsync();
@@ -156,19 +152,9 @@ public class QuorumTests
         Assert.Equal((before.LeaderId, before.LeaderEpoch), (after.LeaderId, after.LeaderEpoch));
     }
 
-    private static async Task<DescribeQuorumResponse.ReplicaState> ObserverAsync(TestBroker node, int id)
-    {
-        while (true)
-        {
-            if ((await DescribeAsync(node)).Observers.FirstOrDefault(observer =>
-                observer.ReplicaId == id) is { LastCaughtUpTimestamp: > 0 } found)
-            {
-                return found;
-            }
-
-            await Task.Delay(20);
-        }
-    }
+    private static async Task<DescribeQuorumResponse.ReplicaState> ObserverAsync(TestBroker node, int id) => (await UntilAsync(
+        async () => (await DescribeAsync(node)).Observers.FirstOrDefault(observer => observer.ReplicaId == id),
+        static observer => observer is { LastCaughtUpTimestamp: > 0 }))!;
 
     private static async Task<DescribeQuorumResponse.PartitionData> DescribeAsync(TestBroker node)
     {

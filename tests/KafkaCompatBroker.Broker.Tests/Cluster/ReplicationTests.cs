@@ -274,20 +274,6 @@ public sealed class ReplicationTests
         Assert.Equal(ErrorCode.None, response.ReplicaElectionResults[0].PartitionResult[0].ErrorCode);
     }
 
-    private static Task UntilAsync(Func<bool> isSo) => UntilAsync(() => Task.FromResult(isSo()));
-
-    private static async Task UntilAsync(Func<Task<bool>> isSo)
-    {
-        bool seen = await isSo();
-        for (int tries = 0; tries < 1000 && !seen; tries++)
-        {
-            await Task.Delay(20);
-            seen = await isSo();
-        }
-
-        Assert.True(seen);
-    }
-
     private static async Task CreateAsync(TestCluster cluster, string topic, params int[][] replicas)
     {
         using TestClient client = await cluster.Brokers[0].ConnectAsync();
@@ -316,7 +302,7 @@ public sealed class ReplicationTests
     {
         using TestClient client = await broker.ConnectAsync();
         ErrorCode error = ErrorCode.None;
-        for (int tries = 0; tries < 500; tries++)
+        await UntilAsync(async () =>
         {
             ProduceResponse response = await client.CallAsync<ProduceRequest, ProduceResponse>(
                 new()
@@ -327,12 +313,10 @@ public sealed class ReplicationTests
                 },
                 9);
             error = response.Responses[0].PartitionResponses[0].ErrorCode;
-            if (error is not (ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition))
-                break;
 
-            // The news has not come to this broker yet.
-            await Task.Delay(20);
-        }
+            // Otherwise the news has not come to this broker yet.
+            return error is not (ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition);
+        });
 
         Assert.Equal(ErrorCode.None, error);
     }
@@ -352,15 +336,13 @@ public sealed class ReplicationTests
     private static async Task EqualAsync(TestCluster cluster, string partition, int records)
     {
         byte[][] logs = [];
-        for (int tries = 0; tries < 1000; tries++)
-        {
-            logs = [.. cluster.Brokers.Select(broker => Log(broker, partition))];
-            if (Array.TrueForAll(logs, log => CountOf(log) == records && log.AsSpan().SequenceEqual(logs[0])))
-                return;
-            await Task.Delay(20);
-        }
-
-        Assert.Fail($"{partition}: {string.Join(", ", logs.Select(static log => $"{CountOf(log)} records in {log.Length} bytes"))}");
+        await UntilAsync(
+            () =>
+            {
+                logs = [.. cluster.Brokers.Select(broker => Log(broker, partition))];
+                return Array.TrueForAll(logs, log => CountOf(log) == records && log.AsSpan().SequenceEqual(logs[0]));
+            },
+            () => $"{partition}: {string.Join(", ", logs.Select(static log => $"{CountOf(log)} records in {log.Length} bytes"))}");
     }
 
     private static byte[] Log(TestBroker broker, string partition)

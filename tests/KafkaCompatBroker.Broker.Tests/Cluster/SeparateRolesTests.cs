@@ -113,24 +113,16 @@ public class SeparateRolesTests
     private static async Task<MetadataResponse.MetadataResponsePartition[]> LedAsync(TestBroker broker)
     {
         using TestClient client = await broker.ConnectAsync();
-        while (true)
-        {
-            MetadataResponse answer = await client.CallAsync<MetadataRequest, MetadataResponse>(
-                new() { Topics = [new() { Name = Topic }] }, MetadataVersion);
-            if (answer.Topics[0].Partitions is { Length: Partitions } partitions
-                && partitions.All(static partition => partition.LeaderId > 0))
-            {
-                return partitions;
-            }
-
-            await Task.Delay(20);
-        }
+        MetadataResponse answer = await UntilAsync(
+            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = Topic }] }, MetadataVersion),
+            static answer => answer.Topics[0].Partitions is { Length: Partitions } all && all.All(static one => one.LeaderId > 0));
+        return answer.Topics[0].Partitions;
     }
 
     private static async Task ProduceAsync(TestCluster cluster, MetadataResponse.MetadataResponsePartition partition, string value)
     {
         using TestClient client = await cluster.Brokers[partition.LeaderId - 1].ConnectAsync();
-        while (true)
+        await UntilAsync(async () =>
         {
             ProduceResponse answer = await client.CallAsync<ProduceRequest, ProduceResponse>(
                 new()
@@ -142,10 +134,9 @@ public class SeparateRolesTests
                 },
                 9);
             ErrorCode error = answer.Responses[0].PartitionResponses[0].ErrorCode;
-            if (error == ErrorCode.None) return;
             // Brokers learn of a topic one after the other.
-            Assert.Contains(error, (ErrorCode[])[ErrorCode.UnknownTopicOrPartition, ErrorCode.NotLeaderOrFollower]);
-            await Task.Delay(20);
-        }
+            Assert.Contains(error, (ErrorCode[])[ErrorCode.None, ErrorCode.UnknownTopicOrPartition, ErrorCode.NotLeaderOrFollower]);
+            return error == ErrorCode.None;
+        });
     }
 }

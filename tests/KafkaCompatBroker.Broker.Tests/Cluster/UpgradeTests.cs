@@ -31,8 +31,7 @@ public class UpgradeTests
 
         // The broker tells its directory, and then that all four replicas are in it.
         Uuid directory = MetaProperties.Read(new MappedFileStore(Path.Combine(node.Directory, "data")))!.DirectoryId!.Value;
-        using CancellationTokenSource patience = new(TimeSpan.FromSeconds(30));
-        while (Mentions(log, directory) < 5) await Task.Delay(50, patience.Token);
+        await UntilAsync(() => Mentions(log, directory) >= 5);
         MetadataResponse metadata = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);
         Assert.Equal(2, metadata.Topics.Length);
         Assert.All(metadata.Topics.SelectMany(static topic => topic.Partitions), static one => Assert.Equal(1, one.LeaderId));

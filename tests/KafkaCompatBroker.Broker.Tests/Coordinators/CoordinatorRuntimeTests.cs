@@ -207,7 +207,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         await LeadAsync();
         await AskAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));
 
-        await EventuallyAsync(() => Shards[0].Ticks > 0);
+        await UntilAsync(() => Shards[0].Ticks > 0);
         Assert.Equal(0, Timers.Count);
     }
 
@@ -225,7 +225,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         await AskAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));
 
         string last = new string('t', 100) + "-99";
-        await EventuallyAsync(() => OffsetAsync(last).GetAwaiter().GetResult() == 99);
+        await UntilAsync(() => OffsetAsync(last).GetAwaiter().GetResult() == 99);
     }
 
     [Fact]
@@ -272,12 +272,12 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         Shards[0].RecordsOfTick = 1;
         Task<ShardAnswer<Seen>> kept = AskAsync((shard, _, reply) => shard.Keep(reply));
         await AskAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));
-        await EventuallyAsync(() => Shards[0].Ticks > 0);
+        await UntilAsync(() => Shards[0].Ticks > 0);
 
         Images.Publish(MinInSync(1));
 
         string written = new string('t', 100) + "-0";
-        await EventuallyAsync(() => OffsetAsync(written).GetAwaiter().GetResult() == 0);
+        await UntilAsync(() => OffsetAsync(written).GetAwaiter().GetResult() == 0);
         Assert.False(kept.IsCompleted);
         Assert.Single(Shards);
     }
@@ -297,7 +297,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         Images.Publish(Partition(Local, epoch: 1, Local, Other));
         Task<long> after = CommitAsync("i", 7);
         Host.Find(TopicId, 0, out Partition? partition);
-        await EventuallyAsync(() => partition!.Log.LogEndOffset == 3);
+        await UntilAsync(() => partition!.Log.LogEndOffset == 3);
         partition!.FollowerFetched(new(Other, 3, 0, 1), out _);
 
         Assert.Equal(new long[] { 5, 6, 7 }, await Task.WhenAll(commit, between!, after).WaitAsync(PatienceMax));

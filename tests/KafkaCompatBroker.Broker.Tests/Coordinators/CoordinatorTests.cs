@@ -57,16 +57,6 @@ public abstract class CoordinatorTests : IDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    private protected static async Task EventuallyAsync(Func<bool> condition)
-    {
-        DateTime end = DateTime.UtcNow + PatienceMax;
-        while (!condition())
-        {
-            Assert.True(DateTime.UtcNow < end, "It never came true.");
-            await Task.Delay(5);
-        }
-    }
-
     private protected void Start()
     {
         CoordinatorOptions options = new()
@@ -98,7 +88,7 @@ public abstract class CoordinatorTests : IDisposable
 
         // Not asked for an answer: it might wait for followers.
         bool isLoaded = false;
-        await EventuallyAsync(() =>
+        await UntilAsync(() =>
         {
             _ = AskAsync((_, _, _) => isLoaded = true);
             return isLoaded;
@@ -115,9 +105,7 @@ public abstract class CoordinatorTests : IDisposable
 
     private protected async Task<long> OffsetAsync(string group)
     {
-        ShardAnswer<Seen> answer = await FetchAsync(group);
-        for (; answer.Error == ErrorCode.CoordinatorLoadInProgress; answer = await FetchAsync(group))
-            await Task.Delay(5);
+        ShardAnswer<Seen> answer = await UntilAsync(() => FetchAsync(group), one => one.Error != ErrorCode.CoordinatorLoadInProgress);
         return answer.Response!.Offset;
     }
 

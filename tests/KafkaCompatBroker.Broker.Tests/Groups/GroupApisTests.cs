@@ -146,12 +146,8 @@ public sealed class GroupApisTests : IAsyncLifetime
     {
         FindCoordinatorRequest request = version < 4 ? new() { Key = keys[0] } : new() { CoordinatorKeys = keys };
         FindCoordinatorResponse response = await CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(request, version);
-        for (int tries = 0; tries < 500
-            && (await CallAsync<ListGroupsRequest, ListGroupsResponse>(new(), 5)).ErrorCode == ErrorCode.CoordinatorLoadInProgress; tries++)
-        {
-            await Task.Delay(10);
-        }
-
+        await UntilAsync(async () =>
+            (await CallAsync<ListGroupsRequest, ListGroupsResponse>(new(), 5)).ErrorCode != ErrorCode.CoordinatorLoadInProgress);
         return response;
     }
 

@@ -346,9 +346,5 @@ public sealed class FetchTests : OneBrokerTests
     }
 
     /// <summary>Waits until the broker has parked this many fetches.</summary>
-    private async Task ParkedAsync(int count)
-    {
-        while (Broker.Server.DelayedFetchCount != count)
-            await Task.Delay(5);
-    }
+    private Task ParkedAsync(int count) => UntilAsync(() => Broker.Server.DelayedFetchCount == count);
 }

@@ -91,9 +91,7 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
         Assert.False(await HasMovedAsync(to.LogDir));
 
         await ThrottleAsync("100000000");
-        using CancellationTokenSource patience = new(WaitMax);
-        while (!await HasMovedAsync(to.LogDir))
-            await Task.Delay(20, patience.Token);
+        await UntilAsync(() => HasMovedAsync(to.LogDir));
 
         Assert.Equal(_produced, await CountAsync());
     }

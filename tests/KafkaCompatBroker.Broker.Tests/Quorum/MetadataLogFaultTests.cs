@@ -61,7 +61,7 @@ public sealed class MetadataLogFaultTests : IDisposable
         await Assert.ThrowsAsync<NotLeaderException>(() => node.AppendTopicAsync("refused"));
         Assert.Null(node.Log.Describe());
         _files.IsFull = false;
-        Assert.True(await EventuallyAppends(node));
+        await UntilAsync(() => TryAppendAsync(node));
         Assert.Null(node.Failure);
         Assert.Contains("before", node.Machine.Topics);
         Assert.Contains("after", node.Machine.Topics);
@@ -76,20 +76,16 @@ public sealed class MetadataLogFaultTests : IDisposable
     }
 
     // The log looks for room once a second.
-    private static async Task<bool> EventuallyAppends(MetadataNode node)
+    private static async Task<bool> TryAppendAsync(MetadataNode node)
     {
-        for (var attempt = 0; attempt < 200; attempt++)
+        try
         {
-            try
-            {
-                await node.AppendTopicAsync("after");
-                return true;
-            }
-            catch (NotLeaderException)
-            {
-                await Task.Delay(100);
-            }
+            await node.AppendTopicAsync("after");
+            return true;
         }
-        return false;
+        catch (NotLeaderException)
+        {
+            return false;
+        }
     }
 }

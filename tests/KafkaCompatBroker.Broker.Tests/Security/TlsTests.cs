@@ -108,13 +108,8 @@ public sealed class TlsTests
     private static async Task<ErrorCode> ProduceAsync(TestBroker broker)
     {
         using TestClient client = await broker.ConnectAsync();
-        while (true)
-        {
-            // A broker may hear of a new topic a moment later than the one that was asked to create it.
-            ErrorCode answer = await ProduceAsync(client);
-            if (answer != ErrorCode.UnknownTopicOrPartition) return answer;
-            await Task.Delay(20);
-        }
+        // A broker may hear of a new topic a moment later than the one that was asked to create it.
+        return await UntilAsync(() => ProduceAsync(client), static answer => answer != ErrorCode.UnknownTopicOrPartition);
     }
 
     private static async Task<ErrorCode> ProduceAsync(TestClient client)

@@ -19,6 +19,7 @@ internal sealed class DispatcherFixture : IAsyncDisposable
     private readonly TimerQueue _timers = new(TimeProvider.System);
     private readonly NetworkServer _network;
     private readonly TcpListenerLoop _listener;
+    private readonly CountedFrames _frames;
 
     public DispatcherFixture(HandlerTable table)
     {
@@ -29,11 +30,15 @@ internal sealed class DispatcherFixture : IAsyncDisposable
             new ConfigResolver(new Dictionary<string, string>()).BrokerValues(DynamicBrokerConfigs.None), _timers, TimeProvider.System);
         var dispatcher = new RequestDispatcher(
             table, identity, TimeProvider.System, new RequestMetrics(_meter), quotas, new RecordingLog<RequestDispatcher>(Lines));
-        _listener = _network.Bind(new ListenerOptions { Name = "PLAINTEXT", Host = "127.0.0.1", Port = 0 }, dispatcher);
+        _frames = new CountedFrames(dispatcher);
+        _listener = _network.Bind(new ListenerOptions { Name = "PLAINTEXT", Host = "127.0.0.1", Port = 0 }, _frames);
         _listener.Start();
     }
 
     public ConcurrentQueue<(LogLevel Level, string Text)> Lines { get; } = [];
+
+    /// <summary>Waits until the dispatcher has served or put off so many frames.</summary>
+    public Task UntilOfferedAsync(int count) => UntilAsync(() => _frames.Count >= count);
 
     public RawClient Connect() => new(_listener.LocalEndPoint);
 
@@ -42,6 +47,24 @@ internal sealed class DispatcherFixture : IAsyncDisposable
         await _network.DisposeAsync();
         _timers.Dispose();
         _meter.Dispose();
+    }
+
+    private sealed class CountedFrames(IConnectionHandler inner) : IConnectionHandler
+    {
+        private int _count;
+
+        public int Count => Volatile.Read(ref _count);
+
+        public void OnOpened(Connection connection) => inner.OnOpened(connection);
+
+        public bool OnFrame(Connection connection, ReadOnlyMemory<byte> frame)
+        {
+            bool isTaken = inner.OnFrame(connection, frame);
+            Interlocked.Increment(ref _count);
+            return isTaken;
+        }
+
+        public void OnClosed(Connection connection, CloseReason reason) => inner.OnClosed(connection, reason);
     }
 }
 

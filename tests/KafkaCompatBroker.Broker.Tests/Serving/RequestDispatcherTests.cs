@@ -22,7 +22,7 @@ public sealed class RequestDispatcherTests
         using RawClient client = broker.Connect();
         client.SendHead((ApiKey)key, version);
         Assert.True(client.IsClosedByServer());
-        await Until(() => broker.Lines.Any(line => line.Level == LogLevel.Warning));
+        await UntilAsync(() => broker.Lines.Any(line => line.Level == LogLevel.Warning));
         Assert.Single(broker.Lines, line => line.Level >= LogLevel.Warning);
     }
 
@@ -126,7 +126,7 @@ public sealed class RequestDispatcherTests
         client.Send(new MetadataRequest(), 9, 1);
         client.Send(new ProduceRequest { Acks = -1 }, 9, 2);
         TaskCompletionSource<ProduceResponse?> first = started.Take();
-        await Task.Delay(30);
+        await broker.UntilOfferedAsync(2);
         Assert.Empty(metadata);
         Assert.Empty(started);
         first.SetResult(new ProduceResponse());
@@ -154,7 +154,7 @@ public sealed class RequestDispatcherTests
         client.Send(new FetchRequest(), 12, 0);
         client.Send(new ProduceRequest { Acks = -1 }, 9, 1);
         TaskCompletionSource<FetchResponse> first = fetches.Take();
-        await Task.Delay(30);
+        await broker.UntilOfferedAsync(2);
         Assert.Empty(produces);
         first.SetResult(new FetchResponse());
         produces.Take().SetResult(new ProduceResponse());
@@ -183,7 +183,7 @@ public sealed class RequestDispatcherTests
         client.Send(new FetchRequest(), 12, 1);
         FetchResponse answer = client.Receive<FetchResponse>(ApiKey.Fetch, 12).Response;
         Assert.Equal(records, answer.Responses[0].Partitions[0].Records!.Value.ToArray());
-        await Until(() => lease.Disposed == 1);
+        await UntilAsync(() => lease.Disposed == 1);
     }
 
     private static HandlerTable MetadataTable(Func<RequestContext, MetadataRequest, ValueTask<MetadataResponse>> handle) =>
@@ -203,16 +203,6 @@ public sealed class RequestDispatcherTests
             metadata.Add(true);
             return ValueTask.FromResult(new MetadataResponse());
         }).Add(produce);
-    }
-
-    private static async Task Until(Func<bool> condition)
-    {
-        for (int attempt = 0; attempt < 2_000; attempt++)
-        {
-            if (condition()) return;
-            await Task.Delay(10);
-        }
-        throw new TimeoutException();
     }
 
     private sealed class CountingLease : IDisposable

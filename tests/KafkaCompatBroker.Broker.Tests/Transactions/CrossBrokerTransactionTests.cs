@@ -36,18 +36,6 @@ public sealed class CrossBrokerTransactionTests
         Assert.Equal(endVersion < 5 ? ErrorCode.InvalidTxnState : ErrorCode.InvalidProducerEpoch, late);
     }
 
-    private static async Task<T> UntilAsync<T>(Func<Task<T>> attempt, Func<T, bool> isDone)
-    {
-        T seen = await attempt();
-        for (int tries = 1; !isDone(seen) && tries < 200; tries++)
-        {
-            await Task.Delay(20);
-            seen = await attempt();
-        }
-
-        return seen;
-    }
-
     private static async Task CreateAsync(TestClient client, string topic, int broker)
     {
         CreateTopicsResponse response = await client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(

@@ -98,20 +98,9 @@ public sealed class EpochBumpTests : IAsyncLifetime
     private static int Number(string word) => int.Parse(word, CultureInfo.InvariantCulture);
 
     // What every client tries again.
-    private static async Task<TAnswer> UntilSettledAsync<TAnswer>(Func<Task<TAnswer>> ask, Func<TAnswer, ErrorCode> errorOf)
-    {
-        for (int attempt = 0; ; attempt++)
-        {
-            TAnswer answer = await ask();
-            if (attempt == 200 || errorOf(answer) is not (ErrorCode.ConcurrentTransactions or ErrorCode.NotEnoughReplicas
-                or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress or ErrorCode.CoordinatorNotAvailable))
-            {
-                return answer;
-            }
-
-            await Task.Delay(20);
-        }
-    }
+    private static Task<TAnswer> UntilSettledAsync<TAnswer>(Func<Task<TAnswer>> ask, Func<TAnswer, ErrorCode> errorOf) =>
+        UntilAsync(ask, answer => errorOf(answer) is not (ErrorCode.ConcurrentTransactions or ErrorCode.NotEnoughReplicas
+            or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress or ErrorCode.CoordinatorNotAvailable));
 
     private async Task<string> WriteAsync(string id, InitProducerIdResponse producer, int sequence, int count)
     {

@@ -146,18 +146,7 @@ public sealed class TransactionApisTests : IAsyncLifetime
         await RetryAsync(async () => (await client.EndAsync("x", producer, true, 5)).ErrorCode);
     }
 
-    private static async Task RetryAsync(Func<Task<ErrorCode>> ask)
-    {
-        ErrorCode error = ErrorCode.None;
-        for (int attempt = 0; attempt < 200 && (attempt == 0 || error != ErrorCode.None); attempt++)
-        {
-            error = await ask();
-            if (error != ErrorCode.None)
-                await Task.Delay(20);
-        }
-
-        Assert.Equal(ErrorCode.None, error);
-    }
+    private static Task<ErrorCode> RetryAsync(Func<Task<ErrorCode>> ask) => UntilAsync(ask, static error => error == ErrorCode.None);
 
     private async Task<ErrorCode> CommitOffsetAsync(InitProducerIdResponse producer, short version, long offset)
     {

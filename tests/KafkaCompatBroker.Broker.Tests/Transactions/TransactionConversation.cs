@@ -69,25 +69,18 @@ internal static class TransactionConversation
     /// <summary>Waits until the last stable offset is there; gives the aborted transactions.</summary>
     public static async Task<FetchResponse.AbortedTransaction[]> UntilStableAsync(this TestClient client, string topic, long offset)
     {
-        for (int attempt = 0; ; attempt++)
+        FetchRequest request = new()
         {
-            FetchResponse response = await client.CallAsync<FetchRequest, FetchResponse>(
-                new()
-                {
-                    MaxWaitMs = 50,
-                    MinBytes = 1,
-                    MaxBytes = 1_000_000,
-                    IsolationLevel = 1,
-                    Topics =
-                        [new() { Topic = topic, Partitions = [new() { Partition = 0, FetchOffset = 0, PartitionMaxBytes = 1_000_000 }] }],
-                },
-                12);
-            FetchResponse.PartitionData partition = response.Responses[0].Partitions[0];
-            if (partition.LastStableOffset == offset)
-                return partition.AbortedTransactions ?? [];
-
-            Assert.True(attempt < 200, $"the last stable offset is {partition.LastStableOffset}, not {offset}");
-            await Task.Delay(20);
-        }
+            MaxWaitMs = 0,
+            MinBytes = 1,
+            MaxBytes = 1_000_000,
+            IsolationLevel = 1,
+            Topics = [new() { Topic = topic, Partitions = [new() { Partition = 0, FetchOffset = 0, PartitionMaxBytes = 1_000_000 }] }],
+        };
+        FetchResponse.PartitionData stable = await UntilAsync(
+            async () => (await client.CallAsync<FetchRequest, FetchResponse>(request, 12)).Responses[0].Partitions[0],
+            partition => partition.LastStableOffset == offset,
+            partition => $"the last stable offset is {partition.LastStableOffset}, not {offset}");
+        return stable.AbortedTransactions ?? [];
     }
 }

@@ -6,8 +6,6 @@ namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 /// <summary>A Confluent.Kafka consumer that subscribes and reads on a task of its own, so that it takes part in rebalances.</summary>
 internal sealed class GroupMember : IAsyncDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
-
     private readonly ConcurrentDictionary<TopicPartition, bool> _owned = new();
     private readonly ConcurrentQueue<ConsumeResult<string, string>> _records = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -40,17 +38,6 @@ internal sealed class GroupMember : IAsyncDisposable
     public int[] Owned => [.. _owned.Keys.Select(partition => partition.Partition.Value).Order()];
 
     public ConsumeResult<string, string>[] Records => [.. _records];
-
-    /// <summary>Waits until something holds; fails the test when it does not within a minute and a half.</summary>
-    public static async Task UntilAsync(Func<bool> holds, Func<string> state)
-    {
-        var until = DateTime.UtcNow + Limit;
-        while (!holds())
-        {
-            Assert.True(DateTime.UtcNow < until, $"It did not come about within {Limit.TotalSeconds} s: {state()}");
-            await Task.Delay(20);
-        }
-    }
 
     public Task UntilOwnsAsync(int count) => UntilAsync(() => _owned.Count == count, () => $"owns {string.Join(',', Owned)}");
 

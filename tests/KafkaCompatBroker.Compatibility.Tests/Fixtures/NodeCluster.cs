@@ -118,7 +118,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     {
         var (host, port) = Address(broker);
         (int Id, int Epoch) leader = (-1, -1);
-        await Eventually.HoldsAsync(
+        await UntilAsync(
             async () =>
             {
                 using var connection = await AdminConnection.TryOpenAsync(host, port);
@@ -134,7 +134,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     {
         var (host, port) = Address(broker);
         var attempt = 0;
-        return Eventually.HoldsAsync(
+        return UntilAsync(
             async () =>
             {
                 using var connection = await AdminConnection.TryOpenAsync(host, port);
@@ -149,7 +149,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     public Task SeesAsync(int broker, params int[] brokers)
     {
         var (host, port) = Address(broker);
-        return Eventually.HoldsAsync(
+        return UntilAsync(
             async () =>
             {
                 using var connection = await AdminConnection.TryOpenAsync(host, port);

@@ -36,7 +36,7 @@ internal sealed class OrderedLoad : IAsyncDisposable
     public Task MoreAsync(int records)
     {
         var goal = Acknowledged + records;
-        return Eventually.HoldsAsync(
+        return UntilAsync(
             () =>
             {
                 Assert.Null(_failure);

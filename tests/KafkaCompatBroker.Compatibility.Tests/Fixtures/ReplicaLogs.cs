@@ -12,7 +12,7 @@ internal static class ReplicaLogs
         EqualAsync(cluster, topic, [1, 2, 3], partitions, records);
 
     /// <summary>The same of some brokers.</summary>
-    public static Task EqualAsync(NodeCluster cluster, string topic, int[] brokers, int partitions, int records) => Eventually.HoldsAsync(
+    public static Task EqualAsync(NodeCluster cluster, string topic, int[] brokers, int partitions, int records) => UntilAsync(
         () =>
         {
             var logs = Enumerable.Range(0, partitions)

@@ -44,7 +44,7 @@ internal sealed class ReplicatedTopics(NodeCluster cluster) : IDisposable
     public int Leader(string topic) => Partitions(topic)[0].Leader;
 
     /// <summary>Waits until all partitions have a leader and exactly these in-sync replicas.</summary>
-    public Task UntilInSyncAsync(string topic, params int[] brokers) => Eventually.HoldsAsync(
+    public Task UntilInSyncAsync(string topic, params int[] brokers) => UntilAsync(
         () => Task.FromResult(
             Partitions(topic) is { Count: > 0 } partitions
             && partitions.TrueForAll(partition => partition.Leader > 0 && partition.InSyncReplicas.Order().SequenceEqual(brokers.Order()))),

@@ -21,7 +21,7 @@ public sealed class MetadataDiskTests
             var (leader, epoch) = await cluster.ActiveControllerAsync(1);
             var filler = Path.Combine(disks[leader - 1].Path, "filler");
             SmallDisk.Fill(filler);
-            await Eventually.HoldsAsync(async () =>
+            await UntilAsync(async () =>
                 (await cluster.ActiveControllerAsync(leader % 3 + 1)).Epoch > epoch, "no other controller took over");
             await cluster.CreateAsync(leader % 3 + 1, $"full-{round}");
             Assert.False(cluster.Node(leader).HasExited);

@@ -36,7 +36,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
             var next = await cluster.ActiveControllerAsync(majority[1]);
             Assert.Contains(next.Id, majority);
             Assert.True(next.Epoch > epoch);
-            await Eventually.HoldsAsync(async () => !await LeadsAsync(cluster, leader), $"the leader that {what} still leads");
+            await UntilAsync(async () => !await LeadsAsync(cluster, leader), $"the leader that {what} still leads");
             var resignedMs = clock.ElapsedMilliseconds;
             network.Heal();
             clock.Restart();

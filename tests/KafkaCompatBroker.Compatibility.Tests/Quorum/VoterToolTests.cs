@@ -106,14 +106,4 @@ public sealed class VoterToolTests
             "kafka-metadata-quorum", "--bootstrap-server", cluster.Bootstrap(3), "describe", "--replication");
         return [.. replicas.Lines.Where(line => line.StartsWith($"{id} ", StringComparison.Ordinal))];
     }
-
-    private static async Task UntilAsync(Func<Task<bool>> isSo)
-    {
-        for (var until = DateTime.UtcNow.AddSeconds(60); DateTime.UtcNow < until; await Task.Delay(200))
-        {
-            if (await isSo()) return;
-        }
-
-        Assert.Fail("It did not come to pass within 60 s.");
-    }
 }

@@ -105,16 +105,8 @@ public sealed class LifecycleTests
             .Single(line => line.StartsWith("cluster.id=", StringComparison.Ordinal));
     }
 
-    private static async Task WaitForLineAsync(string file, string text)
-    {
-        for (var until = DateTime.UtcNow.AddSeconds(30); DateTime.UtcNow < until; await Task.Delay(50))
-        {
-            if (File.Exists(file) && (await File.ReadAllTextAsync(file)).Contains(text, StringComparison.Ordinal))
-            {
-                return;
-            }
-        }
-
-        Assert.Fail($"'{text}' does not come:\n{(File.Exists(file) ? await File.ReadAllTextAsync(file) : "no file")}");
-    }
+    private static Task<string> WaitForLineAsync(string file, string text) => UntilAsync(
+        async () => File.Exists(file) ? await File.ReadAllTextAsync(file) : "no file",
+        log => log.Contains(text, StringComparison.Ordinal),
+        log => $"'{text}' does not come:\n{log}");
 }

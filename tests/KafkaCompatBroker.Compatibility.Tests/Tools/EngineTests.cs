@@ -27,7 +27,7 @@ public sealed class EngineTests(RunningBroker broker)
 
         await using (BackgroundTool.Start("connect-standalone.sh", worker, reader, writer))
         {
-            await GroupMember.UntilAsync(() => LinesOf(scratch["out.txt"]).Length == lines.Length, () =>
+            await UntilAsync(() => LinesOf(scratch["out.txt"]).Length == lines.Length, () =>
                 $"{LinesOf(scratch["out.txt"]).Length} lines");
         }
 

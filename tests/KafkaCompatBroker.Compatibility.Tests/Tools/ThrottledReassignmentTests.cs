@@ -43,7 +43,7 @@ public sealed class ThrottledReassignmentTests : IDisposable
         Assert.InRange(ReplicaLogs.Of(cluster, 2, "t-0").Length, 0, Records * RecordBytes / 2);
 
         await ReassignAsync(cluster, "--execute", "--additional", "--throttle", "1000000000");
-        await Eventually.HoldsAsync(
+        await UntilAsync(
             async () =>
                 (await ReassignAsync(cluster, "--verify")).Contains("is completed", StringComparison.Ordinal), "the replica does not move");
         Assert.InRange(ReplicaLogs.Of(cluster, 2, "t-0").Length, Records * RecordBytes, int.MaxValue);
