@@ -18,6 +18,7 @@ internal sealed class BackgroundTool : IAsyncDisposable
             WorkingDirectory = Path.GetTempPath(),
         };
         start.Environment["KAFKA_HEAP_OPTS"] = "-Xmx256M";
+        start.Environment["KAFKA_OPTS"] = Jvm.Options;
         var process = Process.Start(start)!;
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();

@@ -44,7 +44,7 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
 
         // Nodes of many tests run at once, and the endpoint has one port unless it is told another.
         start.Environment.TryAdd("KAFKA_HTTP_LISTENER", "");
-        start.Environment["KAFKA_OPTS"] = "-Dkafka.log.level=info";
+        start.Environment["KAFKA_OPTS"] = $"-Dkafka.log.level=info {Jvm.Options}";
         var broker = new BrokerProcess(new Process { StartInfo = start, EnableRaisingEvents = true }, awaited);
         broker.Watch();
         var ended = broker._process.WaitForExitAsync();

@@ -178,7 +178,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     public async Task<IReadOnlyList<int>> LeadersAsync(string topic, int broker)
     {
         var described = await KafkaTools.RunAsync("kafka-topics", "--bootstrap-server", Bootstrap(broker), "--describe", "--topic", topic);
-        return [.. LocalReplica().Matches(described.Output)
+        return [.. PartitionLeader().Matches(described.Output)
             .Select(static match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture))];
     }
 
@@ -195,7 +195,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     private static partial Regex LeaderLine();
 
     [GeneratedRegex(@"\tLeader: (-?\d+)\t")]
-    private static partial Regex LocalReplica();
+    private static partial Regex PartitionLeader();
 
     private static string Home(NodePlan plan) => plan.IsReal ? Requirements.KafkaHome! : Requirements.BrokerHome;
 

@@ -1,0 +1,27 @@
+namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
+
+/// <summary>
+/// Options for Java programs that live for seconds and spend them on loading and compiling classes. The first kafka-topics of a test run
+/// leaves its classes in an archive, which halves the start of every later tool.
+/// </summary>
+internal static class Jvm
+{
+    private const string ShortLived = "-XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -Xlog:disable";
+
+    private static readonly string Archive = Path.Combine(AppContext.BaseDirectory, "kafka-tools.jsa");
+    private static int _isArchiveClaimed;
+
+    /// <summary>The value of KAFKA_OPTS. A JVM passes over an archive that does not fit it.</summary>
+    public static string Options => File.Exists(Archive) ? $"{ShortLived} -XX:SharedArchiveFile={Archive}" : ShortLived;
+
+    /// <summary>Runs a tool with the given options; the first to come here writes the archive.</summary>
+    public static async Task<CommandResult> ArchivingAsync(Func<string, Task<CommandResult>> run)
+    {
+        // Kafka's scripts split the options at blanks.
+        if (File.Exists(Archive) || Archive.Contains(' ') || Interlocked.Exchange(ref _isArchiveClaimed, 1) != 0) return await run(Options);
+        string unfinished = Archive + ".part";
+        CommandResult result = await run($"{ShortLived} -XX:ArchiveClassesAtExit={unfinished}");
+        if (File.Exists(unfinished)) File.Move(unfinished, Archive, overwrite: true);
+        return result;
+    }
+}
