@@ -1,7 +1,5 @@
-using KafkaCompatBroker.Broker;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
+using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
 
 namespace KafkaCompatBroker.Testing;
@@ -31,7 +29,7 @@ public sealed class TestCluster : IAsyncDisposable
             {
                 ["process.roles"] = "controller",
                 ["node.id"] = ControllerId.ToString(CultureInfo.InvariantCulture),
-                ["listeners"] = $"CONTROLLER://127.0.0.1:{FreePort()}",
+                ["listeners"] = $"CONTROLLER://127.0.0.1:{Ports.Next()}",
             },
             clusterId: clusterId));
         for (int id = 1; id <= brokers; id++)
@@ -51,13 +49,6 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>A port that was free a moment ago: others look for a node that restarts where it was.</summary>
-    internal static int FreePort()
-    {
-        using TcpListener listener = new(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
-
     public async ValueTask DisposeAsync()
     {
         foreach (TestBroker broker in _brokers)

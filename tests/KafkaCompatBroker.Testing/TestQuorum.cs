@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Broker;
 using System.Globalization;
+using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
 using Microsoft.Extensions.Logging;
 
@@ -27,7 +27,7 @@ public sealed class TestQuorum : IAsyncDisposable
         int count, bool isDynamic, IReadOnlyDictionary<string, string>? properties = null, ILoggerFactory? loggers = null)
     {
         TestQuorum quorum = new(RandomId.Next().ToString());
-        int[] ports = [.. Enumerable.Range(0, count).Select(_ => TestCluster.FreePort())];
+        int[] ports = [.. Enumerable.Range(0, count).Select(_ => Ports.Next())];
         string[] directories = [.. ports.Select(_ => RandomId.Next().ToString())];
         string voters = string.Join(
             ',', ports.Select((port, index) => $"{Id(index + 1)}@127.0.0.1:{Id(port)}" + (isDynamic ? ":" + directories[index] : "")));
@@ -59,7 +59,7 @@ public sealed class TestQuorum : IAsyncDisposable
         Dictionary<string, string> all = new(properties ?? new Dictionary<string, string>(), StringComparer.Ordinal)
         {
             ["node.id"] = Id(_nodes.Count + 1),
-            ["listeners"] = $"PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:{Id(TestCluster.FreePort())}",
+            ["listeners"] = $"PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:{Id(Ports.Next())}",
             ["controller.quorum.bootstrap.servers"] = $"127.0.0.1:{Id(_nodes[0].Server.Endpoints["CONTROLLER"].Port)}",
         };
         TestBroker node = TestBroker.Prepare(all, clusterId: ClusterId, quorum: ["--no-initial-controllers"]);
