@@ -33,6 +33,12 @@ public sealed record BrokerConfig
     /// <summary>The HTTP endpoint for those who watch the node.</summary>
     public required ObservationConfig Observation { get; init; }
 
+    /// <inheritdoc cref="Network.NetworkOptions.Link"/>
+    public NetworkLink? Link { get; init; }
+
+    /// <inheritdoc cref="Storage.LogStoreOptions.IsDiskFull"/>
+    public Func<bool>? IsDiskFull { get; init; }
+
     /// <summary>log.dirs, or log.dir</summary>
     public required IReadOnlyList<string> LogDirectories { get; init; }
 
@@ -124,6 +130,7 @@ public sealed record BrokerConfig
 
     private NetworkOptions NetworkOptions(ConfigValues values) => new()
     {
+        Link = Link,
         FrameBytesMax = Values.Int("socket.request.max.bytes"),
         ConnectionsMax = values.Int("max.connections"),
         ConnectionsPerAddressMax = values.Int("max.connections.per.ip"),
@@ -143,6 +150,7 @@ public sealed record BrokerConfig
     public LogStoreOptions LogStoreOptions() => new()
     {
         Directories = [.. LogDirectories.Append(MetadataDirectory).Distinct(StringComparer.Ordinal)],
+        IsDiskFull = IsDiskFull,
         RecoveryThreads = Values.Int("num.recovery.threads.per.data.dir"),
         OffsetCheckpointMs = Values.Int("log.flush.offset.checkpoint.interval.ms"),
         LogStartCheckpointMs = Values.Int("log.flush.start.offset.checkpoint.interval.ms"),

@@ -244,7 +244,7 @@ public sealed class BrokerServer : IAsyncDisposable
                 _time, cause => _failure.TrySetResult(cause)),
         };
         _lifecycle = lifecycle;
-        PeerListener peers = new(_config.InterBrokerListener, _protection.AtBrokers());
+        PeerListener peers = new(_config.InterBrokerListener, _protection.AtBrokers(), _config.Link);
         IsrProposals proposals = new(controller, NodeId, () => lifecycle.BrokerEpoch, _time, _logger);
         OnStop("proposals of in-sync replicas", async _ =>
         {
@@ -361,6 +361,7 @@ public sealed class BrokerServer : IAsyncDisposable
         MetadataLogOptions.VotersOf(_config.QuorumVoters), _config.QuorumBootstrapServers, _config.ControllerListener)
     {
         Security = _protection.AtControllers(),
+        Link = _config.Link,
     });
 
     private MetadataLog OpenMetadataLog(NodeDirectories directories) => FromOperator(() =>

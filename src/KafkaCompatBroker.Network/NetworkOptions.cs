@@ -71,6 +71,9 @@ public sealed record NetworkOptions
     /// <summary>A connection that waits this long for request memory is closed, so that half-read frames cannot lock each other.</summary>
     public long MemoryWaitMsMax { get; init; } = 30_000;
 
+    /// <summary>What connections go over where a test wants to disturb them; null elsewhere.</summary>
+    public NetworkLink? Link { get; init; }
+
     /// <summary>How often the one timer looks at all connections.</summary>
     public long WatchIntervalMs { get; init; } = 500;
 }

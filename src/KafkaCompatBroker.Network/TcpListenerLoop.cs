@@ -213,6 +213,7 @@ public sealed class TcpListenerLoop
             return;
         }
         ITransport transport = _listener.Transports?.Create(socket, origin.Remote) ?? Plaintext(socket);
+        if (_services.Options.Link is { } link) transport = new LinkedTransport(transport, link);
         new Connection(_nextConnectionId(), _services, origin, _handler, transport).Start();
     }
 

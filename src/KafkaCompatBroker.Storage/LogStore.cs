@@ -75,7 +75,7 @@ public sealed class LogStore : IDisposable
         Func<string, IStorageLane>? makeLane = null)
     {
         OpenSegments open = OpenSegments.OfProcess();
-        makeFileStore ??= path => new MappedFileStore(path) { OpenSegments = open };
+        makeFileStore ??= path => new MappedFileStore(path) { OpenSegments = open, IsDiskFull = options.IsDiskFull };
         makeLane ??= path => new StorageLane(path, logger);
         var directories = new List<LogDirectory>();
         try

@@ -6,6 +6,9 @@ public sealed record LogStoreOptions
     /// <summary>log.dirs</summary>
     public required IReadOnlyList<string> Directories { get; init; }
 
+    /// <summary>Lets a test say that no log can grow, without filling a disk; null elsewhere.</summary>
+    public Func<bool>? IsDiskFull { get; init; }
+
     /// <summary>num.recovery.threads.per.data.dir</summary>
     public int RecoveryThreads { get; init; } = 2;
 

@@ -13,6 +13,7 @@ namespace KafkaCompatBroker;
 public sealed class KafkaBroker : IAsyncDisposable, IDisposable
 {
     private readonly LocalNode _node;
+    private readonly NodeFaults _faults = new();
     private readonly string? _clusterId;
     private readonly string[]? _quorumOptions;
 
@@ -35,11 +36,13 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
     /// <summary>The directory with the broker's data.</summary>
     public string DataDirectory => _node.Directory;
 
-    /// <summary>Completes with the cause when the broker can serve no longer, for example because its disk is full.</summary>
+    /// <summary>Completes with the cause when the broker can serve no longer, for example because its disk has failed.</summary>
     public Task<Exception> Failure => Server.Failure;
 
     /// <summary>Whether it serves clients: started, and neither stopped, killed nor failed.</summary>
     public bool IsRunning => _node.Server is { IsStopped: false, Failure.IsCompleted: false };
+
+    internal bool IsSound => IsRunning && !_faults.Any;
 
     private BrokerServer Server => _node.Server ?? throw new InvalidOperationException("The broker has not been started.");
 
@@ -76,8 +79,39 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
     public Task CreateTopicAsync(KafkaTopic topic, CancellationToken cancellationToken = default) =>
         CreateTopicsAsync([topic], mayExist: false, cancellationToken);
 
-    /// <summary>Stops in order: what was asked is answered, leadership is handed over, logs are closed.</summary>
-    public Task StopAsync() => Server.StopAsync();
+    /// <summary>
+    /// Makes the broker silent until <see cref="Resume"/>, as a frozen machine is: connections stay open, but neither clients nor other
+    /// nodes are heard or answered.
+    /// </summary>
+    public void Pause() => _faults.Link.Pause();
+
+    /// <summary>Ends a <see cref="Pause"/>. What was sent meanwhile is served now, late.</summary>
+    public void Resume() => _faults.Link.Resume();
+
+    /// <summary>Breaks the connections to clients and other nodes, and every new one until <see cref="Reconnect"/>.</summary>
+    public void Disconnect() => _faults.Link.Cut();
+
+    /// <summary>Ends a <see cref="Disconnect"/>.</summary>
+    public void Reconnect() => _faults.Link.Mend();
+
+    /// <summary>
+    /// Lets no log grow until <see cref="FreeDisk"/>: producers get KAFKA_STORAGE_ERROR, what is there stays readable. No real space is
+    /// used up.
+    /// </summary>
+    public void FillDisk() => _faults.IsDiskFull = true;
+
+    /// <summary>Ends a <see cref="FillDisk"/>.</summary>
+    public void FreeDisk() => _faults.IsDiskFull = false;
+
+    /// <summary>
+    /// Stops in order: what was asked is answered, leadership is handed over, logs are closed. A pause, a disconnection and a full disk end
+    /// first.
+    /// </summary>
+    public Task StopAsync()
+    {
+        _faults.End();
+        return Server.StopAsync();
+    }
 
     /// <summary>Ends the broker as a crash of its process would: connections break, nobody is told, and logs stay as they are.</summary>
     public Task KillAsync() => Server.KillAsync();
@@ -92,7 +126,11 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Stops the broker and removes its temporary directory.</summary>
-    public ValueTask DisposeAsync() => _node.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        _faults.End();
+        return _node.DisposeAsync();
+    }
 
     /// <summary>As <see cref="DisposeAsync"/>, for owners that can only wait.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
@@ -102,7 +140,7 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
         try
         {
             _node.Format(_clusterId, _quorumOptions);
-            await _node.RunAsync(token).ConfigureAwait(false);
+            await _node.RunAsync(_faults, token).ConfigureAwait(false);
             _node.KeepPorts();
         }
         catch (Exception cause) when (cause is BrokerConfigException or BrokerStartException or FormatFailure or StorageException

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KafkaCompatBroker;
 
 /// <summary>
-/// Several brokers in this process that form one cluster, to see what your own code does when one of them is killed, stopped or started
-/// again. All data is temporary.
+/// Several brokers in this process that form one cluster, to see what your own code does when one of them is killed, paused, cut off
+/// or out of disk. All data is temporary.
 /// </summary>
 public sealed class KafkaCluster : IAsyncDisposable, IDisposable
 {
@@ -39,7 +39,9 @@ public sealed class KafkaCluster : IAsyncDisposable, IDisposable
         ]);
         try
         {
-            await Task.WhenAll(cluster.Brokers.Select(broker => broker.RunAsync(cancellationToken))).ConfigureAwait(false);
+            // All at once, and the first that fails cancels the others: they would wait for its vote.
+            ParallelOptions all = new() { MaxDegreeOfParallelism = nodes, CancellationToken = cancellationToken };
+            await Parallel.ForEachAsync(cluster.Brokers, all, static (broker, token) => new(broker.RunAsync(token))).ConfigureAwait(false);
             await cluster.Brokers[0].CreateTopicsAsync(options.Topics, mayExist: false, cancellationToken).ConfigureAwait(false);
             return cluster;
         }
@@ -55,7 +57,7 @@ public sealed class KafkaCluster : IAsyncDisposable, IDisposable
     /// <param name="cancellationToken">Gives up waiting; the topic may be created all the same.</param>
     /// <exception cref="KafkaBrokerException">It exists, or cannot be made like this.</exception>
     public Task CreateTopicAsync(KafkaTopic topic, CancellationToken cancellationToken = default) =>
-        (Brokers.FirstOrDefault(static broker => broker.IsRunning) ?? Brokers[0]).CreateTopicAsync(topic, cancellationToken);
+        (Brokers.FirstOrDefault(static broker => broker.IsSound) ?? Brokers[0]).CreateTopicAsync(topic, cancellationToken);
 
     /// <summary>Ends all brokers and removes their data.</summary>
     public async ValueTask DisposeAsync() =>

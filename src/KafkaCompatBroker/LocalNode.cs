@@ -50,8 +50,11 @@ internal sealed class LocalNode : IAsyncDisposable
     }
 
     /// <summary>Starts the node on what is in its directory.</summary>
-    public async Task RunAsync(CancellationToken token = default) =>
-        Server = await BrokerServer.StartAsync(BrokerConfig.From(_properties), _loggers, token: token).ConfigureAwait(false);
+    public async Task RunAsync(NodeFaults? faults = null, CancellationToken token = default)
+    {
+        BrokerConfig config = BrokerConfig.From(_properties);
+        Server = await BrokerServer.StartAsync(faults?.AddTo(config) ?? config, _loggers, token: token).ConfigureAwait(false);
+    }
 
     /// <summary>Makes the ports that the node got by chance those of its further runs: clients look for it where it was.</summary>
     public void KeepPorts() => _properties[Listeners] = string.Join(

@@ -80,7 +80,7 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
             if (endpoints.LeaderId == nodeId || endpoints.Leader is not { } address) return null;
             if (_connection is { IsBroken: false } connection && connection.Address.Equals(address)) return connection;
             _connection?.Dispose();
-            return _connection = new NodeConnection(address, clientId, endpoints.Security);
+            return _connection = new NodeConnection(address, clientId, endpoints.Security) { Link = endpoints.Link };
         }
     }
 }

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
@@ -48,6 +49,9 @@ internal sealed class NodeConnection(DnsEndPoint address, string clientId, NodeS
     private volatile bool _isBroken;
 
     public DnsEndPoint Address { get; } = address;
+
+    /// <inheritdoc cref="NetworkOptions.Link"/>
+    public NetworkLink? Link { get; init; }
 
     public bool IsBroken => _isBroken;
 
@@ -141,6 +145,7 @@ internal sealed class NodeConnection(DnsEndPoint address, string clientId, NodeS
         // Those who waited for an attempt that failed or took too long do not repeat it.
         if (_isBroken || _hasTried) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
         _hasTried = true;
+        Link?.Add(this);
         NetworkStream plain = new(await ReachAsync(token).ConfigureAwait(false), ownsSocket: false);
         _stream = await security.SecureAsync(plain, Address.Host, token).ConfigureAwait(false);
         _ = ReceiveAsync(_stream);
@@ -185,6 +190,7 @@ internal sealed class NodeConnection(DnsEndPoint address, string clientId, NodeS
         _waiting[correlationId] = answer;
         try
         {
+            if (Link is not null) await Task.WhenAny(Link.PassAsync(), answer.Task).WaitAsync(token).ConfigureAwait(false);
             await send(Encode(request, version, correlationId), token).ConfigureAwait(false);
             return Decode<TResponse>(await answer.Task.WaitAsync(token).ConfigureAwait(false), TRequest.ApiKey, version);
         }
@@ -264,6 +270,7 @@ internal sealed class NodeConnection(DnsEndPoint address, string clientId, NodeS
             while (true)
             {
                 await stream.ReadExactlyAsync(start).ConfigureAwait(false);
+                if (Link is not null) await Link.PassAsync().ConfigureAwait(false);
                 int size = BinaryPrimitives.ReadInt32BigEndian(start);
                 if (size is < CorrelationIdBytes or > FrameBytesMax)
                     throw new IOException($"{Address.Host}:{Address.Port} sent a frame of {size} bytes.");
@@ -292,6 +299,7 @@ internal sealed class NodeConnection(DnsEndPoint address, string clientId, NodeS
     private void Break(Exception cause)
     {
         _isBroken = true;
+        Link?.Remove(this);
         _socket?.Dispose();
         foreach ((int id, Waiter waiter) in _waiting)
             if (_waiting.TryRemove(id, out _)) waiter.TrySetException(Ended(cause));

@@ -69,7 +69,7 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
                 known.Dispose();
             }
 
-            return _connections[brokerId] = new NodeConnection(address, clientId, listener.Security, receiveBufferBytes);
+            return _connections[brokerId] = new(address, clientId, listener.Security, receiveBufferBytes) { Link = listener.Link };
         }
     }
 }

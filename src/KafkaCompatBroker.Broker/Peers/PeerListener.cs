@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Security;
+using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker.Broker.Peers;
 
 /// <summary>The listener by which brokers reach each other, and how they make themselves known there.</summary>
-public sealed record PeerListener(string Name, NodeSecurity Security);
+public sealed record PeerListener(string Name, NodeSecurity Security, NetworkLink? Link = null);

@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Security;
+using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Quorum;
@@ -35,6 +36,9 @@ public sealed class QuorumEndpoints
 
     /// <summary>How this node makes itself known to controllers.</summary>
     public NodeSecurity Security { get; init; } = NodeSecurity.None;
+
+    /// <inheritdoc cref="NetworkOptions.Link"/>
+    public NetworkLink? Link { get; init; }
 
     /// <summary>The active controller's id; -1 while it is not known.</summary>
     public int LeaderId

@@ -41,7 +41,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         if (!_connections.TryGetValue(address, out var connection) || connection.IsBroken)
         {
             connection?.Dispose();
-            _connections[address] = connection = new NodeConnection(address, $"raft-client-{nodeId}", Endpoints.Security);
+            _connections[address] = connection = new(address, $"raft-client-{nodeId}", Endpoints.Security) { Link = Endpoints.Link };
         }
         _ = SendAsync(connection, request, answer);
     }

@@ -10,6 +10,9 @@ public sealed class MappedFileStore(string root) : IFileStore
     /// <summary>Shared by all log directories of a process, since the limit is.</summary>
     internal OpenSegments OpenSegments { get; init; } = OpenSegments.OfProcess();
 
+    /// <inheritdoc cref="LogStoreOptions.IsDiskFull"/>
+    internal Func<bool>? IsDiskFull { get; init; }
+
     public IDisposable? TryLock() => DirectoryLock.TryTake(Root);
 
     public void CreateDirectory(string path) => Run("create directory", () => Directory.CreateDirectory(path));
@@ -163,7 +166,8 @@ public sealed class MappedFileStore(string root) : IFileStore
         return true;
     });
 
-    public ISegmentFile OpenSegment(string path) => Run($"open {path}", () => new SegmentFile(path, OpenSegments));
+    public ISegmentFile OpenSegment(string path) =>
+        Run($"open {path}", () => new SegmentFile(path, OpenSegments) { IsDiskFull = IsDiskFull });
 
     private static string[] Names(string[] paths) => Array.ConvertAll(paths, path => Path.GetFileName(path));
 

@@ -30,10 +30,14 @@ internal sealed class SegmentFile : ISegmentFile
 
     public string Path { get; private set; }
 
+    /// <inheritdoc cref="LogStoreOptions.IsDiskFull"/>
+    public Func<bool>? IsDiskFull { get; init; }
+
     public int FileLength => Volatile.Read(ref _length);
 
     public void Write(int position, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest)
     {
+        if (IsDiskFull?.Invoke() == true) throw new DiskFullException(Path);
         using SegmentLease held = Hold(out SafeFileHandle file);
         try
         {

@@ -1,0 +1,29 @@
+using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Network;
+
+namespace KafkaCompatBroker;
+
+/// <summary>What a test has done to the network and the disk of one node.</summary>
+internal sealed class NodeFaults
+{
+    private volatile bool _isDiskFull;
+
+    public NetworkLink Link { get; } = new();
+
+    public bool IsDiskFull
+    {
+        get => _isDiskFull;
+        set => _isDiskFull = value;
+    }
+
+    public bool Any => IsDiskFull || Link.IsPaused || Link.IsCut;
+
+    public BrokerConfig AddTo(BrokerConfig config) => config with { Link = Link, IsDiskFull = () => IsDiskFull };
+
+    public void End()
+    {
+        IsDiskFull = false;
+        Link.Mend();
+        Link.Resume();
+    }
+}
