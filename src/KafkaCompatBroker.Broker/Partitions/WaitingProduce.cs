@@ -9,21 +9,21 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// </summary>
 public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
 {
-    private readonly List<WaitingProducePart> _parts = [];
+    internal List<WaitingProducePart> Parts { get; } = [];
 
     /// <summary>Waits for one more partition; its answer gets the error if the commit fails or comes too late.</summary>
     public void Add(Partition partition, int leaderEpoch, long requiredOffset, ProduceResponse.PartitionProduceResponse answer)
     {
         WaitingProducePart part = new(this, partition, answer) { LeaderEpoch = leaderEpoch, RequiredOffset = requiredOffset };
         TakeShare();
-        _parts.Add(part);
+        Parts.Add(part);
         if (!partition.TryPark(part))
             part.Committed();
     }
 
     protected internal override void OnDue()
     {
-        foreach (WaitingProducePart part in _parts)
+        foreach (WaitingProducePart part in Parts)
         {
             if (part.Partition.Unpark(part))
                 part.Expired();
@@ -36,6 +36,8 @@ internal sealed class WaitingProducePart(
     WaitingProduce owner, Partition partition, ProduceResponse.PartitionProduceResponse answer) : CommitWait
 {
     public Partition Partition => partition;
+
+    public ProduceResponse.PartitionProduceResponse Answer => answer;
 
     public override void Committed()
     {

@@ -30,4 +30,7 @@ public abstract class FollowingReplica(TopicIdPartition id, string topic, int le
 
     /// <summary>It is left out until then, in milliseconds of the caller's clock.</summary>
     internal long RetryAtMs { get; set; } = long.MinValue;
+
+    /// <summary>How long it rested last for a leader that did not know of its epoch, in milliseconds.</summary>
+    internal long EarlyRestMs { get; set; }
 }

@@ -11,6 +11,8 @@ namespace KafkaCompatBroker.Coordination.Partitions;
 /// <param name="limits">How to fetch.</param>
 public sealed class OutgoingFetches(FollowerLimits limits)
 {
+    private const long EarlyRestMsMin = 5;
+
     private readonly Dictionary<TopicIdPartition, FollowingReplica> _replicas = [];
     private readonly HashSet<TopicIdPartition> _forgotten = [];
     private readonly FollowerSession _session = new();
@@ -89,7 +91,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             topic.Add(replica);
         }
 
-        return active == 0 ? null : Request(asked, brokerEpoch);
+        return active == 0 ? null : Request(asked, brokerEpoch, (int)(Math.Min(nowMs + limits.WaitMsMax, NextRetryMs) - nowMs));
     }
 
     /// <summary>
@@ -137,8 +139,13 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                 return new(isDiverging ? FollowerStepKind.Truncate : FollowerStepKind.Append, replica, partition);
             case ErrorCode.OffsetOutOfRange:
                 return new(FollowerStepKind.FindOffsets, replica, partition);
+            case ErrorCode.UnknownLeaderEpoch or ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition
+                or ErrorCode.NotLeaderOrFollower:
+                // The leader is about to read what this broker has read in the metadata log, and producers wait for this copy.
+                replica.EarlyRestMs = Math.Min(Math.Max(EarlyRestMsMin, 2 * replica.EarlyRestMs), limits.BackoffMs);
+                replica.RetryAtMs = nowMs + replica.EarlyRestMs;
+                return new(FollowerStepKind.Rest, replica, partition);
             default:
-                // Whoever is behind, this broker or the leader, learns of the newer epoch, topic or leader from the metadata log.
                 Rest(replica, nowMs);
                 return new(FollowerStepKind.Rest, replica, partition);
         }
@@ -163,12 +170,12 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             replica.Asked = null;
     }
 
-    private FetchRequest Request(Dictionary<Uuid, List<FollowingReplica>> asked, long brokerEpoch)
+    private FetchRequest Request(Dictionary<Uuid, List<FollowingReplica>> asked, long brokerEpoch, int waitMs)
     {
         FetchRequest request = new()
         {
             ReplicaState = new() { ReplicaId = limits.BrokerId, ReplicaEpoch = brokerEpoch },
-            MaxWaitMs = limits.WaitMsMax,
+            MaxWaitMs = waitMs,
             MinBytes = limits.BytesMin,
             MaxBytes = limits.BytesMax,
             SessionId = _session.Id,

@@ -107,10 +107,25 @@ public sealed class OutgoingFetchesTests
     }
 
     [Theory]
-    [InlineData(ErrorCode.FencedLeaderEpoch)]
     [InlineData(ErrorCode.UnknownLeaderEpoch)]
     [InlineData(ErrorCode.NotLeaderOrFollower)]
     [InlineData(ErrorCode.UnknownTopicId)]
+    public void A_leader_that_does_not_know_yet_is_asked_again_soon_and_ever_more_rarely(ErrorCode error)
+    {
+        _fetches.Follow(new Copy(0));
+        _fetches.Follow(new Copy(1));
+        for (int round = 0; round < 10; round++)
+        {
+            _fetches.Next(BrokerEpoch, BackoffMs);
+            Digest(new FetchResponse.PartitionData { ErrorCode = error });
+
+            Assert.InRange(Exchange(nowMs: 0).MaxWaitMs, 1, 5 << round);
+            Assert.Equal(Math.Min(5 << round, BackoffMs), _fetches.NextRetryMs);
+        }
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.FencedLeaderEpoch)]
     [InlineData(ErrorCode.KafkaStorageError)]
     public void Errors_let_the_partition_rest(ErrorCode error)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Handlers.Security.Rights;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
@@ -23,6 +24,8 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     private const sbyte ReadCommitted = 1;
     private const int SizePrefixBytes = 4;
 
+    private readonly ConcurrentDictionary<long, FetchOperation> _waitingFollowers = new();
+
     public bool MayOverlap => true;
 
     public ValueTask<FetchResponse> HandleAsync(RequestContext context, FetchRequest request, CancellationToken token)
@@ -38,7 +41,12 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
         context.IsOfFollower = parameters.IsFollower;
         if (parameters.IsFollower)
+        {
             context.Quota?.ExemptTime();
+
+            // A follower that asks again has more to follow than what it waits for.
+            if (_waitingFollowers.TryRemove(context.ConnectionId, out FetchOperation? earlier)) earlier.OnDue();
+        }
         FetchOperation operation = new(delayed, parameters, Locate(context, plan.Partitions, usesTopicIds, parameters.IsFollower));
         operation.Read();
         return operation.IsSatisfied || request.MaxWaitMs <= 0
@@ -68,7 +76,9 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         RequestContext context, FetchParameters parameters, FetchPlan plan, FetchOperation operation, int waitMsMax,
         CancellationToken token)
     {
+        if (parameters.IsFollower) _waitingFollowers[context.ConnectionId] = operation;
         await operation.WaitAsync(waitMsMax, token);
+        if (parameters.IsFollower) _waitingFollowers.TryRemove(new(context.ConnectionId, operation));
         return Answer(context, parameters, plan, operation);
     }
 

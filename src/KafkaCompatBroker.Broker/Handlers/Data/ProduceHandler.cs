@@ -103,17 +103,32 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         }
 
         ProduceResponse response = new() { Responses = answered == topics.Length ? topics : topics[..answered] };
-        if (progress.Leaders is { } leaders)
-            response.NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(Endpoint)];
+        TellEndpoints(context, response, progress);
         if (request.Acks == 0)
             return progress.HasError ? throw new CloseConnectionException("produce with acks=0 failed") : default;
-        return progress.Pending is { } pending ? WaitAsync(pending, request.TimeoutMs, response) : new(response);
+        return progress.Pending is { } pending ? WaitAsync(context, pending, request.TimeoutMs, response, progress) : new(response);
     }
 
-    private static async ValueTask<ProduceResponse?> WaitAsync(WaitingProduce pending, int timeoutMs, ProduceResponse response)
+    private async ValueTask<ProduceResponse?> WaitAsync(
+        RequestContext context, WaitingProduce pending, int timeoutMs, ProduceResponse response, ProduceProgress progress)
     {
         await pending.WaitAsync(timeoutMs);
+        foreach (WaitingProducePart part in pending.Parts)
+        {
+            if (part.Answer.ErrorCode == ErrorCode.NotLeaderOrFollower && part.Partition.Report().Assignment is var now
+                && now.LeaderEpoch > part.LeaderEpoch)
+            {
+                TellLeader(context.ApiVersion, part.Answer, now.Leader, now.LeaderEpoch, ref progress);
+            }
+        }
+
+        TellEndpoints(context, response, progress);
         return response;
+    }
+
+    private void TellEndpoints(RequestContext context, ProduceResponse response, in ProduceProgress progress)
+    {
+        if (progress.Leaders is { } leaders) response.NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(Endpoint)];
     }
 
     private ProduceResponse.TopicProduceResponse Append(

@@ -21,6 +21,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _running = Task.CompletedTask;
     private bool _isRunning;
+    private bool _isWaiting;
     private bool _isStopped;
     private bool _isReachable = true;
     private ReusedFrame? _frame;
@@ -33,6 +34,8 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
                 return;
             _fetches.Follow(copy);
             _changed.TrySetResult();
+            if (_isWaiting) _ = Task.Run(InterruptAsync);
+            _isWaiting = false;
             if (_isRunning)
                 return;
             _isRunning = true;
@@ -96,7 +99,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
             }
 
             // One bad answer must not end the copying of everything that this leader has.
-            Task<bool> fetching = FetchAsync(request);
+            Task<bool> fetching = FetchAsync(request, changed);
             await ((Task)fetching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (fetching.Exception?.InnerException is { } cause)
             {
@@ -111,14 +114,22 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
     }
 
     /// <summary>False when the leader should be left alone for a while.</summary>
-    private async Task<bool> FetchAsync(FetchRequest request)
+    private async Task<bool> FetchAsync(FetchRequest request, Task changed)
     {
         try
         {
             ReusedFrame frame = _frame ?? new();
             _frame = null;
-            FetchResponse response = await peers.CallAsync<FetchRequest, FetchResponse>(leaderId, request, site.Timeout, frame)
-                .ConfigureAwait(false);
+            Task<FetchResponse> answer = peers.CallAsync<FetchRequest, FetchResponse>(leaderId, request, site.Timeout, frame);
+            lock (_lock)
+            {
+                _isWaiting = !changed.IsCompleted;
+                if (!_isWaiting) _ = Task.Run(InterruptAsync);
+            }
+
+            await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            lock (_lock) _isWaiting = false;
+            FetchResponse response = await answer.ConfigureAwait(false);
             _isReachable = true;
             IReadOnlyList<FollowerStep> steps;
             bool mustPause;
@@ -140,6 +151,14 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
             return false;
         }
     }
+
+    /// <summary>
+    /// The fetch that waits at the leader lacks a replica. A fetch of nothing behind it ends its wait; Apache Kafka answers both in turn.
+    /// Whatever fails here fails the other fetch too, and is dealt with there.
+    /// </summary>
+    private Task<FetchResponse> InterruptAsync() => peers.CallAsync<FetchRequest, FetchResponse>(
+        leaderId, new() { ReplicaState = new() { ReplicaId = site.Limits.BrokerId, ReplicaEpoch = site.BrokerEpoch() }, SessionEpoch = -1 },
+        site.Timeout);
 
     private async Task TakeAsync(FollowerStep step)
     {
@@ -174,8 +193,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
             // A directory that failed stays so until a restart.
             if (copy.Partition.Log.IsOffline)
                 _fetches.Unfollow(copy.Id);
-            else
-                _fetches.Rest(copy, site.NowMs);
+            else if (step.Kind != FollowerStepKind.Rest) _fetches.Rest(copy, site.NowMs);
         }
     }
 
