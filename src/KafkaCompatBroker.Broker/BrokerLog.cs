@@ -111,6 +111,9 @@ internal static partial class BrokerLog
     [LoggerMessage(129, LogLevel.Information, "Broker {Broker} is {State}")]
     public static partial void BrokerFencing(ILogger logger, int broker, string state);
 
+    [LoggerMessage(190, LogLevel.Warning, "Broker {Broker} was fenced before the end of its session: its listeners refuse connections")]
+    public static partial void BrokerGone(ILogger logger, int broker);
+
     [LoggerMessage(130, LogLevel.Information, "Broker {Broker} is not registered any more")]
     public static partial void BrokerUnregistered(ILogger logger, int broker);
 

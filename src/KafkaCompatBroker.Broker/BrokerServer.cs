@@ -184,7 +184,10 @@ public sealed class BrokerServer : IAsyncDisposable
             new ControllerSettings(NodeId, ClusterId, _config.Resolver) { IncarnationId = _incarnationId }, RandomId.Next);
         ControllerShell shell = new(pure, metadataLog, publisher, _time);
         new ControllerHandlers(shell, cluster, metadataLog).AddTo(controllers);
-        new QuorumHandlers(shell, cluster, metadataLog, endpoints, quotas).AddTo(controllers);
+        BrokerWatch watch = new(NodeId, shell, publisher, endpoints, _time, _logger);
+        OnStop("watch over brokers", _ => watch.Stop());
+        watch.Start();
+        new QuorumHandlers(shell, cluster, metadataLog, endpoints, quotas, watch).AddTo(controllers);
         return shell;
     }
 
@@ -238,6 +241,7 @@ public sealed class BrokerServer : IAsyncDisposable
     {
         BrokerLifecycle lifecycle = new(controller, cluster, _time, _logger)
         {
+            IsQuorumGone = controller.IsQuorumGoneAsync,
             CordonedDirectories = () => directories.IdsOf(cluster.BrokerValues().List("cordoned.log.dirs")),
             Failures = new DirectoryFailures(
                 directories.Logs, _config.LogDirectories, TimeSpan.FromMilliseconds(_config.Values.Long("log.dir.failure.timeout.ms")),
@@ -327,16 +331,8 @@ public sealed class BrokerServer : IAsyncDisposable
         OnStop("transactions", _ => _transactions.Stop());
 
         TaskCompletionSource alive = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        publisher.Follow(
-            image => CompleteIfAlive(alive, image),
-            (_, after, changes) =>
-            {
-                CompleteIfAlive(alive, after);
-                bool isSomebodyLeaving = changes.ChangedBrokers.Any(
-                    id => id != NodeId && after.Brokers.GetValueOrDefault(id) is { IsInControlledShutdown: true });
-                if (isSomebodyLeaving)
-                    lifecycle.BeatWhen(publisher.AppliedAsync(after.Offset));
-            });
+        publisher.Follow(image => CompleteIfAlive(alive, image), (_, after, _) => CompleteIfAlive(alive, after));
+        lifecycle.Follow(publisher);
         await lifecycle.UnfenceAsync(token).ConfigureAwait(false);
         lifecycle.KeepAlive(TimeSpan.FromMilliseconds(_config.Values.Int("broker.heartbeat.interval.ms")));
         OnStop("broker's life in the cluster", async isClean =>

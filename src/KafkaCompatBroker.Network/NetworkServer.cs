@@ -102,7 +102,15 @@ public sealed class NetworkServer : IAsyncDisposable
         foreach (TcpListenerLoop listener in ListenersNow()) listener.Stop();
         foreach (Connection connection in _services.Events.Open) connection.CloseWhenDrained(CloseReason.Shutdown);
         long deadlineMs = NowMs() + (long)grace.TotalMilliseconds;
-        while (ConnectionCount > 0 && NowMs() < deadlineMs) await Task.Delay(TimeSpan.FromMilliseconds(10), _time).ConfigureAwait(false);
+        while (ConnectionCount > 0 && NowMs() < deadlineMs)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(10), _time).ConfigureAwait(false);
+
+            // Other nodes keep requests waiting at a controller, and have no other until this one has gone.
+            foreach (Connection connection in _services.Events.Open)
+                if (connection.Origin.Listener.IsOfController) connection.Close(CloseReason.Shutdown);
+        }
+
         if (ConnectionCount > 0) NetworkLog.ShutdownCut(_logger, ConnectionCount);
         // A connection accepted in the last moment before Stop may appear late.
         while (ConnectionCount > 0)

@@ -34,6 +34,9 @@ public sealed class ActiveController(
         }
     }
 
+    /// <inheritdoc cref="ControllerChannel.IsQuorumGoneAsync"/>
+    public Task<bool> IsQuorumGoneAsync() => lifecycle.IsQuorumGoneAsync();
+
     /// <summary>Asks another node that leads the quorum how its voters are.</summary>
     /// <exception cref="TimeoutException">None could be reached, or none leads.</exception>
     public Task<DescribeQuorumResponse> DescribeQuorumAsync() => requests.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(

@@ -59,6 +59,16 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
         }
     }
 
+    /// <summary>Whether so many voters are known to be down that no controller can be active.</summary>
+    public async Task<bool> IsQuorumGoneAsync()
+    {
+        bool[] areDown = await Task.WhenAll(endpoints.VoterIds.Select(IsDownAsync)).ConfigureAwait(false);
+        return areDown.Length > 0 && 2 * areDown.Count(static isDown => isDown) >= areDown.Length;
+    }
+
+    private async Task<bool> IsDownAsync(int id) => id != nodeId && endpoints.Find(id) is { } voter
+        && await Knocking.AllRefuseAsync(await Knocking.PortsAsync(voter.Host, voter.Port).ConfigureAwait(false)).ConfigureAwait(false);
+
     // A controller that is cut off would keep the caller for the whole time, while another already answers.
     private async Task<T> UnlessDeposedAsync<T>(Task<T> answer, Task change, CancellationToken token)
     {

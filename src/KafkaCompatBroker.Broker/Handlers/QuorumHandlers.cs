@@ -13,7 +13,7 @@ namespace KafkaCompatBroker.Broker.Handlers;
 /// The handlers for the other nodes of the cluster, and those that change the quorum, listed once; controllers' listeners only.
 /// </summary>
 public sealed class QuorumHandlers(
-    ControllerShell controller, ClusterView cluster, MetadataLog log, QuorumEndpoints endpoints, ClientQuotas quotas)
+    ControllerShell controller, ClusterView cluster, MetadataLog log, QuorumEndpoints endpoints, ClientQuotas quotas, BrokerWatch watch)
 {
     public HandlerTable AddTo(HandlerTable table)
     {
@@ -28,7 +28,7 @@ public sealed class QuorumHandlers(
             .Add(new RemoveRaftVoterHandler(log, cluster))
             .Add(new UpdateRaftVoterHandler(log, cluster, endpoints))
             .AddActive(new BrokerRegistrationHandler(active), WholeRequestErrors.To)
-            .AddActive(new BrokerHeartbeatHandler(active), WholeRequestErrors.To)
+            .AddActive(new BrokerHeartbeatHandler(active, watch), WholeRequestErrors.To)
             .AddActive(new AllocateProducerIdsHandler(active), WholeRequestErrors.To)
             .AddActive(new AssignReplicasToDirsHandler(active), WholeRequestErrors.To)
             .AddActive(new AlterPartitionHandler(active), WholeRequestErrors.To)

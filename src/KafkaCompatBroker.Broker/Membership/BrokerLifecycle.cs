@@ -29,6 +29,9 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
     /// <summary>The directories that take no new replicas now (KIP-1066).</summary>
     public Func<IReadOnlyList<Uuid>> CordonedDirectories { get; init; } = static () => [];
 
+    /// <summary>Whether it is known that no controller can be active.</summary>
+    public Func<Task<bool>> IsQuorumGone { get; init; } = static () => Task.FromResult(false);
+
     /// <summary>Directories that failed; null for a broker whose directories nobody watches.</summary>
     public DirectoryFailures? Failures { get; init; }
 
@@ -118,16 +121,39 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
     public void KeepAlive(TimeSpan interval) => _heartbeats = KeepAliveAsync(interval, _stopping.Token);
 
     /// <summary>
-    /// Sends the next heartbeat as soon as something is so: another broker may not stop before this one has said that it knows.
+    /// Sends heartbeats ahead of their time: to a new controller, which watches over those that it has heard, and while another broker
+    /// may not stop before this one has said that it knows.
     /// </summary>
-    public void BeatWhen(Task isSo) => _ = isSo.ContinueWith(
-        _ => Volatile.Read(ref _early).TrySetResult(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+    public void Follow(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
+    {
+        if (after.Epoch != before.Epoch || after.Brokers.Values.Any(static other => other.IsInControlledShutdown && !other.IsFenced))
+            _ = publisher.AppliedAsync(after.Offset).ContinueWith(_ => Volatile.Read(ref _early).TrySetResult(), TaskScheduler.Default);
+    });
 
     /// <summary>Gives up leadership before the broker stops; completes when the controller lets it go, or cannot be asked.</summary>
     public async Task ShutDownAsync(CancellationToken token)
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         await _heartbeats.ConfigureAwait(false);
+        using CancellationTokenSource givenUp = CancellationTokenSource.CreateLinkedTokenSource(token);
+        Task leaving = LeaveAsync(givenUp.Token);
+
+        // When a whole cluster is stopped, the last nodes have nobody to hand anything to.
+        while (await Task.WhenAny(leaving, Task.Delay(RetryPause, time, token)).ConfigureAwait(false) != leaving)
+        {
+            Task<bool> isGone = IsQuorumGone();
+            if (await Task.WhenAny(leaving, isGone).ConfigureAwait(false) == leaving || !await isGone.ConfigureAwait(false)) continue;
+
+            BrokerLog.HeartbeatFailed(logger, cluster.NodeId, "too few controllers are running");
+            await givenUp.CancelAsync().ConfigureAwait(false);
+            return;
+        }
+
+        await leaving.ConfigureAwait(false);
+    }
+
+    private async Task LeaveAsync(CancellationToken token)
+    {
         try
         {
             while (await BeatAsync(wantsShutDown: true, token).ConfigureAwait(false) is { ShouldShutDown: false } response)

@@ -40,6 +40,9 @@ public sealed class QuorumEndpoints
     /// <inheritdoc cref="NetworkOptions.Link"/>
     public NetworkLink? Link { get; init; }
 
+    /// <summary>The voters in force; none while they are not known.</summary>
+    public IReadOnlyList<int> VoterIds { get; private set; } = [];
+
     /// <summary>The active controller's id; -1 while it is not known.</summary>
     public int LeaderId
     {
@@ -102,6 +105,7 @@ public sealed class QuorumEndpoints
     /// <summary>Takes the voters in force: those of the properties, or of the log (KIP-853).</summary>
     public void Learn(VoterSet voters)
     {
+        VoterIds = [.. voters.Ids];
         lock (_gate)
         {
             if (voters.Voters.Any(static voter => voter.Key.DirectoryId != DirectoryId.Zero)) _configured.Clear();

@@ -145,6 +145,12 @@ public sealed class MetadataController
         return [];
     }
 
+    /// <summary>Fences a start of a broker that is known to have ended; false when it is fenced already, or another has come.</summary>
+    public Decision<bool> FenceDeadBroker(int brokerId, long brokerEpoch) =>
+        Image.Brokers.GetValueOrDefault(brokerId) is { IsFenced: false } broker && broker.Epoch == brokerEpoch
+            ? new Decision<bool>([.. BrokerCommands.Fence(Context, broker)], true) { IsAtomic = false }
+            : Decision<bool>.Answer(false);
+
     /// <summary>Forgets a broker. BROKER_ID_NOT_REGISTERED when it is not there.</summary>
     public Decision<UnregisterBrokerResponse> UnregisterBroker(UnregisterBrokerRequest request) =>
         BrokerCommands.Unregister(Context, request);

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -19,16 +21,21 @@ internal sealed class PlayedFollower : IDisposable
         Id = id;
         _leader = leader;
         _controller = controller;
+        Listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
     }
+
+    /// <summary>The advertised port; it refuses connections unless the broker listens.</summary>
+    public Socket Listener { get; } = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
     public int Id { get; }
 
     public long Epoch { get; private set; }
 
-    public static async Task<PlayedFollower> StartAsync(int id, TestBroker node)
+    public static async Task<PlayedFollower> StartAsync(int id, TestBroker node, bool listens = false)
     {
         PlayedFollower follower = new(
             id, await node.ConnectAsync(), await TestClient.ConnectAsync(node.Server.Endpoints["CONTROLLER"].Port));
+        if (listens) follower.Listener.Listen();
         await follower.RegisterAsync(node.Server.ClusterId);
         await follower.BeatAsync();
         return follower;
@@ -43,7 +50,7 @@ internal sealed class PlayedFollower : IDisposable
                 Rack = $"rack-{Id}",
                 ClusterId = clusterId,
                 IncarnationId = RandomId.Next(),
-                Listeners = [new() { Name = "PLAINTEXT", Host = "127.0.0.1", Port = 1 }],
+                Listeners = [new() { Name = "PLAINTEXT", Host = "127.0.0.1", Port = (ushort)((IPEndPoint)Listener.LocalEndPoint!).Port }],
                 Features =
                     [.. FeatureCatalog.Supported.Select(static one => new BrokerRegistrationRequest.Feature
                     {
@@ -102,8 +109,12 @@ internal sealed class PlayedFollower : IDisposable
         return answer.Responses[0].Partitions[0];
     }
 
+    /// <summary>Ends the connection of its heartbeats.</summary>
+    public void HangUp() => _controller.Dispose();
+
     public void Dispose()
     {
+        Listener.Dispose();
         _leader.Dispose();
         _controller.Dispose();
     }

@@ -221,32 +221,20 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task Broker_without_controlled_shutdown_just_goes()
+    public async Task A_killed_leader_is_replaced_without_waiting_for_its_session_or_for_fetches()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(
-            brokers: 2, new() { ["controlled.shutdown.enable"] = "false", ["broker.session.timeout.ms"] = "600000" });
-        await CreateAsync(cluster, "t", [1, 2]);
-
-        await cluster.Brokers[0].Server.StopAsync();
-
-        using TestClient client = await cluster.Brokers[1].ConnectAsync();
-        await client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new()
-            {
-                TimeoutMs = 10_000,
-                Topics = [new()
-            {
-                Name = "later", Assignments = [new() { PartitionIndex = 0, BrokerIds = [2] }], NumPartitions = -1, ReplicationFactor = -1,
-            }]
-            }, 7);
-        MetadataResponse? metadata = null;
-        await UntilAsync(async () =>
+        await using TestCluster cluster = await TestCluster.StartAsync(brokers: 3, new()
         {
-            metadata = await client.CallAsync<MetadataRequest, MetadataResponse>(
-                new() { Topics = [new() { Name = "t" }, new() { Name = "later" }] }, 12);
-            return metadata.Topics[1].ErrorCode == ErrorCode.None;
+            ["broker.session.timeout.ms"] = "600000",
+            ["replica.fetch.wait.max.ms"] = "25000",
+            ["replica.fetch.backoff.ms"] = "600000",
         });
-        Assert.Equal(1, metadata!.Topics[0].Partitions[0].LeaderId);
+        await CreateAsync(cluster, "t", [1, 2, 3], [2, 3, 1]);
+        await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("before"));
+
+        await cluster.Brokers[0].Server.KillAsync();
+
+        await ProduceAsync(cluster.Brokers[1], "t", 0, acks: -1, Batches.Of("after"));
     }
 
     private static int ConnectionsTo(TestBroker broker) => IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections()

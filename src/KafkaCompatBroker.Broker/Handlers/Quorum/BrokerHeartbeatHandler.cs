@@ -1,3 +1,4 @@
+using System.Net;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
@@ -8,12 +9,19 @@ namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 /// BrokerHeartbeat (63): keeps a broker's session and carries its wish to be fenced, unfenced or shut down (KIP-631). STALE_BROKER_EPOCH
 /// from an earlier start, BROKER_ID_NOT_REGISTERED from an unknown broker. v1+: failed log directories (KIP-858); v2+: cordoned ones.
 /// </summary>
-public sealed class BrokerHeartbeatHandler(IActiveController controller) : IRequestHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse>
+public sealed class BrokerHeartbeatHandler(IActiveController controller, BrokerWatch watch)
+    : IRequestHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse>
 {
     /// <summary>A heartbeat counts when it comes, not when the one before has been answered.</summary>
     public bool MayOverlap => true;
 
     public async ValueTask<BrokerHeartbeatResponse> HandleAsync(
-        RequestContext context, BrokerHeartbeatRequest request, CancellationToken token) =>
-        await controller.HeartbeatAsync(request, token).ConfigureAwait(false);
+        RequestContext context, BrokerHeartbeatRequest request, CancellationToken token)
+    {
+        BrokerHeartbeatResponse response = await controller.HeartbeatAsync(request, token).ConfigureAwait(false);
+        if (response.ErrorCode == ErrorCode.None && context.RemoteAddress is IPEndPoint from)
+            watch.Heard(request.BrokerId, from.Address, context.Session.Closed);
+
+        return response;
+    }
 }

@@ -1,0 +1,158 @@
+using System.Net;
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Coordination;
+using KafkaCompatBroker.Coordination.Image;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Broker.Controller;
+
+/// <summary>
+/// Fences a broker whose process is gone without waiting for the end of its session. It is gone when no connection of its heartbeats is
+/// open and its host refuses connections at all the listeners where it took them before, in the same start. Silence proves nothing, nor
+/// does a listener that was never seen open: those brokers have their session. Any thread.
+/// </summary>
+public sealed class BrokerWatch(
+    int nodeId, ControllerShell controller, MetadataPublisher publisher, QuorumEndpoints endpoints, TimeProvider time, ILogger logger)
+{
+    // A process that ends closes its sockets one by one, and a new leader takes a moment to be active: about a second in all.
+    private const int KnocksMax = 9;
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(4);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<int, Watched> _watched = [];
+    private volatile bool _isStopped;
+
+    public void Start()
+    {
+        publisher.Follow(image => MeetVoters(image, image.Brokers.Keys), (_, after, changes) => MeetVoters(after, changes.ChangedBrokers));
+        _ = FollowLeadershipAsync();
+    }
+
+    public void Stop() => _isStopped = true;
+
+    /// <summary>A heartbeat was accepted.</summary>
+    /// <param name="brokerId">Whose.</param>
+    /// <param name="from">Where it came from.</param>
+    /// <param name="closed">Cancelled when its connection ends.</param>
+    public void Heard(int brokerId, IPAddress from, CancellationToken closed)
+    {
+        if (publisher.Image.Brokers.GetValueOrDefault(brokerId) is not { IsFenced: false } broker) return;
+
+        Watched watched = Meet(broker, (from.IsIPv4MappedToIPv6 ? from.MapToIPv4() : from).ToString());
+        lock (_lock)
+        {
+            if (watched.Closed == closed) return;
+            watched.Closed = closed;
+        }
+
+        closed.Register(() => _ = SuspectAsync(watched));
+    }
+
+    // The broker that dies with the active controller has never sent a heartbeat to the next one.
+    private void MeetVoters(MetadataImage image, IEnumerable<int> brokers)
+    {
+        foreach (int id in brokers)
+        {
+            if (image.Brokers.GetValueOrDefault(id) is not { IsFenced: false } broker)
+            {
+                lock (_lock) _watched.Remove(id);
+            }
+            else if (id != nodeId && endpoints.Find(id) is { } voter)
+            {
+                Meet(broker, voter.Host);
+            }
+        }
+    }
+
+    private Watched Meet(BrokerImage broker, string host)
+    {
+        lock (_lock)
+        {
+            return _watched.TryGetValue(broker.Id, out Watched? known) && known.Broker.Epoch >= broker.Epoch
+                ? known
+                : _watched[broker.Id] = new Watched(broker, Task.Run(() => FindOpenAsync(broker, host)));
+        }
+    }
+
+    // A listener that is advertised at another host is that of a proxy, or means something else from here.
+    private static async Task<List<IPEndPoint>> FindOpenAsync(BrokerImage broker, string host)
+    {
+        IPEndPoint[] own = await Knocking.PortsAsync(host, 0).ConfigureAwait(false);
+        List<IPEndPoint> open = [];
+        foreach (NodeEndpoint listener in broker.Endpoints)
+        {
+            foreach (IPEndPoint port in await Knocking.PortsAsync(listener.Host, listener.Port).ConfigureAwait(false))
+            {
+                bool isOwn = own.Any(one => IsSameHost(one.Address, port.Address));
+                if (isOwn && await Knocking.AtAsync(port).ConfigureAwait(false) == KnockAnswer.Open) open.Add(port);
+            }
+        }
+
+        return open;
+    }
+
+    private static bool IsSameHost(IPAddress one, IPAddress other) =>
+        one.Equals(other) || (IPAddress.IsLoopback(one) && IPAddress.IsLoopback(other));
+
+    private async Task FollowLeadershipAsync()
+    {
+        while (!_isStopped)
+        {
+            Task change = endpoints.LeaderChange;
+            Watched[] unheard;
+            lock (_lock) unheard = endpoints.LeaderId == nodeId ? [.. _watched.Values] : [];
+            foreach (Watched watched in unheard) _ = SuspectAsync(watched);
+            await change.ConfigureAwait(false);
+        }
+    }
+
+    private async Task SuspectAsync(Watched watched)
+    {
+        List<IPEndPoint> ports = await watched.Ports.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        RetryPause pause = new(FirstPause, LongestPause);
+        for (int knock = 0; knock < KnocksMax && IsSuspect(watched); knock++)
+        {
+            if (controller.IsActive && await Knocking.AllRefuseAsync(ports).ConfigureAwait(false)) await FenceAsync(watched);
+            await Task.Delay(pause.Next(), time).ConfigureAwait(false);
+        }
+    }
+
+    private bool IsSuspect(Watched watched)
+    {
+        lock (_lock)
+            return !_isStopped && watched.Closed.IsCancellationRequested && _watched.GetValueOrDefault(watched.Broker.Id) == watched;
+    }
+
+    private async Task FenceAsync(Watched watched)
+    {
+        try
+        {
+            bool isFenced = await controller.ExecuteAsync(
+                (active, _) => IsSuspect(watched)
+                    ? active.FenceDeadBroker(watched.Broker.Id, watched.Broker.Epoch)
+                    : Decision<bool>.Answer(false),
+                CancellationToken.None).ConfigureAwait(false);
+            if (isFenced) BrokerLog.BrokerGone(logger, watched.Broker.Id);
+        }
+        catch (NotLeaderException cause)
+        {
+            BrokerLog.ChoreFailed(logger, cause.Message);
+        }
+    }
+
+    /// <summary>One start of a broker.</summary>
+    private sealed class Watched(BrokerImage broker, Task<List<IPEndPoint>> ports)
+    {
+        public BrokerImage Broker => broker;
+
+        /// <summary>Where it was seen to listen.</summary>
+        public Task<List<IPEndPoint>> Ports => ports;
+
+        /// <summary>Of the connection of its last heartbeat.</summary>
+        public CancellationToken Closed { get; set; } = new(canceled: true);
+    }
+}

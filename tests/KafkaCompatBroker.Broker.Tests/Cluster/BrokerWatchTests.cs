@@ -1,0 +1,57 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Cluster;
+
+/// <summary>Nodes that end are not waited for. Sessions are so long here that none of them runs out.</summary>
+public sealed class BrokerWatchTests
+{
+    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
+    private static readonly Dictionary<string, string> LongSessions = new() { ["broker.session.timeout.ms"] = "600000" };
+
+    [Fact]
+    public async Task Only_a_broker_that_has_hung_up_and_ceased_to_listen_is_fenced()
+    {
+        await using TestBroker node = await TestBroker.StartAsync(LongSessions);
+        using PlayedFollower neverReached = await PlayedFollower.StartAsync(2, node);
+        using PlayedFollower listening = await PlayedFollower.StartAsync(3, node, listens: true);
+        using PlayedFollower connected = await PlayedFollower.StartAsync(4, node, listens: true);
+        using PlayedFollower dead = await PlayedFollower.StartAsync(5, node, listens: true);
+        await Task.WhenAll(KnockAsync(listening), KnockAsync(connected), KnockAsync(dead));
+
+        neverReached.HangUp();
+        connected.Listener.Dispose();
+        listening.HangUp();
+        for (int knock = 0; knock < 3; knock++) await KnockAsync(listening);
+        dead.Dispose();
+
+        Assert.Equal(Enumerable.Range(1, 4), await BrokersWithoutAsync(node, dead.Id));
+    }
+
+    [Fact]
+    public async Task A_broker_that_dies_with_the_active_controller_is_fenced_by_the_next_and_the_rest_stop_without_a_quorum()
+    {
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, LongSessions);
+        foreach (TestBroker node in quorum.Nodes) await node.CreateTopicAsync($"t{node.Server.NodeId}");
+        using TestClient client = await quorum.Nodes[0].ConnectAsync();
+        DescribeQuorumResponse described = await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
+            new() { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new()] }] }, 0);
+        int leader = described.Topics[0].Partitions[0].LeaderId;
+
+        await quorum.Nodes[leader - 1].Server.KillAsync();
+
+        Assert.Equal(2, (await BrokersWithoutAsync(quorum.Nodes[leader % 3], leader)).Length);
+        foreach (TestBroker node in quorum.Nodes) await node.Server.StopAsync().WaitAsync(Deadline);
+    }
+
+    private static async Task KnockAsync(PlayedFollower broker) => (await broker.Listener.AcceptAsync().WaitAsync(Deadline)).Dispose();
+
+    private static async Task<int[]> BrokersWithoutAsync(TestBroker node, int gone)
+    {
+        using TestClient client = await node.ConnectAsync();
+        MetadataResponse answer = await Eventually.UntilAsync(
+            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 12),
+            seen => seen.Brokers.All(broker => broker.NodeId != gone));
+        return [.. answer.Brokers.Select(static broker => broker.NodeId)];
+    }
+}
