@@ -10,7 +10,8 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// <param name="Id">Topic id.</param>
 /// <param name="Partitions">Replicas by partition index; null where this broker has none.</param>
 /// <param name="Counts">What went through them; handed on from one set to the next.</param>
-internal sealed record HostedTopic(string Name, Uuid Id, Partition?[] Partitions, TopicCounts Counts)
+/// <param name="IsWhole">False when a replica that belongs here could not be opened.</param>
+internal sealed record HostedTopic(string Name, Uuid Id, Partition?[] Partitions, TopicCounts Counts, bool IsWhole)
 {
     public Partition? Find(int index) => (uint)index < (uint)Partitions.Length ? Partitions[index] : null;
 }

@@ -125,7 +125,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     public ErrorCode Find(string topic, int index, out Partition? partition)
     {
         partition = _byName.TryGetValue(topic, out HostedTopic? hosted) ? hosted.Find(index) : null;
-        return partition is not null ? ErrorCode.None : WhyNot(_image.Topic(topic), index);
+        return partition is not null ? ErrorCode.None : WhyNot(_image.Topic(topic), hosted, index);
     }
 
     /// <summary>Finds a replica by topic id.</summary>
@@ -137,7 +137,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
             return ErrorCode.None;
 
         TopicImage? topic = _image.Topic(topicId);
-        return topic is null ? ErrorCode.UnknownTopicId : WhyNot(topic, index);
+        return topic is null ? ErrorCode.UnknownTopicId : WhyNot(topic, hosted, index);
     }
 
     /// <summary>The placement of a partition that other brokers hold; null when it does not exist.</summary>
@@ -259,7 +259,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
             FollowLeader(replica, partition);
         }
 
-        HostedTopic next = new(topic.Name, topic.Id, partitions, counts);
+        HostedTopic next = new(topic.Name, topic.Id, partitions, counts, isWhole);
         _byId[topic.Id] = next;
         _byName[topic.Name] = next;
         return isWhole;
@@ -353,11 +353,14 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
 
     private LeaderSite Site => _site ??= new(id => _image.IsAlive(id), Propose, LagTimeMaxMs);
 
-    private ErrorCode WhyNot(TopicImage? topic, int index)
+    // Replicas come and go a moment before the image says so.
+    private ErrorCode WhyNot(TopicImage? topic, HostedTopic? hosted, int index)
     {
         if (topic?.Partition(index) is not { } partition)
             return ErrorCode.UnknownTopicOrPartition;
-        return partition.Replicas.Contains(_brokerId) ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower;
+        return hosted is { IsWhole: false } && partition.Replicas.Contains(_brokerId)
+            ? ErrorCode.KafkaStorageError
+            : ErrorCode.NotLeaderOrFollower;
     }
 
     private static PartitionAssignment AssignmentOf(PartitionImage partition) =>
