@@ -17,6 +17,15 @@ internal static partial class BrokerLog
     [LoggerMessage(3, LogLevel.Error, "{Work} failed; it goes on later")]
     public static partial void PeriodicWorkFailed(ILogger logger, Exception cause, string work);
 
+    [LoggerMessage(EventId = 4, Message =
+        "Completed request {Request} v{Version} with correlation id {CorrelationId} of client {ClientId} on connection {Connection} from "
+        + "{Host} on listener {Listener}: {Error};totalTime:{TotalMs},requestQueueTime:{QueueMs},localTime:{LocalMs},"
+        + "remoteTime:{RemoteMs},responseQueueTime:{ResponseQueueMs},sendTime:{SendMs}")]
+    public static partial void RequestCompleted(
+        ILogger logger, LogLevel level, ApiKey request, short version, int correlationId, string? clientId, long connection, string host,
+        string listener, string error, double totalMs, double queueMs, double localMs, double remoteMs, double responseQueueMs,
+        double sendMs);
+
     [LoggerMessage(EventId = 5, Message =
         "Principal = {Principal} is {Verdict} operation = {Operation} from host = {Host} on resource = {Resource} for request = {Api} "
         + "with resourceRefCount = {References} based on rule {Rule}")]
@@ -30,6 +39,9 @@ internal static partial class BrokerLog
     [LoggerMessage(
         7, LogLevel.Warning, "Whoever reaches {Listeners} need not say who he is: nobody has to log in or show a certificate there")]
     public static partial void Unprotected(ILogger logger, string listeners);
+
+    [LoggerMessage(99, LogLevel.Information, "Completed transition to {Role} of the metadata quorum in epoch {Epoch}")]
+    public static partial void QuorumRole(ILogger logger, string role, int epoch);
 
     [LoggerMessage(100, LogLevel.Error, "Snapshot {Path} is damaged and is not used: {Reason}")]
     public static partial void SnapshotDamaged(ILogger logger, string path, string reason);
@@ -58,7 +70,7 @@ internal static partial class BrokerLog
     [LoggerMessage(108, LogLevel.Warning, "The controller could not do what is due: {Reason}")]
     public static partial void ChoreFailed(ILogger logger, string reason);
 
-    [LoggerMessage(109, LogLevel.Information, "Node {NodeId} is the active controller of epoch {Epoch}")]
+    [LoggerMessage(109, LogLevel.Information, "[QuorumController id={NodeId}] Becoming the active controller at epoch {Epoch}")]
     public static partial void ControllerActive(ILogger logger, int nodeId, int epoch);
 
     [LoggerMessage(110, LogLevel.Warning, "Node {NodeId} did not become the active controller of epoch {Epoch}: {Reason}")]
@@ -157,7 +169,7 @@ internal static partial class BrokerLog
     [LoggerMessage(211, LogLevel.Information, "{Partition} follows broker {LeaderId} in epoch {Epoch} from offset {Offset} on")]
     public static partial void Following(ILogger logger, TopicPartition partition, int leaderId, int epoch, long offset);
 
-    [LoggerMessage(212, LogLevel.Warning, "Nothing can be fetched from broker {LeaderId}: {Reason}")]
+    [LoggerMessage(212, LogLevel.Warning, "Connection to node {LeaderId} could not be established, nothing is fetched: {Reason}")]
     public static partial void LeaderUnreachable(ILogger logger, int leaderId, string reason);
 
     [LoggerMessage(213, LogLevel.Information, "{Partition} was cut to offset {Offset}, as its leader, broker {LeaderId}, has it")]

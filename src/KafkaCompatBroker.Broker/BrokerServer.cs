@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Net;
 using KafkaCompatBroker.Broker.Controller;
@@ -48,7 +49,7 @@ public sealed class BrokerServer : IAsyncDisposable
 
     private readonly BrokerConfig _config;
     private readonly LoggerLevels _loggerLevels = new();
-    private readonly ILoggerFactory _loggers;
+    private readonly LeveledLoggers _loggers;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly MetadataPublisher _publisher = new();
@@ -71,11 +72,12 @@ public sealed class BrokerServer : IAsyncDisposable
     private BrokerServer(BrokerConfig config, ILoggerFactory loggers, TimeProvider time)
     {
         _config = config;
+        foreach ((string name, LogLevel level) in config.Observation.Levels) _loggerLevels.Set(name, level);
         _loggers = new LeveledLoggers(loggers, _loggerLevels, time);
         _logger = _loggers.CreateLogger<BrokerServer>();
         _time = time;
         _protection = new NodeProtection(config, _publisher, time, reason => BrokerLog.ProtectionRefused(_logger, reason));
-        _observation = new NodeObservation(config.Observation, time, _logger);
+        _observation = new NodeObservation(config.Observation, time, _loggers, _logger);
     }
 
     public int NodeId => _config.NodeId;
@@ -164,10 +166,14 @@ public sealed class BrokerServer : IAsyncDisposable
         PartitionHost? host = _config.IsBroker ? AddData(directories, cluster, timers, controller, brokers) : null;
         if (_groups is not null) new StreamsHandlers(_groups, cluster, administration.Creation).AddToBroker(brokers);
         if (shell is not null) _observation.Watch(shell, cluster, publisher);
+        _observation.Watch(
+            new QuorumMetrics(metadataLog, transport.Traffic, _config.IsController, _time), new DirectoryMetrics(directories.Logs),
+            new QuotaMetrics(quotas));
         _listeners = BindListeners(cluster, metadataLog, publisher, quotas, brokers, controllers);
 
         transport.OwnEndpoints = OwnAddress.Of(_config, Endpoints, endpoints.Find(NodeId));
-        ControllerActivation activation = new(shell, endpoints, metadataLog.BootstrapRecords, NodeId, _logger);
+        ControllerActivation activation = new(
+            shell, endpoints, metadataLog.BootstrapRecords, NodeId, _loggers.CreateLogger<ControllerShell>());
         MetadataStateMachine machine = new(shell is null ? publisher.Publish : shell.Publish, activation.LeadershipChanged);
         await JoinAsync(metadataLog, machine, transport, token).ConfigureAwait(false);
         if (shell is not null) StartController(shell, controller, cluster, timers, transport.OwnEndpoints);
@@ -249,16 +255,17 @@ public sealed class BrokerServer : IAsyncDisposable
         };
         _lifecycle = lifecycle;
         PeerListener peers = new(_config.InterBrokerListener, _protection.AtBrokers(), _config.Link);
-        IsrProposals proposals = new(controller, NodeId, () => lifecycle.BrokerEpoch, _time, _logger);
+        ILogger ofReplicas = _loggers.CreateLogger<PartitionHost>();
+        IsrProposals proposals = new(controller, NodeId, () => lifecycle.BrokerEpoch, _time, ofReplicas);
         OnStop("proposals of in-sync replicas", async _ =>
         {
             await proposals.StopAsync().ConfigureAwait(false);
             proposals.Dispose();
         });
-        PartitionHost host = new(_config, directories.Logs, _time, _logger)
+        PartitionHost host = new(_config, directories.Logs, _time, ofReplicas)
         {
             Propose = proposals.Submit,
-            Fetchers = new ReplicaFetchers(cluster, peers, () => lifecycle.BrokerEpoch, _time, _logger),
+            Fetchers = new ReplicaFetchers(cluster, peers, () => lifecycle.BrokerEpoch, _time, ofReplicas),
         };
         _assignments = new DirectoryAssignments(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, _time);
         RepeatedFailures refusals = new(_time);
@@ -271,7 +278,7 @@ public sealed class BrokerServer : IAsyncDisposable
             return block;
         });
         GroupCoordinator groups = new(cluster);
-        _groups = groups.CreateRuntime(host, timers, _time, _logger);
+        _groups = groups.CreateRuntime(host, timers, _time, _loggers.CreateLogger<GroupCoordinator>());
         CoordinatorSite site = new(cluster, host, timers, _time, _logger);
         _shares = new ShareServices(site, peers);
         ShareStateInitializer initializer = new(_shares.States, _groups, _time);
@@ -282,7 +289,9 @@ public sealed class BrokerServer : IAsyncDisposable
         new TransactionHandlers(_transactions, _groups, host, cluster).AddToBroker(brokers);
         _observation.Watch(host, _groups, cluster, peers);
         OnStop("questions for lag", _ => _observation.Stop());
-        DataHandlers data = new(host, directories.Logs, cluster, timers, _transactions.Verifier, Sessions());
+        FetchSessions sessions = Sessions();
+        DataHandlers data = new(host, directories.Logs, cluster, timers, _transactions.Verifier, sessions);
+        _observation.Watch(new FetchMetrics(sessions, data.WaitingFetches, host.Fetchers, _time));
         _delayedFetches = data.WaitingFetches;
         data.AddToBroker(brokers);
         return host;
@@ -382,18 +391,20 @@ public sealed class BrokerServer : IAsyncDisposable
         ClusterView cluster, IQuorumView quorum, MetadataPublisher publisher, ClientQuotas quotas, HandlerTable brokers,
         HandlerTable controllers)
     {
-        Meter meter = new("KafkaCompatBroker");
+        Meter meter = new(ObservationConfig.SourceName);
         OnStop("meter", _ => meter.Dispose());
+        ActivitySource spans = new(ObservationConfig.SourceName);
+        OnStop("spans", _ => spans.Dispose());
         NetworkServer network = new(_config.NetworkOptions(), _time, meter, _loggers.CreateLogger<NetworkServer>());
         OnStop("network", isClean => network.StopAsync(isClean ? DrainTime : TimeSpan.Zero));
         new ConnectionQuotas(_config, publisher, network).Start();
-        RequestMetrics metrics = new(meter);
+        RequestMetrics metrics = _observation.WatchRequests(meter, spans);
         foreach (HandlerTable table in (HandlerTable[])[brokers, controllers])
             table.Add(new ApiVersionsHandler(table, cluster, ClusterId, NodeId));
         NodeListeners listeners = new(_config, network, Serve, _logger);
         OnStop("listeners", _ => listeners.Stop());
         listeners.Bind();
-        _observation.Open(network, metrics, cluster, quorum, _controller!);
+        _observation.Open(network, meter, cluster, quorum, _controller!);
         return listeners;
 
         ListenerService Serve(ListenerConfig listener)

@@ -1,13 +1,17 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Measuring;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Network;
 using Microsoft.Extensions.Logging;
@@ -15,10 +19,10 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker;
 
 /// <summary>
-/// Lets others watch a node: composes what it measures and opens the endpoint that tells it. Without an endpoint nothing is made, and while
-/// nobody asks nothing is measured.
+/// Lets others watch a node: composes what it measures, shows that on its meter and opens the endpoint that tells it. While nobody asks
+/// nothing is measured.
 /// </summary>
-internal sealed class NodeObservation(ObservationConfig config, TimeProvider time, ILogger logger)
+internal sealed class NodeObservation(ObservationConfig config, TimeProvider time, LeveledLoggers loggers, ILogger logger)
 {
     private readonly List<IMetricsSource> _sources = [new ProcessMetrics()];
 
@@ -30,13 +34,24 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
     /// <summary>Where the endpoint is; null when there is none.</summary>
     public IPEndPoint? Endpoint { get; private set; }
 
+    /// <summary>Parts of the node, named before it is opened.</summary>
+    public void Watch(params ReadOnlySpan<IMetricsSource> sources) => _sources.AddRange(sources);
+
+    /// <summary>Gives what measures the requests of the node.</summary>
+    public RequestMetrics WatchRequests(Meter meter, ActivitySource spans)
+    {
+        RequestMetrics requests = new(meter) { Trace = new(spans, config.SlowRequest, time, loggers.CreateLogger<RequestTrace>()) };
+        Watch(new RequestTimes(requests));
+        return requests;
+    }
+
     /// <summary>The node is a controller.</summary>
     public void Watch(ControllerShell controller, ClusterView cluster, MetadataPublisher publisher)
     {
         ElectionCounts elections = new();
         elections.Follow(publisher);
-        new MetadataEvents(() => controller.IsActive, logger).Follow(publisher);
-        _sources.Add(new ControllerMetrics(cluster, () => controller.IsActive, elections));
+        new MetadataEvents(() => controller.IsActive, loggers.CreateLogger<ControllerShell>()).Follow(publisher);
+        Watch(new ControllerMetrics(cluster, controller, elections), new OfflineMetrics(cluster));
     }
 
     /// <summary>The node is a broker.</summary>
@@ -48,10 +63,8 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
     {
         _ends = new PartitionEnds(
             partitions, new PeerConnections(peers, $"broker-{cluster.NodeId}-lag", () => cluster.Image), time);
-        _sources.Add(new GroupMetrics(groups, _ends));
-        _sources.Add(new BrokerListMetrics(cluster, peers.Name));
-        _sources.Add(new TrafficMetrics(partitions));
-        _sources.Add(new PartitionMetrics(partitions));
+        Watch(new GroupMetrics(groups, _ends), new BrokerListMetrics(cluster, peers.Name));
+        Watch(new TrafficMetrics(partitions), new PartitionMetrics(partitions));
     }
 
     /// <summary>Asks other brokers nothing any more.</summary>
@@ -59,24 +72,19 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
 
     /// <summary>Opens the endpoint, if there is to be one. A port that is taken is no reason not to serve Kafka's clients.</summary>
     /// <param name="network">Where the endpoint is.</param>
-    /// <param name="requests">What is known of requests.</param>
+    /// <param name="meter">Where the instruments are.</param>
     /// <param name="cluster">The newest image.</param>
     /// <param name="quorum">The quorum as this node sees it.</param>
     /// <param name="controller">Asked for the quorum when another node leads it.</param>
-    public void Open(
-        NetworkServer network, RequestMetrics requests, ClusterView cluster, IQuorumView quorum, ActiveController controller)
+    public void Open(NetworkServer network, Meter meter, ClusterView cluster, IQuorumView quorum, ActiveController controller)
     {
+        Watch(new ServerMetrics(Health, network, loggers, time));
+        NodeMetrics metrics = new(config, _sources, logger);
+        new NodeInstruments(meter, metrics, cluster.NodeId, time).Publish();
         if (config.Port is not { } port)
             return;
 
-        _sources.Add(new ServerMetrics(Health, network, time));
-        _sources.Add(new RequestTimes(requests));
-        _sources.Add(new QuorumMetrics(cluster, quorum));
-        NodePages pages = new(Health, quorum, _sources, logger)
-        {
-            SeriesMax = config.SeriesMax,
-            Stop = new StopCheck(cluster, quorum, controller.DescribeQuorumAsync, time),
-        };
+        NodePages pages = new(Health, quorum, metrics, new StopCheck(cluster, quorum, controller.DescribeQuorumAsync));
         try
         {
             ListenerOptions listener = new()

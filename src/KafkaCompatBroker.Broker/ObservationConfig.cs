@@ -1,9 +1,14 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
+using System.Text.RegularExpressions;
+using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Broker.Observability;
+using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker;
 
-/// <summary>What only this broker has properties for: its HTTP endpoint, with metrics and health.</summary>
+/// <summary>What only this broker has properties for: its HTTP endpoint, its metrics, its log.</summary>
 /// <param name="Host">Host to bind.</param>
 /// <param name="Port">Port to bind; null when there is no endpoint.</param>
 /// <param name="SeriesMax">Most series of one metric; above, those of a topic's partitions are added up.</param>
@@ -15,32 +20,106 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     /// <summary>Most series of one metric.</summary>
     public const string SeriesProperty = "metrics.series.max";
 
+    /// <summary>LOGGER=LEVEL, ...: the levels with which the node starts.</summary>
+    public const string LevelsProperty = "log.levels";
+
+    /// <summary>The name of a node's meter, and of its source of spans.</summary>
+    public const string SourceName = "KafkaCompatBroker";
+
     private const int SeriesMaxDefault = 50_000;
 
-    /// <summary>Whether a property is one of these.</summary>
-    public static bool Owns(string property) => property is ListenerProperty or SeriesProperty;
+    /// <summary>Whether the executable writes its log as JSON.</summary>
+    public bool IsLogJson { get; private init; }
+
+    /// <summary>Labels that every series gets.</summary>
+    internal ImmutableArray<(string Name, string Value)> Labels { get; private init; } = [];
+
+    internal NameFilter Topics { get; private init; } = new();
+
+    internal NameFilter Groups { get; private init; } = new();
+
+    /// <summary>Whether the runtime is told under the names of a JVM, too.</summary>
+    internal bool HasJvmNames { get; private init; } = true;
+
+    internal (string Logger, LogLevel Level)[] Levels { get; private init; } = [];
+
+    /// <summary>From how long on a request gets a line in the log; null for never.</summary>
+    internal TimeSpan? SlowRequest { get; private init; }
+
+    /// <summary>Whether a property is one of these. Those of OpenTelemetry are read by the executable.</summary>
+    public static bool Owns(string property) => property.StartsWith("otel.", StringComparison.Ordinal)
+        || property is ListenerProperty or SeriesProperty or LevelsProperty or "log.format" or "log.slow.request.ms"
+            or "metrics.labels" or "metrics.jvm.names"
+            or "metrics.topics.include" or "metrics.topics.exclude" or "metrics.groups.include" or "metrics.groups.exclude";
 
     /// <summary>Reads the properties and takes them out: no tool of Apache Kafka knows them.</summary>
     /// <exception cref="BrokerConfigException">One of them is bad.</exception>
     internal static ObservationConfig Take(Dictionary<string, string> properties)
     {
-        properties.Remove(ListenerProperty, out string? listener);
-        int seriesMax = SeriesMaxDefault;
-        if (properties.Remove(SeriesProperty, out string? series)
-            && (!int.TryParse(series.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out seriesMax) || seriesMax == 0))
+        (string host, int? port) = Read(ListenerProperty, Address, ("", null));
+        ObservationConfig config = new(host, port, Read(SeriesProperty, static text => Number(text, 1), SeriesMaxDefault))
         {
-            throw new BrokerConfigException($"{SeriesProperty}={series}: expected a number of at least 1.");
+            IsLogJson = Read("log.format", static text => IsFirst(text, "json", "text"), false),
+            Levels = Read(LevelsProperty, static text => Array.ConvertAll(Pairs(text), Level), []),
+            SlowRequest = Read<TimeSpan?>("log.slow.request.ms", static text => TimeSpan.FromMilliseconds(Number(text, 0)), null),
+            Labels = Read("metrics.labels", ConstantLabels, []),
+            HasJvmNames = Read("metrics.jvm.names", static text => IsFirst(text, "true", "false"), true),
+            Topics = Filter("metrics.topics"),
+            Groups = Filter("metrics.groups"),
+        };
+        foreach (string name in properties.Keys.Where(Owns).ToList())
+            properties.Remove(name);
+        return config;
+
+        NameFilter Filter(string of) => new(Read<Regex?>($"{of}.include", Pattern, null), Read<Regex?>($"{of}.exclude", Pattern, null));
+
+        T Read<T>(string name, Func<string, T> parse, T otherwise)
+        {
+            try
+            {
+                return properties.GetValueOrDefault(name)?.Trim() is { Length: > 0 } text ? parse(text) : otherwise;
+            }
+            catch (Exception cause) when (cause is FormatException or ArgumentException or NotSupportedException)
+            {
+                throw new BrokerConfigException($"{name}={properties[name]}: {cause.Message}");
+            }
         }
+    }
 
-        if (string.IsNullOrWhiteSpace(listener))
-            return new("", null, seriesMax);
-
-        int colon = listener.LastIndexOf(':');
-        string host = colon < 0 ? "" : listener[..colon].Trim().Trim('[', ']');
-        string portText = listener[(colon + 1)..].Trim();
-        return colon >= 0 && ushort.TryParse(portText, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port)
+    private static (string Host, int? Port) Address(string text)
+    {
+        int colon = text.LastIndexOf(':');
+        string host = colon < 0 ? "" : text[..colon].Trim().Trim('[', ']');
+        return colon >= 0 && ushort.TryParse(text.AsSpan(colon + 1).Trim(), CultureInfo.InvariantCulture, out ushort port)
             && (host.Length == 0 || IPAddress.TryParse(host, out _) || Uri.CheckHostName(host) != UriHostNameType.Unknown)
-            ? new(host, port, seriesMax)
-            : throw new BrokerConfigException($"{ListenerProperty}={listener}: expected HOST:PORT, or nothing for no endpoint.");
+            ? (host, port) : throw new FormatException("expected HOST:PORT, or nothing for no endpoint.");
+    }
+
+    private static int Number(string text, int least) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out int number) && number >= least
+            ? number : throw new FormatException($"expected a number of at least {least}.");
+
+    private static bool IsFirst(string text, string first, string second)
+    {
+        string word = text.ToLowerInvariant();
+        return word == first || word == second ? word == first : throw new FormatException($"expected {first} or {second}.");
+    }
+
+    private static Regex Pattern(string text) => new($"^(?:{text})\\z", RegexOptions.NonBacktracking | RegexOptions.Singleline);
+
+    private static (string Name, string Value)[] Pairs(string text) => Array.ConvertAll(
+        text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+        static pair => pair.Split('=', 2, StringSplitOptions.TrimEntries) is [{ Length: > 0 } name, var value]
+            ? (name, value) : throw new FormatException("expected NAME=VALUE, NAME=VALUE, ..."));
+
+    private static (string, LogLevel) Level((string Name, string Value) pair) =>
+        (pair.Name, LevelNames.Parse(pair.Value) ?? throw new FormatException($"{pair.Value} is no level."));
+
+    private static ImmutableArray<(string, string)> ConstantLabels(string text)
+    {
+        (string Name, string Value)[] labels = Pairs(text);
+        HashSet<string> names = [];
+        return Array.TrueForAll(labels, label => MetricsText.IsLabelName(label.Name) && names.Add(label.Name))
+            ? [.. labels] : throw new FormatException("each name must come once, begin with a letter and go on with letters, digits or _.");
     }
 }

@@ -43,7 +43,7 @@ public sealed class NetworkServer : IAsyncDisposable
         _timer = time.CreateTimer(static server => ((NetworkServer)server!).CheckConnections(), this, interval, interval);
     }
 
-    public IReadOnlyList<TcpListenerLoop> Listeners => _listeners;
+    public IReadOnlyList<TcpListenerLoop> Listeners => ListenersNow();
 
     /// <summary>Connections that are open now.</summary>
     public int ConnectionCount => _services.Events.OpenCount;

@@ -21,6 +21,7 @@ public sealed class TcpListenerLoop
     private readonly Lock _gate = new();
     private Socket? _held;
     private bool _isWaiting;
+    private long _waitingSinceMs;
     private bool _isStopped;
 
     internal TcpListenerLoop(
@@ -48,6 +49,9 @@ public sealed class TcpListenerLoop
 
     /// <summary>The bound address, with the port that the kernel chose when 0 was asked for.</summary>
     public IPEndPoint LocalEndPoint { get; }
+
+    /// <summary>For how long a limit has kept it from accepting, in all.</summary>
+    public long BlockedMs { get; private set; }
 
     /// <summary>Starts to accept; until then connections wait in the backlog.</summary>
     public void Start()
@@ -80,6 +84,7 @@ public sealed class TcpListenerLoop
         {
             if (!_isWaiting || _isStopped) return;
             _isWaiting = false;
+            BlockedMs += _services.NowMs() - _waitingSinceMs;
         }
         ThreadPool.UnsafeQueueUserWorkItem(static loop => loop.AcceptAll(alreadyAccepted: false), this, preferLocal: false);
     }
@@ -190,7 +195,7 @@ public sealed class TcpListenerLoop
 
     private void WaitForRoom()
     {
-        lock (_gate) _isWaiting = true;
+        lock (_gate) (_isWaiting, _waitingSinceMs) = (true, _services.NowMs());
     }
 
     private void Drop(Socket socket)

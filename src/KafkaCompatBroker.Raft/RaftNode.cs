@@ -41,6 +41,9 @@ public sealed class RaftNode
     /// <summary>The current epoch.</summary>
     public int Epoch => _state.Epoch;
 
+    /// <summary>Who has the vote of this node in its epoch; null for nobody.</summary>
+    public ReplicaKey? Voted => _state.Voted;
+
     /// <summary>The leader of the current epoch that this node follows or is, -1 when there is none.</summary>
     public int LeaderId => _state.Role.LeaderToFollow;
 

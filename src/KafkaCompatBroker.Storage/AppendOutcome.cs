@@ -18,6 +18,9 @@ public readonly record struct AppendOutcome(
     long LogStartOffset,
     bool IsDuplicate)
 {
+    /// <summary>Size of the batch in the log if it had to be made anew; else 0.</summary>
+    public int RebuiltBytes { get; init; }
+
     internal static AppendOutcome Refused(
         ErrorCode error, string? message = null, IReadOnlyList<RecordError>? recordErrors = null, long logStartOffset = -1)
         => new(error, message, recordErrors ?? [], -1, -1, -1, logStartOffset, false);

@@ -107,6 +107,7 @@ public sealed class PartitionLog : IDisposable
             outcome = Guarded("append", (Log: this, admitted, context), static x => x.Log._appender.Append(x.admitted, x.context));
         }
 
+        if (!admitted.Bytes.Span.Overlaps(records.Span)) outcome = outcome with { RebuiltBytes = admitted.Bytes.Length };
         return outcome.Error == ErrorCode.None && !outcome.IsDuplicate ? FlushIfDue(outcome, config) : outcome;
     }
 

@@ -5,13 +5,14 @@ namespace KafkaCompatBroker.Storage;
 /// <summary>Everything the storage layer logs.</summary>
 internal static partial class StorageLog
 {
-    [LoggerMessage(1, LogLevel.Error, "Log directory {Directory} is offline: {Reason}")]
+    [LoggerMessage(1, LogLevel.Error, "Stopping serving logs in dir {Directory}, it is offline: {Reason}")]
     public static partial void DirectoryFailed(ILogger logger, string directory, string reason);
 
     [LoggerMessage(2, LogLevel.Warning, "No room on {Directory}: {Operation} of {Log} is put off")]
     public static partial void DiskFull(ILogger logger, string directory, string operation, string log);
 
-    [LoggerMessage(3, LogLevel.Warning, "Recovery of {Log} cut {Bytes} bytes at offset {Offset}, {Segments} later segments dropped")]
+    [LoggerMessage(3, LogLevel.Warning,
+        "Found invalid messages in {Log}: recovery cut {Bytes} bytes at offset {Offset}, {Segments} later segments dropped")]
     public static partial void TailCut(ILogger logger, string log, long bytes, long offset, int segments);
 
     [LoggerMessage(4, LogLevel.Warning, "Producer snapshot {Path} is damaged and was removed")]
@@ -41,7 +42,7 @@ internal static partial class StorageLog
     [LoggerMessage(13, LogLevel.Error, "{Log} could not be read at offset {Offset}: {Reason}")]
     public static partial void ReadFailed(ILogger logger, string log, long offset, string reason);
 
-    [LoggerMessage(14, LogLevel.Warning, "The index files of {Path} are damaged or missing and are made anew")]
+    [LoggerMessage(14, LogLevel.Warning, "Found a corrupted index file, or none, beside {Path}; it is made anew")]
     public static partial void IndexesDamaged(ILogger logger, string path);
 
     [LoggerMessage(10, LogLevel.Error, "Background work failed ({Operation}) on {Log}, which is left alone for a while")]

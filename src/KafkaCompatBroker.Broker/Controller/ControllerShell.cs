@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
@@ -30,6 +31,8 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     /// <summary>Whether this node is the active controller and has written what it must write first.</summary>
     public bool IsActive => _activeEpoch != NotActive;
 
+    internal CommandTimes Times { get; } = new();
+
     /// <summary>Decides a command and carries it out.</summary>
     /// <param name="command">Called once, with the time in milliseconds on a clock that never jumps.</param>
     /// <param name="token">Gives up waiting for its turn; a command that has begun is finished.</param>
@@ -38,6 +41,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     public async Task<TResponse> ExecuteAsync<TResponse>(
         Func<MetadataController, long, Decision<TResponse>> command, CancellationToken token)
     {
+        long cameTicks = Stopwatch.GetTimestamp();
         await _turn.WaitAsync(token).ConfigureAwait(false);
         try
         {
@@ -47,7 +51,9 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
             {
                 epoch = _activeEpoch;
                 if (epoch == NotActive) throw new NotLeaderException("This node is not the active controller.");
+                long turnTicks = Stopwatch.GetTimestamp();
                 decision = command(controller, _clock.NowMs);
+                Times.Decided(cameTicks, turnTicks);
             }
 
             int count = Math.Max(decision.Records.Count, decision.RecordsChecked);

@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Broker.Logging;
 /// Names of Kafka's loggers (those a running Kafka 4.4 lists, and those its stock configuration names), which operators and their scripts
 /// know. The events of this broker's own categories are told under the names of the parts of Kafka that they correspond to.
 /// </summary>
-internal static class KafkaLoggers
+public static class KafkaLoggers
 {
     public const string Root = "root";
 
@@ -143,6 +143,10 @@ internal static class KafkaLoggers
     private static FrozenDictionary<string, string> Counterparts { get; } = new Dictionary<string, string>(StringComparer.Ordinal)
     {
         ["KafkaCompatBroker.Broker.BrokerServer"] = "kafka.server.BrokerServer",
+        ["KafkaCompatBroker.Broker.Controller.ControllerShell"] = "org.apache.kafka.controller.QuorumController",
+        ["KafkaCompatBroker.Broker.Coordinators.Groups.GroupCoordinator"] = "org.apache.kafka.coordinator.group.GroupCoordinatorService",
+        ["KafkaCompatBroker.Broker.Partitions.PartitionHost"] = "kafka.server.ReplicaManager",
+        ["KafkaCompatBroker.Broker.Serving.Measuring.RequestTrace"] = "kafka.request.logger",
         ["KafkaCompatBroker.Broker.Quorum.MetadataLog"] = "org.apache.kafka.raft.KafkaRaftClient",
         ["KafkaCompatBroker.Broker.Serving.RequestDispatcher"] = "kafka.server.KafkaApis",
         ["KafkaCompatBroker.Network.NetworkServer"] = "kafka.network.SocketServer",

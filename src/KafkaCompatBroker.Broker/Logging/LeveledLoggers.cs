@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Logging;
@@ -8,8 +9,13 @@ namespace KafkaCompatBroker.Broker.Logging;
 /// </summary>
 internal sealed class LeveledLoggers(ILoggerFactory inner, LoggerLevels levels, TimeProvider time) : ILoggerFactory
 {
-    public ILogger CreateLogger(string categoryName) =>
-        new LeveledLogger(inner.CreateLogger(categoryName), KafkaLoggers.NameOf(categoryName), levels, new EventBudget(time));
+    private readonly ConcurrentDictionary<string, LeveledLogger> _loggers = new(StringComparer.Ordinal);
+
+    public ILogger CreateLogger(string categoryName) => _loggers.GetOrAdd(
+        categoryName, name => new LeveledLogger(inner.CreateLogger(name), KafkaLoggers.NameOf(name), levels, new EventBudget(time)));
+
+    /// <summary>How much each logger has had to say, lines that were left out included.</summary>
+    public IEnumerable<(string Logger, long Warnings, long Errors)> CountEvents() => _loggers.Values.Select(static one => one.Counts);
 
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 
@@ -21,6 +27,10 @@ internal sealed class LeveledLoggers(ILoggerFactory inner, LoggerLevels levels, 
     {
         // The version in the upper half, the level in the lower: one value, so that both are always of one moment.
         private long _known = Pack(-1, LogLevel.None);
+        private long _warnings;
+        private long _errors;
+
+        public (string, long, long) Counts => (name, Interlocked.Read(ref _warnings), Interlocked.Read(ref _errors));
 
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => inner.BeginScope(state);
@@ -30,6 +40,7 @@ internal sealed class LeveledLoggers(ILoggerFactory inner, LoggerLevels levels, 
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
+            if (logLevel >= LogLevel.Warning) Interlocked.Increment(ref logLevel == LogLevel.Warning ? ref _warnings : ref _errors);
             // Who asks for details wants all of them.
             long leftOut = 0;
             if (!IsEnabled(logLevel) || (logLevel >= LogLevel.Information && !budget.TryTake(eventId.Id, out leftOut))) return;

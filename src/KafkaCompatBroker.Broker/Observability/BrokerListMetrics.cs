@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Coordination.Image;
-using static KafkaCompatBroker.Broker.Observability.MetricKind;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
@@ -9,32 +8,18 @@ namespace KafkaCompatBroker.Broker.Observability;
 /// <param name="listener">The listener whose addresses are told.</param>
 internal sealed class BrokerListMetrics(ClusterView cluster, string listener) : IMetricsSource
 {
-    private static readonly MetricRow<WatchedBroker>[] Rows =
-    [
-        new("kafka_broker_info", Gauge, "1 for each broker that serves.", static _ => 1),
-    ];
-
     public bool? IsOfBroker => true;
 
-    public ValueTask WriteAsync(MetricsText text)
+    public ValueTask WriteAsync(MetricsWriter writer)
     {
         BrokerImage[] live = [.. cluster.Image.Brokers.Values.Where(static broker => !broker.IsFenced)];
         if (live.Length == 0 || live[0].Id != cluster.NodeId)
             return ValueTask.CompletedTask;
 
-        text.Add("kafka_brokers", Gauge, "Brokers that serve.", live.Length);
-        text.Add(Rows, [.. live.Select(broker => new WatchedBroker(broker.Id, broker.EndpointOf(listener)))]);
+        writer.Add(Metric.Gauge("kafka_brokers", "Brokers that serve."), live.Length);
+        Metric info = Metric.Gauge("kafka_broker_info", "1 for each broker that serves.");
+        foreach (BrokerImage broker in live)
+            writer.Add(info, 1, ("id", $"{broker.Id}"), ("address", broker.EndpointOf(listener) is { } at ? $"{at.Host}:{at.Port}" : ""));
         return ValueTask.CompletedTask;
-    }
-
-    private readonly record struct WatchedBroker(int Id, NodeEndpoint? Endpoint) : IMetricSubject<WatchedBroker>
-    {
-        public void Label(MetricsText text, bool isFolded)
-        {
-            text.Label("id", Id);
-            text.Label("address", Endpoint is null ? "" : $"{Endpoint.Host}:{Endpoint.Port}");
-        }
-
-        public bool FoldsWith(WatchedBroker other) => false;
     }
 }

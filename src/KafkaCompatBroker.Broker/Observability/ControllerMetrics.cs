@@ -1,6 +1,7 @@
+using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Serving.Measuring;
 using KafkaCompatBroker.Coordination.Image;
-using static KafkaCompatBroker.Broker.Observability.MetricKind;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
@@ -9,33 +10,40 @@ namespace KafkaCompatBroker.Broker.Observability;
 /// only the active one counts itself as active.
 /// </summary>
 /// <param name="cluster">The newest image.</param>
-/// <param name="isActive">Whether this node is the active controller.</param>
+/// <param name="controller">The controller of this node.</param>
 /// <param name="elections">Counts elections from the node's start on.</param>
-internal sealed class ControllerMetrics(ClusterView cluster, Func<bool> isActive, ElectionCounts elections) : IMetricsSource
+internal sealed class ControllerMetrics(ClusterView cluster, ControllerShell controller, ElectionCounts elections) : IMetricsSource
 {
+    private static readonly BeanType Stats = new("kafka.controller", "ControllerStats");
+    private static readonly BeanType Events = new("kafka.controller", "ControllerEventManager");
+
     public bool? IsOfBroker => false;
 
-    public ValueTask WriteAsync(MetricsText text)
+    public ValueTask WriteAsync(MetricsWriter writer)
     {
         MetadataImage image = cluster.Image;
         PartitionImage[] partitions = [.. image.TopicsById.Values.SelectMany(static topic => topic.Partitions)];
-        Add(text, "activecontrollercount", "1 on the active controller.", isActive() ? 1 : 0);
-        Add(text, "offlinepartitionscount", "Partitions without a leader.",
-            partitions.Count(static partition => partition.Leader == PartitionImage.NoLeader));
-        Add(text, "preferredreplicaimbalancecount", "Partitions that are led by another than their first replica.",
+        Add("ActiveControllerCount", "1 on the active controller.", controller.IsActive ? 1 : 0);
+        Add("PreferredReplicaImbalanceCount", "Partitions that are led by another than their first replica.",
             partitions.Count(static partition => partition.Leader != partition.Replicas.FirstOrDefault(PartitionImage.NoLeader)));
-        Add(text, "globaltopiccount", "Topics of the cluster.", image.TopicsById.Count);
-        Add(text, "globalpartitioncount", "Partitions of the cluster.", partitions.Length);
-        Add(text, "activebrokercount", "Brokers that serve.", image.Brokers.Values.Count(static broker => !broker.IsFenced));
-        Add(text, "fencedbrokercount", "Brokers that are registered and do not serve.",
+        Add("GlobalTopicCount", "Topics of the cluster.", image.TopicsById.Count);
+        Add("GlobalPartitionCount", "Partitions of the cluster.", partitions.Length);
+        Add("ActiveBrokerCount", "Brokers that serve.", image.Brokers.Values.Count(static broker => !broker.IsFenced));
+        Add("FencedBrokerCount", "Brokers that are registered and do not serve.",
             image.Brokers.Values.Count(static broker => broker.IsFenced));
-        Add(text, "lastappliedrecordoffset", "Offset of the last record of metadata that this node has applied.", image.Offset);
-        text.Add(
-            "kafka_controller_controllerstats_uncleanleaderelections_total", Counter,
-            "Leaders that were not in sync when they were chosen: records may be lost.", elections.Unclean);
+        Add("LastAppliedRecordOffset", "Offset of the last record of metadata that this node has applied.", image.Offset);
+        Add("MetadataErrorCount", "Always 0: a node that cannot apply a record of metadata ends.", 0);
+        writer.Add(
+            Stats.Meter("UncleanLeaderElectionsPerSec", "Leaders that were not in sync when they were chosen: records may be lost."),
+            elections.Unclean);
+        writer.Add(Stats.Meter("LeaderElectionsPerSec", "How often a partition got another leader."), elections.All);
+        AddTimes("EventQueueTimeMs", "Milliseconds that a command waited for its turn.", controller.Times.Waiting);
+        AddTimes("EventQueueProcessingTimeMs", "Milliseconds that it took to decide a command.", controller.Times.Deciding);
         return ValueTask.CompletedTask;
-    }
 
-    private static void Add(MetricsText text, string name, string help, double value) =>
-        text.Add($"kafka_controller_kafkacontroller_{name}", Gauge, help, value);
+        void Add(string name, string help, double value) => writer.Add(BeanType.Controller.Gauge(name, help), value);
+
+        void AddTimes(string name, string help, RecentDurations durations) => writer.AddPercentiles(
+            Events.Gauge(name, help), RecentDurations.Percentiles([durations], RecentDurations.CurrentSpan, MetricsWriter.Shares));
+    }
 }

@@ -7,7 +7,11 @@ namespace KafkaCompatBroker.Broker.Observability;
 /// <summary>Counts what elections did, as the metadata log tells it. Written on the publisher's thread, read on any.</summary>
 internal sealed class ElectionCounts
 {
+    private long _all;
     private long _unclean;
+
+    /// <summary>How often a partition got another leader.</summary>
+    public long All => Interlocked.Read(ref _all);
 
     /// <summary>Leaders that were not in sync when they were chosen.</summary>
     public long Unclean => Interlocked.Read(ref _unclean);
@@ -18,7 +22,7 @@ internal sealed class ElectionCounts
         foreach (Uuid id in changes.ChangedTopics)
         {
             if (before.Topic(id) is { } old && after.Topic(id) is { } topic)
-                Interlocked.Add(ref _unclean, CountUnclean(old, topic));
+                Count(old, topic);
         }
     });
 
@@ -27,11 +31,15 @@ internal sealed class ElectionCounts
         after.LeaderEpoch != before.LeaderEpoch && after.Leader != PartitionImage.NoLeader && after.Leader != before.Leader
         && after.LeaderRecoveryState != 0 && !before.Isr.Contains(after.Leader) && !before.EligibleLeaderReplicas.Contains(after.Leader);
 
-    private static int CountUnclean(TopicImage before, TopicImage after)
+    private void Count(TopicImage before, TopicImage after)
     {
-        int count = 0;
         for (int index = 0; index < before.Partitions.Length && index < after.Partitions.Length; index++)
-            count += IsUnclean(before.Partitions[index], after.Partitions[index]) ? 1 : 0;
-        return count;
+        {
+            (PartitionImage old, PartitionImage now) = (before.Partitions[index], after.Partitions[index]);
+            if (now.Leader != old.Leader && now.Leader != PartitionImage.NoLeader)
+                Interlocked.Increment(ref _all);
+            if (IsUnclean(old, now))
+                Interlocked.Increment(ref _unclean);
+        }
     }
 }

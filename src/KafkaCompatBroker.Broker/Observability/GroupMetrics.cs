@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Types;
-using static KafkaCompatBroker.Broker.Observability.MetricKind;
+using static KafkaCompatBroker.Broker.Observability.Metric;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
@@ -11,77 +11,111 @@ namespace KafkaCompatBroker.Broker.Observability;
 /// </summary>
 internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, PartitionEnds ends) : IMetricsSource
 {
+    private static readonly BeanType ByState = new("kafka.coordinator.group", "GroupMetadataManager");
+    private static readonly BeanType Coordinator = new("kafka.server", "group-coordinator-metrics");
+    private static readonly string[] States = ["Stable", "Empty", "Dead", "PreparingRebalance", "CompletingRebalance"];
+    private static readonly string[] ConsumerStates = ["empty", "assigning", "reconciling", "stable", "dead"];
+    private static readonly Metric Lag = Gauge("kafka_consumergroup_lag", "Records of a partition that a group has not committed yet.");
+
     private static readonly MetricRow<WatchedGroup>[] OfGroups =
     [
-        new("kafka_consumergroup_members", Gauge, "Members of a group.", static one => one.Group.MemberCount),
+        new(Gauge("kafka_consumergroup_members", "Members of a group."), static one => one.Group.MemberCount),
     ];
 
     private static readonly MetricRow<WatchedPosition>[] OfPartitions =
     [
-        new("kafka_consumergroup_current_offset", Gauge, "Offset that a group has committed.", static one => one.Position.Offset),
-        new("kafka_consumergroup_lag", Gauge, "Records of a partition that a group has not committed yet.", static one => one.Lag),
-        new("kafka_consumer_lag_millis", Gauge, "Age of the oldest record that a group has not committed; 0 when there is none.",
-            static one => one.LagMs)
-        {
-            IsSummable = false,
-        },
+        new(Gauge("kafka_consumergroup_current_offset", "Offset that a group has committed."), static one => one.Position.Offset),
+        new(Lag, static one => one.Lag),
+    ];
+
+    private static readonly MetricRow<WatchedPosition>[] Ages =
+    [
+        new(Gauge("kafka_consumer_lag_millis", "Age of the oldest record that a group has not committed; 0 when there is none."),
+            static one => one.LagMs),
     ];
 
     private static readonly MetricRow<WatchedTopic>[] OfTopics =
     [
-        new("kafka_consumergroup_current_offset_sum", Gauge, "Offsets that a group has committed in a topic, added up.",
+        new(Gauge("kafka_consumergroup_current_offset_sum", "Offsets that a group has committed in a topic, added up."),
             static one => one.Offsets),
-        new("kafka_consumergroup_lag_sum", Gauge, "Records of a topic that a group has not committed yet.", static one => one.Lag),
-    ];
-
-    private static readonly (string State, string Name)[] States =
-    [
-        ("Stable", "stable"), ("Empty", "empty"), ("Dead", "dead"), ("PreparingRebalance", "preparingrebalance"),
-        ("CompletingRebalance", "completingrebalance"),
+        new(Gauge("kafka_consumergroup_lag_sum", "Records of a topic that a group has not committed yet."), static one => one.Lag),
     ];
 
     public bool? IsOfBroker => true;
 
-    public async ValueTask WriteAsync(MetricsText text)
+    public async ValueTask WriteAsync(MetricsWriter writer)
     {
         ShardAnswer<IReadOnlyList<GroupProgress>>[] answers = await groups.ReadAllAsync<IReadOnlyList<GroupProgress>>(
             static (shard, step, reply) => shard.Progress(step, reply)).ConfigureAwait(false);
-        GroupProgress[] all = [.. answers.SelectMany(static answer => answer.Response ?? [])];
-        const string Count = "kafka_coordinator_group_groupmetadatamanager_numgroups";
-        text.Add(Count, Gauge, "Groups that this broker coordinates.", all.Length);
-        foreach ((string state, string name) in States)
-            text.Add(Count + name, Gauge, $"Those of them in the state {state}.", all.Count(group => group.StateName == state));
-        text.Add(OfGroups, [.. all.Select(static group => new WatchedGroup(group))]);
+        List<GroupProgress> all = [.. answers.SelectMany(static answer => answer.Response ?? [])];
+        AddCounts(writer, all);
+        if (!writer.Wants(Lag))
+            return;
 
-        IReadOnlyDictionary<TopicPartition, PartitionEnd> found = await ends.FindAsync(
-            all.SelectMany(static group => group.Offsets).Select(static one => new TopicPartition(one.Topic, one.Partition)).ToHashSet())
-            .ConfigureAwait(false);
-        WatchedPosition[] positions =
-        [
-            .. from progress in all
-               from position in progress.Offsets
-               let end = found.GetValueOrDefault(new TopicPartition(position.Topic, position.Partition))
-               select new WatchedPosition(progress.GroupId, position, end),
-        ];
-        text.Add(OfPartitions, positions);
-        text.Add(OfTopics, SumByTopic(positions));
+        all.RemoveAll(group => !writer.Config.Groups.Admits(group.GroupId));
+        writer.Add(OfGroups, all.ConvertAll(static group => new WatchedGroup(group)));
+        List<WatchedPosition> positions = await FindEndsAsync(all, writer.Config.Topics).ConfigureAwait(false);
+        List<WatchedTopic> topics = SumByTopic(positions);
+        writer.Add(OfPartitions, positions);
+        writer.Add(OfTopics, topics);
+        // Each age is a read of a log, and ages cannot be added up.
+        writer.Add(Ages, positions.Count <= writer.Config.SeriesMax ? positions : topics.ConvertAll(static topic => topic.MostBehind));
+    }
+
+    private static void AddCounts(MetricsWriter writer, List<GroupProgress> all)
+    {
+        writer.Add(ByState.Gauge("NumOffsets", "Committed offsets that this broker keeps."), all.Sum(static group => group.Offsets.Count));
+        writer.Add(ByState.Gauge("NumGroups", "Groups that this broker coordinates."), all.Count);
+        foreach (string state in States)
+            writer.Add(ByState.Gauge($"NumGroups{state}", $"Groups in the state {state}."), all.Count(group => group.StateName == state));
+        Metric byKind = Coordinator.Attribute("group-count", "Groups that this broker coordinates, by their protocol.");
+        foreach (GroupKind kind in Enum.GetValues<GroupKind>())
+            writer.Add(byKind, all.Count(group => group.Kind == kind), ("protocol", kind.ToString().ToLowerInvariant()));
+        Metric consumers = Coordinator.Attribute("consumer-group-count", "Groups of the consumer protocol, by their state.");
+        foreach (string state in ConsumerStates)
+        {
+            int count = all.Count(one => one.Kind == GroupKind.Consumer && state.Equals(one.StateName, StringComparison.OrdinalIgnoreCase));
+            writer.Add(consumers, count, ("state", state));
+        }
+    }
+
+    private async Task<List<WatchedPosition>> FindEndsAsync(List<GroupProgress> all, NameFilter topics)
+    {
+        HashSet<TopicPartition> wanted = [];
+        foreach (CommittedPosition position in all.SelectMany(static group => group.Offsets))
+            wanted.Add(new(position.Topic, position.Partition));
+        wanted.RemoveWhere(name => !topics.Admits(name.Topic));
+        IReadOnlyDictionary<TopicPartition, PartitionEnd> found = await ends.FindAsync(wanted).ConfigureAwait(false);
+        List<WatchedPosition> positions = new(all.Sum(static group => group.Offsets.Count));
+        foreach (GroupProgress group in all)
+        {
+            foreach (CommittedPosition position in group.Offsets)
+            {
+                TopicPartition name = new(position.Topic, position.Partition);
+                // Some clients commit -1 for a partition that they have not read.
+                if (position.Offset >= 0 && (found.TryGetValue(name, out PartitionEnd? end) || wanted.Contains(name)))
+                    positions.Add(new(group.GroupId, position, end));
+            }
+        }
+
+        return positions;
     }
 
     // Positions of one topic follow each other.
-    private static List<WatchedTopic> SumByTopic(WatchedPosition[] positions)
+    private static List<WatchedTopic> SumByTopic(List<WatchedPosition> positions)
     {
         List<WatchedTopic> topics = [];
-        foreach (WatchedPosition position in positions)
+        foreach (WatchedPosition one in positions)
         {
-            WatchedTopic one = new(position.GroupId, position.Position.Topic, position.Position.Offset, position.Lag);
-            if (topics.Count > 0 && topics[^1] is var last && last.GroupId == one.GroupId && last.Topic == one.Topic)
+            if (topics is [.., var last] && last.MostBehind.FoldsWith(one))
             {
-                long? lag = one.Lag is null ? last.Lag : last.Lag.GetValueOrDefault() + one.Lag;
-                topics[^1] = last with { Offsets = last.Offsets + one.Offsets, Lag = lag };
+                topics[^1] = new(
+                    one.Lag > (last.MostBehind.Lag ?? -1) ? one : last.MostBehind, last.Offsets + one.Position.Offset,
+                    one.Lag is null ? last.Lag : last.Lag.GetValueOrDefault() + one.Lag);
             }
             else
             {
-                topics.Add(one);
+                topics.Add(new(one, one.Position.Offset, one.Lag));
             }
         }
 
@@ -90,7 +124,8 @@ internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, Partit
 
     private readonly record struct WatchedGroup(GroupProgress Group) : IMetricSubject<WatchedGroup>
     {
-        public void Label(MetricsText text, bool isFolded) => text.Label("consumergroup", isFolded ? "all" : Group.GroupId);
+        public void Label(MetricsWriter writer, bool isFolded) =>
+            writer.Label("consumergroup", isFolded ? MetricsWriter.All : Group.GroupId);
 
         public bool FoldsWith(WatchedGroup other) => true;
     }
@@ -102,27 +137,23 @@ internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, Partit
 
         public long? LagMs => Lag == 0 ? 0 : End?.AgeMs(Position.Offset);
 
-        public void Label(MetricsText text, bool isFolded)
+        public void Label(MetricsWriter writer, bool isFolded)
         {
-            text.Label("consumergroup", GroupId);
-            text.Label("topic", Position.Topic);
-            if (isFolded)
-                text.Label("partition", "all");
-            else
-                text.Label("partition", Position.Partition);
+            writer.Label("consumergroup", GroupId);
+            writer.LabelPartition(Position.Topic, Position.Partition, isFolded);
         }
 
         public bool FoldsWith(WatchedPosition other) => other.GroupId == GroupId && other.Position.Topic == Position.Topic;
     }
 
-    private readonly record struct WatchedTopic(string GroupId, string Topic, long Offsets, long? Lag) : IMetricSubject<WatchedTopic>
+    private readonly record struct WatchedTopic(WatchedPosition MostBehind, double Offsets, long? Lag) : IMetricSubject<WatchedTopic>
     {
-        public void Label(MetricsText text, bool isFolded)
+        public void Label(MetricsWriter writer, bool isFolded)
         {
-            text.Label("consumergroup", GroupId);
-            text.Label("topic", isFolded ? "all" : Topic);
+            writer.Label("consumergroup", MostBehind.GroupId);
+            writer.Label("topic", isFolded ? MetricsWriter.All : MostBehind.Position.Topic);
         }
 
-        public bool FoldsWith(WatchedTopic other) => other.GroupId == GroupId;
+        public bool FoldsWith(WatchedTopic other) => other.MostBehind.GroupId == MostBehind.GroupId;
     }
 }

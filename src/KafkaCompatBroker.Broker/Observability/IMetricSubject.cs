@@ -5,9 +5,9 @@ internal interface IMetricSubject<TSelf>
     where TSelf : IMetricSubject<TSelf>
 {
     /// <summary>Writes the labels.</summary>
-    /// <param name="text">Where to.</param>
+    /// <param name="writer">Where to.</param>
     /// <param name="isFolded">Whether the finest one stands for all.</param>
-    void Label(MetricsText text, bool isFolded);
+    void Label(MetricsWriter writer, bool isFolded);
 
     /// <summary>Whether both have the same labels when they are folded; subjects that do follow each other.</summary>
     bool FoldsWith(TSelf other);

@@ -6,5 +6,5 @@ internal interface IMetricsSource
     /// <summary>Whether it belongs to the broker of a node (true), to its controller (false), or to the process of both (null).</summary>
     bool? IsOfBroker { get; }
 
-    ValueTask WriteAsync(MetricsText text);
+    ValueTask WriteAsync(MetricsWriter writer);
 }

@@ -7,4 +7,10 @@ internal enum MetricKind
 
     /// <summary>Only grows, until the node starts again.</summary>
     Counter,
+
+    /// <summary>Has the parts _sum and _count.</summary>
+    Summary,
+
+    /// <summary>Has the parts _bucket, _sum and _count.</summary>
+    Histogram,
 }

@@ -4,156 +4,73 @@ using System.Text;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
-/// <summary>
-/// Writes metrics in the text format of Prometheus (0.0.4) into pooled pieces. All samples of a metric follow each other. A metric with
-/// more samples than allowed is folded: one sample stands for all subjects that differ in their finest label only.
-/// </summary>
-/// <param name="seriesMax">Most samples of one metric.</param>
-internal sealed class MetricsText(int seriesMax) : IDisposable
+/// <summary>Writes metrics in the text format of Prometheus (0.0.4) into pooled pieces.</summary>
+internal sealed class MetricsText(ObservationConfig config, MetricNaming naming) : MetricsWriter(config, naming), IDisposable
 {
     private const int PieceBytes = 64 * 1024;
     private const int NumberBytesMax = 32;
 
-    private readonly List<byte[]> _full = [];
-    private readonly List<int> _lengths = [];
-    private readonly HashSet<string> _folded = new(StringComparer.Ordinal);
+    private readonly List<ArraySegment<byte>> _full = [];
     private byte[] _piece = ArrayPool<byte>.Shared.Rent(PieceBytes);
     private int _used;
-    private bool _hasLabels;
-
-    /// <summary>Metrics that were folded.</summary>
-    public IReadOnlyCollection<string> Folded => _folded;
+    private string? _begun;
 
     /// <summary>The text so far, in order; valid until this is disposed.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> Pieces =>
-        _full.Select((piece, index) => (ReadOnlyMemory<byte>)piece.AsMemory(0, _lengths[index])).Append(_piece.AsMemory(0, _used));
+    public IReadOnlyList<ReadOnlyMemory<byte>> Pieces => [.. _full, _piece.AsMemory(0, _used)];
 
-    /// <summary>Writes several metrics about the same subjects.</summary>
-    public void Add<TSubject>(IEnumerable<MetricRow<TSubject>> rows, IReadOnlyList<TSubject> subjects)
-        where TSubject : IMetricSubject<TSubject>
-    {
-        foreach (MetricRow<TSubject> row in rows)
-        {
-            if (subjects.Count <= seriesMax)
-                AddEach(row, subjects);
-            else
-                AddFolded(row, subjects);
-        }
-    }
-
-    /// <summary>Writes a metric of the whole node.</summary>
-    public void Add(string name, MetricKind kind, string help, double value)
-    {
-        Begin(name, kind, help);
-        Sample(name);
-        End(value);
-    }
-
-    /// <summary>Begins a metric; its samples follow.</summary>
-    public void Begin(string name, MetricKind kind, string help) => Begin(name, kind == MetricKind.Counter ? "counter" : "gauge", help);
-
-    /// <summary>Begins a metric of any type that the format knows.</summary>
-    public void Begin(string name, string type, string help)
-    {
-        Write("# HELP ");
-        Write(name);
-        Write(" ");
-        Write(help);
-        Write("\n# TYPE ");
-        Write(name);
-        Write(" ");
-        Write(type);
-        Write("\n");
-    }
-
-    /// <summary>Begins a sample; labels follow, then <see cref="End"/>.</summary>
-    public void Sample(string name)
-    {
-        Write(name);
-        _hasLabels = false;
-    }
-
-    /// <summary>Adds a label. The value may be any text.</summary>
-    public void Label(string name, string value)
-    {
-        BeginLabel(name);
-        Write(value.AsSpan().ContainsAny("\\\"\n") ? Escape(value) : value);
-        Write("\"");
-    }
-
-    /// <summary>Adds a label with a number.</summary>
-    public void Label(string name, int value)
-    {
-        BeginLabel(name);
-        Number(value);
-        Write("\"");
-    }
-
-    /// <summary>Ends a sample.</summary>
-    public void End(double value)
-    {
-        Write(_hasLabels ? "} " : " ");
-        Number(value);
-        Write("\n");
-    }
+    public static bool IsLabelName(string name) =>
+        name.Length > 0 && char.IsAsciiLetter(name[0]) && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
 
     public void Dispose()
     {
-        foreach (byte[] piece in _full.Append(_piece))
-            ArrayPool<byte>.Shared.Return(piece);
+        foreach (ArraySegment<byte> piece in _full)
+            ArrayPool<byte>.Shared.Return(piece.Array!);
+        ArrayPool<byte>.Shared.Return(_piece);
         _full.Clear();
         _piece = [];
     }
 
-    private void AddEach<TSubject>(MetricRow<TSubject> row, IReadOnlyList<TSubject> subjects)
-        where TSubject : IMetricSubject<TSubject>
+    protected override void Write(Metric metric, string part, ReadOnlySpan<(string Name, string Value)> labels, double value)
     {
-        bool hasBegun = false;
-        foreach (TSubject subject in subjects)
-        {
-            if (row.Read(subject) is { } value)
-                Add(row, subject, value, isFolded: false, ref hasBegun);
-        }
-    }
-
-    private void AddFolded<TSubject>(MetricRow<TSubject> row, IReadOnlyList<TSubject> subjects)
-        where TSubject : IMetricSubject<TSubject>
-    {
-        _folded.Add(row.Name);
-        if (!row.IsSummable)
-            return;
-
-        bool hasBegun = false;
-        double? sum = null;
-        for (int index = 0; index < subjects.Count; index++)
-        {
-            if (row.Read(subjects[index]) is { } value)
-                sum = sum.GetValueOrDefault() + value;
-            if (index + 1 < subjects.Count && subjects[index].FoldsWith(subjects[index + 1]))
-                continue;
-            if (sum is { } total)
-                Add(row, subjects[index], total, isFolded: true, ref hasBegun);
-            sum = null;
-        }
-    }
-
-    private void Add<TSubject>(MetricRow<TSubject> row, TSubject subject, double value, bool isFolded, ref bool hasBegun)
-        where TSubject : IMetricSubject<TSubject>
-    {
-        if (!hasBegun)
-            Begin(row.Name, row.Kind, row.Help);
-        hasBegun = true;
-        Sample(row.Name);
-        subject.Label(this, isFolded);
-        End(value);
-    }
-
-    private void BeginLabel(string name)
-    {
-        Write(_hasLabels ? "," : "{");
-        _hasLabels = true;
+        bool isForConfluent = Naming == MetricNaming.Confluent;
+        string name = isForConfluent ? metric.ConfluentName : metric.Name;
+        if (name != _begun)
+            Write($"# HELP {name} {metric.Help}\n# TYPE {name} {TypeOf(name, metric.Kind)}\n");
+        _begun = name;
         Write(name);
-        Write("=\"");
+        Write(part);
+        int count = 0;
+        foreach ((string label, string text) in labels)
+            WriteLabel(isForConfluent ? label.ToLowerInvariant() : label, text, count++);
+        foreach ((string label, string text) in Config.Labels)
+        {
+            if (!Has(labels, label))
+                WriteLabel(label, text, count++);
+        }
+
+        Write(count > 0 ? "} "u8 : " "u8);
+        WriteNumber(value);
+        Write("\n"u8);
+    }
+
+    private static string TypeOf(string name, MetricKind kind) => kind switch
+    {
+        // Collectors would add _total to the name of a counter, and dashboards would not find it.
+        MetricKind.Counter => name.EndsWith("_total", StringComparison.Ordinal) ? "counter" : "untyped",
+        MetricKind.Summary => "summary",
+        MetricKind.Histogram => "histogram",
+        _ => "gauge",
+    };
+
+    private static bool Has(ReadOnlySpan<(string Name, string Value)> labels, string name)
+    {
+        foreach ((string own, _) in labels)
+        {
+            if (own.Equals(name, StringComparison.OrdinalIgnoreCase))
+                return true;
+        }
+
+        return false;
     }
 
     private static string Escape(string value) => value
@@ -161,26 +78,48 @@ internal sealed class MetricsText(int seriesMax) : IDisposable
         .Replace("\"", "\\\"", StringComparison.Ordinal)
         .Replace("\n", "\\n", StringComparison.Ordinal);
 
-    private void Write(string text)
+    private void WriteLabel(string name, string value, int index)
     {
-        Reserve(Encoding.UTF8.GetMaxByteCount(text.Length));
-        _used += Encoding.UTF8.GetBytes(text, _piece.AsSpan(_used));
+        Write(index == 0 ? "{"u8 : ","u8);
+        Write(name);
+        Write("=\""u8);
+        Write(value.AsSpan().ContainsAny('\\', '"', '\n') ? Escape(value) : value);
+        Write("\""u8);
     }
 
-    private void Number(double value)
+    private void Write(string text)
     {
-        Reserve(NumberBytesMax);
-        value.TryFormat(_piece.AsSpan(_used), out int written, default, CultureInfo.InvariantCulture);
+        Span<byte> room = Room(Encoding.UTF8.GetMaxByteCount(text.Length));
+        _used += Encoding.UTF8.GetBytes(text, room);
+    }
+
+    private void Write(ReadOnlySpan<byte> text)
+    {
+        text.CopyTo(Room(text.Length));
+        _used += text.Length;
+    }
+
+    // Most values are whole, and those are written several times as fast.
+    private void WriteNumber(double value)
+    {
+        Span<byte> room = Room(NumberBytesMax);
+        int written;
+        if ((long)value == value)
+            ((long)value).TryFormat(room, out written, default, CultureInfo.InvariantCulture);
+        else
+            value.TryFormat(room, out written, default, CultureInfo.InvariantCulture);
         _used += written;
     }
 
-    private void Reserve(int bytes)
+    private Span<byte> Room(int bytes)
     {
-        if (_piece.Length - _used >= bytes)
-            return;
-        _full.Add(_piece);
-        _lengths.Add(_used);
-        _piece = ArrayPool<byte>.Shared.Rent(Math.Max(PieceBytes, bytes));
-        _used = 0;
+        if (_piece.Length - _used < bytes)
+        {
+            _full.Add(new(_piece, 0, _used));
+            _piece = ArrayPool<byte>.Shared.Rent(Math.Max(PieceBytes, bytes));
+            _used = 0;
+        }
+
+        return _piece.AsSpan(_used);
     }
 }

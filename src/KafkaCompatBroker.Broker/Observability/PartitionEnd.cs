@@ -31,7 +31,7 @@ internal sealed record PartitionEnd(long Offset, PartitionLog? Log, long NowMs)
                 RandomAccess.Read(file, timestamp, slice.Position + TimestampAt);
             else
                 slice.Memory.Span[TimestampAt..TimestampEnd].CopyTo(timestamp);
-            return Math.Max(0, NowMs - BinaryPrimitives.ReadInt64BigEndian(timestamp));
+            return BinaryPrimitives.ReadInt64BigEndian(timestamp) is >= 0 and var madeMs ? Math.Max(0, NowMs - madeMs) : null;
         }
         catch (IOException)
         {

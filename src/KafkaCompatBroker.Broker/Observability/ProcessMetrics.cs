@@ -1,83 +1,104 @@
 using System.Diagnostics;
 using System.Globalization;
-using static KafkaCompatBroker.Broker.Observability.MetricKind;
+using static KafkaCompatBroker.Broker.Observability.Metric;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
 /// <summary>
-/// The process, under the names that exporters give it. Memory and garbage collection of .NET stand under the names of a JVM: dashboards
-/// and alerts for Kafka ask for those.
+/// The process, under the names that exporters give it. Memory, garbage collection and threads of .NET stand under the names of a JVM,
+/// too: dashboards and alerts for Kafka ask for those.
 /// </summary>
 internal sealed class ProcessMetrics : IMetricsSource
 {
+    private int _threadsMax;
+    private double? _startedSeconds;
+
     public bool? IsOfBroker => null;
 
-    public ValueTask WriteAsync(MetricsText text)
+    public ValueTask WriteAsync(MetricsWriter writer)
     {
         using Process process = Process.GetCurrentProcess();
-        text.Add("process_cpu_seconds_total", Counter, "Processor time of the process.", process.TotalProcessorTime.TotalSeconds);
-        text.Add(
-            "process_start_time_seconds", Gauge, "When the process started, in seconds since 1970.",
-            new DateTimeOffset(process.StartTime).ToUnixTimeMilliseconds() / 1000.0);
-        text.Add("process_resident_memory_bytes", Gauge, "Memory that the process occupies.", process.WorkingSet64);
-        text.Add("process_virtual_memory_bytes", Gauge, "Addresses that the process uses.", process.VirtualMemorySize64);
+        _startedSeconds ??= new DateTimeOffset(process.StartTime).ToUnixTimeMilliseconds() / 1000.0;
+        writer.Add(Counter("process_cpu_seconds_total", "Processor time of the process."), Environment.CpuUsage.TotalTime.TotalSeconds);
+        writer.Add(Gauge("process_start_time_seconds", "When the process started, in seconds since 1970."), _startedSeconds.Value);
+        writer.Add(Gauge("process_resident_memory_bytes", "Memory that the process occupies."), process.WorkingSet64);
+        writer.Add(Gauge("process_virtual_memory_bytes", "Addresses that the process uses."), process.VirtualMemorySize64);
+        long heapBytes = GC.GetTotalMemory(forceFullCollection: false);
+        writer.Add(Gauge("dotnet_total_memory_bytes", "Bytes in use on the heap of .NET."), heapBytes);
         if (OperatingSystem.IsLinux())
-            AddOfLinux(text);
-        AddRuntime(text, process.Threads.Count);
+            AddOfLinux(writer);
+        if (writer.Config.HasJvmNames)
+        {
+            AddMemory(writer, heapBytes, process.WorkingSet64);
+            AddThreads(writer, process.Threads);
+        }
+
         return ValueTask.CompletedTask;
     }
 
-    private static void AddOfLinux(MetricsText text)
+    private static void AddOfLinux(MetricsWriter writer)
     {
-        text.Add("process_open_fds", Gauge, "Open files and sockets.", Directory.EnumerateFileSystemEntries("/proc/self/fd").Count());
-        if (NumberIn("/proc/self/limits", "Max open files") is { } most)
-            text.Add("process_max_fds", Gauge, "Most files and sockets that may be open.", most);
-        if (NumberIn("/proc/self/io", "read_bytes:") is { } read)
-            text.Add("kafka_server_kafkaserver_linux_disk_read_bytes", Gauge, "Bytes that the process has read from disks.", read);
-        if (NumberIn("/proc/self/io", "write_bytes:") is { } written)
-            text.Add("kafka_server_kafkaserver_linux_disk_write_bytes", Gauge, "Bytes that the process has written to disks.", written);
-    }
+        Metric open = Gauge("process_open_fds", "Open files and sockets.");
+        if (writer.Wants(open))
+            writer.Add(open, Directory.EnumerateFileSystemEntries("/proc/self/fd").Count());
+        Add(Gauge("process_max_fds", "Most files and sockets that may be open."), "/proc/self/limits", "Max open files");
+        Add(BeanType.Server.Gauge("linux-disk-read-bytes", "Bytes read from disks."), "/proc/self/io", "read_bytes:");
+        Add(BeanType.Server.Gauge("linux-disk-write-bytes", "Bytes written to disks."), "/proc/self/io", "write_bytes:");
+        if (writer.Config.HasJvmNames)
+            Add(Gauge("java_lang_operatingsystem_systemloadaverage", "Load of the machine in the last minute."), "/proc/loadavg", "");
 
-    private static void AddRuntime(MetricsText text, int threads)
-    {
-        GCMemoryInfo memory = GC.GetGCMemoryInfo();
-        long heapBytes = GC.GetTotalMemory(forceFullCollection: false);
-        long nonHeapBytes = Math.Max(0, Environment.WorkingSet - memory.TotalCommittedBytes);
-        AddMemory(text, "used", "Memory of .NET that is in use: its heap, and everything else of the process.", heapBytes, nonHeapBytes);
-        AddMemory(text, "committed", "Memory of .NET that the system has given.",
-            Math.Max(memory.TotalCommittedBytes, heapBytes), nonHeapBytes);
-        AddMemory(text, "max", "Most memory that the heap of .NET may take; -1 without a limit.", memory.TotalAvailableMemoryBytes, -1);
-        const string Collections = "jvm_gc_collection_seconds";
-        text.Begin(Collections, "summary", "Pauses for garbage collection of .NET.");
-        text.Sample($"{Collections}_sum");
-        text.Label("gc", "dotnet");
-        text.End(GC.GetTotalPauseDuration().TotalSeconds);
-        text.Sample($"{Collections}_count");
-        text.Label("gc", "dotnet");
-        text.End(GC.CollectionCount(0));
-        text.Add("jvm_threads_current", Gauge, "Threads of the process.", threads);
-    }
-
-    private static void AddMemory(MetricsText text, string what, string help, long heapBytes, long nonHeapBytes)
-    {
-        string name = $"jvm_memory_{what}_bytes";
-        text.Begin(name, Gauge, help);
-        foreach ((string area, long bytes) in (ReadOnlySpan<(string, long)>)[("heap", heapBytes), ("nonheap", nonHeapBytes)])
+        void Add(Metric metric, string file, string words)
         {
-            text.Sample(name);
-            text.Label("area", area);
-            text.End(bytes);
+            if (writer.Wants(metric) && NumberIn(file, words) is { } value)
+                writer.Add(metric, value);
         }
     }
 
+    private static void AddMemory(MetricsWriter writer, long heapBytes, long residentBytes)
+    {
+        GCMemoryInfo memory = GC.GetGCMemoryInfo();
+        long committedBytes = Math.Max(memory.TotalCommittedBytes, heapBytes);
+        long otherBytes = Math.Max(0, residentBytes - committedBytes);
+        Add("used", "Memory of .NET that is in use: its heap, and everything else of the process.", heapBytes, otherBytes);
+        Add("committed", "Memory of .NET that the system has given.", committedBytes, otherBytes);
+        Add("max", "Memory that .NET may take; its heap and the rest share it.",
+            memory.TotalAvailableMemoryBytes, memory.TotalAvailableMemoryBytes);
+        Metric collections = new("jvm_gc_collection_seconds", MetricKind.Summary, "Pauses for garbage collection of .NET.");
+        writer.AddPart(collections, "_sum", GC.GetTotalPauseDuration().TotalSeconds, ("gc", "dotnet"));
+        writer.AddPart(collections, "_count", GC.CollectionCount(0), ("gc", "dotnet"));
+
+        // The JMX exporter changed these names with its version 1, and dashboards mix both.
+        void Add(string what, string help, long heap, long nonHeap)
+        {
+            foreach (string name in (string[])[$"jvm_memory_{what}_bytes", $"jvm_memory_bytes_{what}"])
+            {
+                writer.Add(Gauge(name, help), heap, ("area", "heap"));
+                writer.Add(Gauge(name, help), nonHeap, ("area", "nonheap"));
+            }
+        }
+    }
+
+    private void AddThreads(MetricsWriter writer, ProcessThreadCollection threads)
+    {
+        _threadsMax = Math.Max(_threadsMax, threads.Count);
+        int running = threads.Cast<ProcessThread>().Count(static thread => thread.ThreadState == System.Diagnostics.ThreadState.Running);
+        writer.Add(Gauge("jvm_threads_current", "Threads of the process."), threads.Count);
+        writer.Add(Gauge("jvm_threads_daemon", "Threads beside the main one."), threads.Count - 1);
+        writer.Add(Gauge("jvm_threads_peak", "Most threads that a reader of the metrics has seen."), _threadsMax);
+        writer.Add(Gauge("jvm_threads_deadlocked", "Always 0: .NET does not look for deadlocks."), 0);
+        Metric states = Gauge("jvm_threads_state", "Threads that run, and those that wait.");
+        writer.Add(states, running, ("state", "RUNNABLE"));
+        writer.Add(states, threads.Count - running, ("state", "WAITING"));
+    }
+
     // The first number behind some words; none when there is no such line, or it says "unlimited".
-    private static long? NumberIn(string file, string words)
+    private static double? NumberIn(string file, string words)
     {
         try
         {
             string? line = File.ReadLines(file).FirstOrDefault(line => line.StartsWith(words, StringComparison.Ordinal));
             string? number = line?[words.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault();
-            return long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long value) ? value : null;
+            return double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double value) ? value : null;
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {

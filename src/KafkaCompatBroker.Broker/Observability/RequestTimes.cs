@@ -2,7 +2,6 @@ using System.Globalization;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Measuring;
 using KafkaCompatBroker.Protocol.Messages;
-using static KafkaCompatBroker.Broker.Observability.MetricKind;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
@@ -12,96 +11,99 @@ namespace KafkaCompatBroker.Broker.Observability;
 /// </summary>
 internal sealed class RequestTimes(RequestMetrics requests) : IMetricsSource
 {
-    private const string Prefix = "kafka_network_requestmetrics_";
-
-    // Dashboards look for exactly these texts.
-    private static readonly string[] Quantiles = ["0.50", "0.75", "0.95", "0.98", "0.99", "0.999"];
-    private static readonly double[] Shares = [.. Quantiles.Select(static text => double.Parse(text, CultureInfo.InvariantCulture))];
+    private static readonly BeanType Beans = new("kafka.network", "RequestMetrics");
+    private static readonly Metric Requests = Beans.Meter("RequestsPerSec", "Requests that were answered.");
+    private static readonly Metric Errors = Beans.Meter("ErrorsPerSec", "Error codes in answers, one for each part that has its own.");
+    private static readonly Metric Durations =
+        new("kafka_request_duration_seconds", MetricKind.Histogram, "Time from the arrival of a request until its answer was sent.");
 
     private static readonly (RequestStage Stage, string Name, string Help)[] Stages =
     [
-        (RequestStage.Total, "totaltimems", "from its arrival until its answer was sent"),
-        (RequestStage.Queue, "requestqueuetimems", "until its handler began"),
-        (RequestStage.Local, "localtimems", "in its handler, until that waited for something"),
-        (RequestStage.Remote, "remotetimems", "waiting for replicas, records or another node"),
-        (RequestStage.Throttle, "throttletimems", "that its client had to wait for a quota"),
-        (RequestStage.ResponseQueue, "responsequeuetimems", "answered, until earlier answers of the connection were on their way"),
-        (RequestStage.ResponseSend, "responsesendtimems", "to send the answer"),
-    ];
-
-    private static readonly MetricRow<WatchedVersion>[] OfVersions =
-    [
-        new(Prefix + "requests_total", Counter, "Requests that were answered.", static one => one.Count),
-    ];
-
-    private static readonly MetricRow<WatchedError>[] OfErrors =
-    [
-        new(Prefix + "errors_total", Counter, "Error codes in answers, one for each part of an answer that has its own.",
-            static one => one.Count),
+        (RequestStage.Total, "TotalTimeMs", "from its arrival until its answer was sent"),
+        (RequestStage.Queue, "RequestQueueTimeMs", "until its handler began"),
+        (RequestStage.Local, "LocalTimeMs", "in its handler, until that waited for something"),
+        (RequestStage.Remote, "RemoteTimeMs", "waiting for replicas, records or another node"),
+        (RequestStage.Throttle, "ThrottleTimeMs", "that its client had to wait for a quota"),
+        (RequestStage.ResponseQueue, "ResponseQueueTimeMs", "answered, until earlier answers of the connection were on their way"),
+        (RequestStage.ResponseSend, "ResponseSendTimeMs", "to send the answer"),
     ];
 
     public bool? IsOfBroker => null;
 
-    public ValueTask WriteAsync(MetricsText text)
+    public ValueTask WriteAsync(MetricsWriter writer)
     {
         (string Name, IReadOnlyList<ApiMeasures> Rows)[] all = [.. requests.Measured];
-        text.Add(OfVersions, [.. all.SelectMany(static one => Versions(one.Name, one.Rows))]);
-        text.Add(OfErrors, [.. all.SelectMany(static one => Errors(one.Name, one.Rows))]);
-        long span = RequestMetrics.CurrentSpan;
+        foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all)
+            AddVersions(writer, request, rows);
+        foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all)
+            AddErrors(writer, request, rows);
         foreach ((RequestStage stage, string name, string help) in Stages)
+            AddStage(writer, Beans.Gauge(name, $"Milliseconds of a request {help}."), stage, all);
+        foreach ((_, IReadOnlyList<ApiMeasures> rows) in all)
         {
-            text.Begin(Prefix + name, Gauge, $"Milliseconds of a request {help}.");
-            foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all)
-            {
-                double[] percentiles = ApiMeasures.Percentiles(rows, span, stage, Shares);
-                for (int index = 0; index < Quantiles.Length; index++)
-                {
-                    text.Sample(Prefix + name);
-                    text.Label("request", request);
-                    text.Label("quantile", Quantiles[index]);
-                    text.End(percentiles[index]);
-                }
-            }
+            if (rows is [var row])
+                AddBuckets(writer, row);
         }
 
         return ValueTask.CompletedTask;
     }
 
-    private static IEnumerable<WatchedVersion> Versions(string request, IReadOnlyList<ApiMeasures> rows)
+    // The highest version is told from the start, so that a panel says 0 instead of nothing.
+    private static void AddVersions(MetricsWriter writer, string request, IReadOnlyList<ApiMeasures> rows)
     {
-        long[] counts = rows.Select(static row => row.ByVersion)
-            .Aggregate(static (sum, more) => [.. sum.Zip(more, static (one, other) => one + other)]);
-        int used = counts.Count(static count => count > 0);
-        return counts.Select((count, version) => new WatchedVersion(request, version, count))
-            .Where(one => one.Count > 0 || (used == 0 && one.Version == counts.Length - 1));
+        long[][] counts = [.. rows.Select(static row => row.ByVersion)];
+        for (int version = 0; version < counts[0].Length; version++)
+        {
+            long count = counts.Sum(one => one[version]);
+            if (count > 0 || version == counts[0].Length - 1)
+                writer.Add(Requests, count, ("request", request), ("version", $"{version}"));
+        }
     }
 
-    private static IEnumerable<WatchedError> Errors(string request, IReadOnlyList<ApiMeasures> rows) =>
-        rows.SelectMany(static row => row.Errors).GroupBy(static one => one.Key, static one => one.Value)
-            .Select(error => new WatchedError(request, error.Key, error.Sum()));
-
-    private readonly record struct WatchedVersion(string Request, int Version, long Count) : IMetricSubject<WatchedVersion>
+    private static void AddErrors(MetricsWriter writer, string request, IReadOnlyList<ApiMeasures> rows)
     {
-        public void Label(MetricsText text, bool isFolded)
+        Dictionary<ErrorCode, long> sums = [];
+        foreach (ApiMeasures row in rows)
         {
-            text.Label("request", Request);
-            if (isFolded)
-                text.Label("version", "all");
-            else
-                text.Label("version", Version);
+            foreach ((ErrorCode error, long count) in row.Errors)
+                sums[error] = sums.GetValueOrDefault(error) + count;
         }
 
-        public bool FoldsWith(WatchedVersion other) => other.Request == Request;
+        foreach ((ErrorCode error, long count) in sums)
+            writer.Add(Errors, count, ("request", request), ("error", error.WireName()));
     }
 
-    private readonly record struct WatchedError(string Request, ErrorCode Error, long Count) : IMetricSubject<WatchedError>
+    private static void AddStage(MetricsWriter writer, Metric metric, RequestStage stage, (string, IReadOnlyList<ApiMeasures>)[] all)
     {
-        public void Label(MetricsText text, bool isFolded)
+        long span = RecentDurations.CurrentSpan;
+        foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all)
         {
-            text.Label("request", Request);
-            text.Label("error", isFolded ? "all" : Error.WireName());
+            writer.AddPercentiles(
+                metric, RecentDurations.Percentiles(rows.Select(row => row[stage]), span, MetricsWriter.Shares), ("request", request));
         }
 
-        public bool FoldsWith(WatchedError other) => other.Request == Request;
+        Metric count = Metric.Counter($"{metric.Name}_count", "Requests that were answered.") with
+        {
+            Bean = metric.Bean,
+            Attribute = "Count",
+        };
+        foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all)
+            writer.Add(count, rows.Sum(static row => row.ByVersion.Sum()), ("request", request));
+    }
+
+    private static void AddBuckets(MetricsWriter writer, ApiMeasures row)
+    {
+        long count = 0;
+        for (int bucket = 0; bucket < DurationBuckets.BoundsSeconds.Length; bucket++)
+        {
+            double bound = DurationBuckets.BoundsSeconds[bucket];
+            count += row.Totals[bucket];
+            writer.AddPart(
+                Durations, "_bucket", count, ("request", row.Name),
+                ("le", double.IsFinite(bound) ? bound.ToString(CultureInfo.InvariantCulture) : "+Inf"));
+        }
+
+        writer.AddPart(Durations, "_sum", row.Totals.SumSeconds, ("request", row.Name));
+        writer.AddPart(Durations, "_count", count, ("request", row.Name));
     }
 }

@@ -14,14 +14,10 @@ namespace KafkaCompatBroker.Broker.Observability;
 /// <param name="cluster">The newest image.</param>
 /// <param name="quorum">The quorum as this node sees it.</param>
 /// <param name="askQuorum">Asks the active controller for the quorum, in this node's name.</param>
-/// <param name="time">Says how long a voter has been behind.</param>
-internal sealed class StopCheck(
-    ClusterView cluster, IQuorumView quorum, Func<Task<DescribeQuorumResponse>> askQuorum, TimeProvider time)
+internal sealed class StopCheck(ClusterView cluster, IQuorumView quorum, Func<Task<DescribeQuorumResponse>> askQuorum)
 {
-    // A voter that follows is caught up several times a second.
-    private const long VoterLagMsMax = 5_000;
-
-    private readonly TopicSettingsSource _settings = new(cluster.Configs, cluster.NodeId);
+    // A voter that follows is caught up twice a second; one that has just stopped must not count for long.
+    private const long VoterLagMsMax = 2_000;
 
     /// <summary>The partitions that would be hurt, in no order.</summary>
     /// <param name="acceptsUnavoidable">
@@ -30,6 +26,7 @@ internal sealed class StopCheck(
     public IReadOnlyList<TopicPartition> FindHurt(bool acceptsUnavoidable)
     {
         MetadataImage image = cluster.Image;
+        TopicSettingsSource settings = new(cluster.Configs, cluster.NodeId);
         List<TopicPartition> hurt = [];
         foreach (TopicImage topic in image.TopicsByName.Values)
         {
@@ -40,7 +37,7 @@ internal sealed class StopCheck(
                 if (!partition.Replicas.Contains(cluster.NodeId))
                     continue;
 
-                inSyncMin = inSyncMin > 0 ? inSyncMin : _settings.Of(image, topic.Name).MinInSyncReplicas;
+                inSyncMin = inSyncMin > 0 ? inSyncMin : settings.Of(image, topic.Name).MinInSyncReplicas;
                 int needed = Math.Min(inSyncMin, partition.Replicas.Length);
                 bool isUnavoidable = partition.Replicas.Length - 1 < needed;
                 if (partition.Isr.Count(id => id != cluster.NodeId) < needed && !(isUnavoidable && acceptsUnavoidable))
@@ -70,18 +67,18 @@ internal sealed class StopCheck(
                     return $"the active controller does not describe the quorum: {found?.ErrorCode ?? answer.ErrorCode}";
                 voters = [.. found.CurrentVoters.Select(static one => (one.ReplicaId, one.LastCaughtUpTimestamp))];
             }
-            catch (TimeoutException cause)
+            catch (TimeoutException)
             {
-                return cause.Message;
+                return "no active controller answers";
             }
         }
 
         if (!voters.Any(one => one.Id == cluster.NodeId))
             return null;
 
-        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        int others = voters.Count(
-            one => one.Id != cluster.NodeId && (one.Id == quorum.Leadership.LeaderId || nowMs - one.CaughtUpMs <= VoterLagMsMax));
+        // The times are those of the leader's clock, and the leader is always caught up.
+        long nowMs = voters.Max(static one => one.CaughtUpMs);
+        int others = voters.Count(one => one.Id != cluster.NodeId && nowMs - one.CaughtUpMs <= VoterLagMsMax);
         int majority = (voters.Length / 2) + 1;
         return others >= majority || (acceptsUnavoidable && voters.Length - 1 < majority)
             ? null : $"of {voters.Length} controllers {majority} are needed, and {others} others have all metadata";

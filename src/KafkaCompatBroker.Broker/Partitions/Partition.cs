@@ -392,8 +392,7 @@ public sealed class Partition
             ready = _leader.TakeReady();
         }
 
-        bool isNew = outcome is { Error: ErrorCode.None, IsDuplicate: false };
-        Counts.Produced(isNew ? outcome.LastOffset - outcome.BaseOffset + 1 : 0, isNew ? records.Length : 0);
+        Counts.Produced(outcome, records.Length);
         ready.Complete();
         return outcome;
     }

@@ -1,3 +1,6 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Storage;
+
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>Counts what goes through the replicas of one topic on this broker, from its start on. Any thread.</summary>
@@ -11,29 +14,42 @@ public sealed class TopicCounts
     private long _failedProduces;
     private long _isrShrinks;
     private long _isrExpands;
+    private long _failedFetches;
+    private long _bytesRejected;
+    private long _recordsConverted;
+    private long _replicationBytesIn;
+    private long _replicationBytesOut;
 
-    /// <summary>Something was to be appended to one partition.</summary>
-    /// <param name="records">How many records were.</param>
-    /// <param name="bytes">Their size as they are in the log; 0 when they were refused.</param>
-    public void Produced(long records, int bytes)
+    /// <summary>So many bytes were to be appended to one partition.</summary>
+    public void Produced(in AppendOutcome outcome, int bytes)
     {
         Interlocked.Increment(ref _produces);
-        if (bytes == 0)
+        if (outcome.Error == ErrorCode.MessageTooLarge)
+            Interlocked.Add(ref _bytesRejected, bytes);
+        if (outcome.Error != ErrorCode.None || outcome.IsDuplicate)
             return;
+
+        long records = outcome.LastOffset - outcome.BaseOffset + 1;
         Interlocked.Add(ref _recordsIn, records);
-        Interlocked.Add(ref _bytesIn, bytes);
+        Interlocked.Add(ref _bytesIn, outcome.RebuiltBytes > 0 ? outcome.RebuiltBytes : bytes);
+        if (outcome.RebuiltBytes > 0)
+            Interlocked.Add(ref _recordsConverted, records);
     }
+
+    /// <summary>A follower here got so many bytes from its leader.</summary>
+    public void Copied(int bytes) => Interlocked.Add(ref _replicationBytesIn, bytes);
 
     /// <summary>An append failed for a reason that the broker has to answer for.</summary>
     public void ProduceFailed() => Interlocked.Increment(ref _failedProduces);
 
-    /// <summary>A fetch asked for one partition.</summary>
-    /// <param name="bytes">Records that a consumer got.</param>
-    public void Fetched(int bytes)
+    /// <summary>A fetch asked for one partition, and got so many bytes of records or an error.</summary>
+    public void Fetched(int bytes, ErrorCode error, bool isFollower)
     {
         Interlocked.Increment(ref _fetches);
         if (bytes > 0)
-            Interlocked.Add(ref _bytesOut, bytes);
+            Interlocked.Add(ref isFollower ? ref _replicationBytesOut : ref _bytesOut, bytes);
+        else if (error is ErrorCode.KafkaStorageError or ErrorCode.CorruptMessage or ErrorCode.UnknownServerError)
+            Interlocked.Increment(ref _failedFetches);
     }
 
     /// <summary>The controller accepted other in-sync replicas of a partition that is led here.</summary>
@@ -43,5 +59,6 @@ public sealed class TopicCounts
     public TopicTraffic Read() => new(
         Interlocked.Read(ref _recordsIn), Interlocked.Read(ref _bytesIn), Interlocked.Read(ref _bytesOut), Interlocked.Read(ref _produces),
         Interlocked.Read(ref _fetches), Interlocked.Read(ref _failedProduces), Interlocked.Read(ref _isrShrinks),
-        Interlocked.Read(ref _isrExpands));
+        Interlocked.Read(ref _isrExpands), Interlocked.Read(ref _failedFetches), Interlocked.Read(ref _bytesRejected),
+        Interlocked.Read(ref _recordsConverted), Interlocked.Read(ref _replicationBytesIn), Interlocked.Read(ref _replicationBytesOut));
 }

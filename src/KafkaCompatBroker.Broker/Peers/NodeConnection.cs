@@ -55,6 +55,9 @@ internal sealed class NodeConnection(DnsEndPoint address, string clientId, NodeS
 
     public bool IsBroken => _isBroken;
 
+    /// <summary>Counts requests and answers; null where nobody does.</summary>
+    public PeerTraffic? Traffic { get; set; }
+
     /// <summary>The question for the versions and features of the other side, in this software's name.</summary>
     public static ApiVersionsRequest WhatIsServed() => new() { ClientSoftwareName = SoftwareName, ClientSoftwareVersion = SoftwareVersion };
 
@@ -208,6 +211,7 @@ internal sealed class NodeConnection(DnsEndPoint address, string clientId, NodeS
             if (_isBroken) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
             if (Environment.TickCount64 >= _renewalMs) await LogInAsync(token).ConfigureAwait(false);
             await WriteAsync(frame, token).ConfigureAwait(false);
+            Traffic?.Sent(frame.Length);
         }
         catch (OperationCanceledException cause)
         {
@@ -287,6 +291,7 @@ internal sealed class NodeConnection(DnsEndPoint address, string clientId, NodeS
                     throw;
                 }
 
+                Traffic?.Received(LengthBytes + size);
                 waiter?.TrySetResult(frame);
             }
         }

@@ -79,6 +79,9 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         return append.Task;
     }
 
+    /// <summary>This node in the quorum; null until it takes part. Any thread.</summary>
+    internal QuorumStanding? Standing => _driver?.Measures.Standing;
+
     /// <summary>First offset of the log; any thread.</summary>
     public long StartOffset => _files.Log.StartOffset;
 

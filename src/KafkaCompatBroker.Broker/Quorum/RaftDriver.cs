@@ -52,12 +52,15 @@ internal sealed class RaftDriver
         (_options, _files, _machine, _failed, _clock, _logger) = (options, files, machine, failed, clock, logger);
         _feed = new CommittedFeed(files.Log, machine);
         _leaderWatch = new LeaderWatch(options.Raft.Local.Id);
+        Measures = new QuorumMeasures(options.Raft.Local);
         _keeper = new SnapshotKeeper(options, files.Snapshots, files.Log, logger);
         _thread = new Thread(Run) { Name = "raft-driver", IsBackground = true };
     }
 
     /// <summary>The way to the other nodes; null where there are none.</summary>
     public RaftTransport? Transport { get; init; }
+
+    public QuorumMeasures Measures { get; }
 
     /// <summary>Who leads, as this node sees it; any thread.</summary>
     public Leadership Leadership
@@ -303,6 +306,7 @@ internal sealed class RaftDriver
 
     private void CarryOut(RaftNode node, Ready ready, long endOffset)
     {
+        if (Measures.Note(node, ready) is { } role) BrokerLog.QuorumRole(_logger, role, node.Epoch);
         if (ready.QuorumState is { } state) _files.QuorumState.Write(state, node.AreVotersRecorded ? null : _options.StaticVoters);
         if (ready.ResetTo is { } snapshot) StartAfter(snapshot);
         if (ready.TruncateTo is { } cut) _files.Log.TruncateTo(cut);
@@ -325,6 +329,7 @@ internal sealed class RaftDriver
         {
             _files.Log.HighWatermarkMoved(highWatermark);
             _feed.AdvanceTo(highWatermark);
+            Measures.Applied(_clock.NowMs - _feed.TimestampMs);
         }
         AnnounceLeadership();
     }

@@ -20,6 +20,8 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     public QuorumEndpoints Endpoints { get; } = endpoints;
 
+    internal PeerTraffic Traffic { get; } = new();
+
     /// <summary>
     /// Where others reach this node; set before the first request. A host that no property names is empty until the node takes part.
     /// </summary>
@@ -42,6 +44,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         {
             connection?.Dispose();
             _connections[address] = connection = new(address, $"raft-client-{nodeId}", Endpoints.Security) { Link = Endpoints.Link };
+            connection.Traffic = Traffic;
         }
         _ = SendAsync(connection, request, answer);
     }

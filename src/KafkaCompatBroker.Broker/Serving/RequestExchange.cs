@@ -25,8 +25,8 @@ internal sealed class RequestExchange(HandlerEntry entry, RequestContext context
         ResponseFrame? frame = response is null ? null : Encode(response);
         if (response is null) Context.DisposeLeases();
         _isEnded = true;
-        int row = metrics.Count(Context, response);
-        Timing?.Answered(row, quota?.ThrottleMs ?? 0);
+        ApiMeasures row = metrics.Count(Context, response);
+        Timing?.Answered(row, Context, response);
         if (frame is not null) frame.Watch = Timing;
         else Timing?.EndWithoutAnswer();
         slot.Complete(frame);

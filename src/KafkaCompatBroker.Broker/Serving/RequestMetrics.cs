@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using KafkaCompatBroker.Broker.Serving.Measuring;
 using KafkaCompatBroker.Protocol.Messages;
@@ -12,8 +11,6 @@ namespace KafkaCompatBroker.Broker.Serving;
 /// </summary>
 public sealed class RequestMetrics
 {
-    private const int SpanSeconds = 5 * 60;
-
     // A prime: clients repeat themselves in round numbers.
     private const int RequestsPerTiming = 7;
     private const int TimedAlwaysInSpan = 1_000;
@@ -31,7 +28,7 @@ public sealed class RequestMetrics
         _failures = meter.CreateCounter<long>("broker.request.failures");
         meter.CreateObservableCounter("broker.requests", CountRequests);
         // Dashboards ask for these even where nobody has.
-        foreach (int row in (int[])[(int)ApiKey.Produce, (int)ApiKey.Fetch, (int)ApiKey.Metadata, FollowerRow])
+        foreach (int row in (int[])[(int)ApiKey.Produce, (int)ApiKey.Fetch, (int)ApiKey.Metadata, (int)ApiKey.OffsetCommit, FollowerRow])
             Row(row);
     }
 
@@ -50,8 +47,8 @@ public sealed class RequestMetrics
         }
     }
 
-    /// <summary>Counts the spans of time that durations are kept for.</summary>
-    internal static long CurrentSpan => Stopwatch.GetTimestamp() / Stopwatch.Frequency / SpanSeconds;
+    /// <summary>Tells of single requests; null where nobody can ask for that.</summary>
+    internal RequestTrace? Trace { get; init; }
 
     internal static KeyValuePair<string, object?> Tag(ApiKey key) => new("api", key.ToString());
 
@@ -60,31 +57,32 @@ public sealed class RequestMetrics
     /// <param name="arrivedTicks">Since when its bytes were there; 0 when that is not known.</param>
     internal RequestTiming? Begin(ApiKey key, long arrivedTicks)
     {
+        if (Trace is { IsOn: true })
+            return new(arrivedTicks, 1, Trace);
+
         // Threads may take the same number: it need not be exact.
         int number = ++_timed[(int)key];
         if (number <= TimedAlwaysInSpan)
-            return new(this, arrivedTicks, 1);
+            return new(arrivedTicks, 1, null);
         if (number < TimedAlwaysInSpan + RequestsPerTiming)
             return null;
         _timed[(int)key] = TimedAlwaysInSpan;
-        return new(this, arrivedTicks, RequestsPerTiming);
+        if (RecentDurations.CurrentSpan is var span && span != _span)
+        {
+            _span = span;
+            Array.Clear(_timed);
+        }
+
+        return new(arrivedTicks, RequestsPerTiming, null);
     }
 
     /// <summary>Counts an answer, or that a request needs none.</summary>
     /// <returns>The line that the request belongs to.</returns>
-    internal int Count(RequestContext context, IMessage? response)
+    internal ApiMeasures Count(RequestContext context, IMessage? response)
     {
-        int row = context.IsOfFollower ? FollowerRow : (int)context.ApiKey;
-        Row(row).Count(context.ApiVersion, response);
+        ApiMeasures row = Row(context.IsOfFollower ? FollowerRow : (int)context.ApiKey);
+        row.Count(context.ApiVersion, response);
         return row;
-    }
-
-    internal void Add(int row, RequestStage stage, long microseconds, int weight)
-    {
-        long span = CurrentSpan;
-        if (Interlocked.Exchange(ref _span, span) != span)
-            Array.Clear(_timed);
-        Row(row).Add(span, stage, microseconds, weight);
     }
 
     internal void Failed(KeyValuePair<string, object?> api, string cause) =>

@@ -7,35 +7,31 @@ public class MetricsTextTests
 {
     private static readonly MetricRow<Part>[] Rows =
     [
-        new("size", MetricKind.Gauge, "Size.", static part => part.Size),
-        new("leader", MetricKind.Gauge, "Leader.", static _ => 1) { IsSummable = false },
+        new(Metric.Gauge("size", "Size."), static part => part.Size),
+        new(Metric.Gauge("leader", "Leader."), static _ => 1) { IsSummable = false },
     ];
 
     [Fact]
     public void Any_text_stays_the_value_of_its_label()
     {
-        using MetricsText text = new(10);
-        text.Begin("m", MetricKind.Counter, "Help.");
-        text.Sample("m");
-        text.Label("topic", "a\\b\"c\nd\u0001é</script>");
-        text.Label("partition", 7);
-        text.End(1.5);
+        using MetricsText text = Text(10);
+        text.Add(Metric.Gauge("m", "Help."), 1.5, ("topic", "a\\b\"c\nd\u0001é</script>"), ("partition", "7"));
         Assert.Equal(
-            "# HELP m Help.\n# TYPE m counter\nm{topic=\"a\\\\b\\\"c\\nd\u0001é</script>\",partition=\"7\"} 1.5\n", Read(text));
+            "# HELP m Help.\n# TYPE m gauge\nm{topic=\"a\\\\b\\\"c\\nd\u0001é</script>\",partition=\"7\"} 1.5\n", Read(text));
     }
 
     [Fact]
     public void Metrics_with_too_many_series_are_added_up_by_topic()
     {
         Part[] parts = [new("a", 0, 1), new("a", 1, 2), new("b", 0, null), new("c", 0, 4)];
-        using MetricsText whole = new(4);
+        using MetricsText whole = Text(4);
         whole.Add(Rows[..1], parts);
         Assert.Equal(
             "# HELP size Size.\n# TYPE size gauge\nsize{t=\"a\",p=\"0\"} 1\nsize{t=\"a\",p=\"1\"} 2\nsize{t=\"c\",p=\"0\"} 4\n",
             Read(whole));
         Assert.Empty(whole.Folded);
 
-        using MetricsText folded = new(3);
+        using MetricsText folded = Text(3);
         folded.Add(Rows, parts);
         Assert.Equal("# HELP size Size.\n# TYPE size gauge\nsize{t=\"a\",p=\"all\"} 3\nsize{t=\"c\",p=\"all\"} 4\n", Read(folded));
         Assert.Equal(["leader", "size"], folded.Folded.Order());
@@ -44,7 +40,7 @@ public class MetricsTextTests
     [Fact]
     public void Text_longer_than_a_piece_is_whole()
     {
-        using MetricsText text = new(int.MaxValue);
+        using MetricsText text = Text(int.MaxValue);
         Part[] parts = [.. Enumerable.Range(0, 20_000).Select(static index => new Part(new string('t', index % 200), index, index))];
         text.Add(Rows[..1], parts);
         string[] lines = Read(text).Split('\n');
@@ -52,14 +48,16 @@ public class MetricsTextTests
         Assert.Equal($"size{{t=\"{new string('t', 199)}\",p=\"19999\"}} 19999", lines[^2]);
     }
 
+    private static MetricsText Text(int seriesMax) => new(new ObservationConfig("", null, seriesMax), MetricNaming.Usual);
+
     private static string Read(MetricsText text) => string.Concat(text.Pieces.Select(static piece => Encoding.UTF8.GetString(piece.Span)));
 
     private readonly record struct Part(string Topic, int Index, double? Size) : IMetricSubject<Part>
     {
-        public void Label(MetricsText text, bool isFolded)
+        public void Label(MetricsWriter writer, bool isFolded)
         {
-            text.Label("t", Topic);
-            text.Label("p", isFolded ? "all" : $"{Index}");
+            writer.Label("t", Topic);
+            writer.Label("p", isFolded ? "all" : $"{Index}");
         }
 
         public bool FoldsWith(Part other) => other.Topic == Topic;

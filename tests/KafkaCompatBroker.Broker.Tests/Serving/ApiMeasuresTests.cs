@@ -13,7 +13,7 @@ public sealed class ApiMeasuresTests
     public void Percentiles_are_nearly_right()
     {
         for (int microseconds = 1; microseconds <= 100_000; microseconds++)
-            _measures.Add(5, RequestStage.Total, microseconds, 1);
+            _measures[RequestStage.Total].Add(5, TimeSpan.FromMicroseconds(microseconds), 1);
 
         double[] found = Read(5);
         Assert.InRange(found[0], 45, 55);
@@ -24,8 +24,8 @@ public sealed class ApiMeasuresTests
     [Fact]
     public void One_that_stands_for_several_counts_as_often()
     {
-        _measures.Add(5, RequestStage.Total, 1_000, 7);
-        _measures.Add(5, RequestStage.Total, 500_000, 1);
+        _measures[RequestStage.Total].Add(5, TimeSpan.FromMicroseconds(1_000), 7);
+        _measures[RequestStage.Total].Add(5, TimeSpan.FromMicroseconds(500_000), 1);
         Assert.InRange(Read(5)[0], 0.8, 1.3);
         Assert.InRange(Read(5)[1], 400, 600);
     }
@@ -33,10 +33,10 @@ public sealed class ApiMeasuresTests
     [Fact]
     public void Only_this_span_and_the_one_before_count()
     {
-        _measures.Add(5, RequestStage.Total, 8_000, 1);
+        _measures[RequestStage.Total].Add(5, TimeSpan.FromMicroseconds(8_000), 1);
         Assert.InRange(Read(6)[0], 7, 10);
         Assert.Equal(0, Read(7)[0]);
-        _measures.Add(8, RequestStage.Total, 2_000, 1);
+        _measures[RequestStage.Total].Add(8, TimeSpan.FromMicroseconds(2_000), 1);
         Assert.InRange(Read(8)[0], 1.5, 2.6);
     }
 
@@ -60,5 +60,5 @@ public sealed class ApiMeasuresTests
         Assert.Equal(2, _measures.Errors[ErrorCode.NotLeaderOrFollower]);
     }
 
-    private double[] Read(long span) => ApiMeasures.Percentiles([_measures], span, RequestStage.Total, Shares);
+    private double[] Read(long span) => RecentDurations.Percentiles([_measures[RequestStage.Total]], span, Shares);
 }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Protocol.Messages;
-using Microsoft.Extensions.Logging;
 using AlterableConfig = KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsRequest.AlterableConfig;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
@@ -16,7 +15,7 @@ public sealed class LoggerConfigs(int nodeId, LoggerLevels levels)
     private static readonly string[] Levels = ["DEBUG", "ERROR", "FATAL", "INFO", "TRACE", "WARN"];
 
     /// <summary>Every logger and its level, by name.</summary>
-    public IEnumerable<(string Name, string Level)> All => levels.All.Select(static one => (one.Name, NameOf(one.Level)));
+    public IEnumerable<(string Name, string Level)> All => levels.All.Select(static one => (one.Name, LevelNames.Of(one.Level)));
 
     /// <summary>Makes all changes of the resource, or none and says why.</summary>
     public (ErrorCode Code, string? Message) Alter(IncrementalAlterConfigsRequest.AlterConfigsResource resource, bool validateOnly)
@@ -32,7 +31,7 @@ public sealed class LoggerConfigs(int nodeId, LoggerLevels levels)
         foreach (AlterableConfig config in resource.Configs)
         {
             if (config.ConfigOperation == Delete) levels.Unset(config.Name);
-            else levels.Set(config.Name, LevelOf(config.Value!));
+            else levels.Set(config.Name, LevelNames.Parse(config.Value!)!.Value);
         }
         return (ErrorCode.None, null);
     }
@@ -64,24 +63,4 @@ public sealed class LoggerConfigs(int nodeId, LoggerLevels levels)
                 $"Cannot set the log level of {config.Name} to {config.Value} as it is not a supported log level. Valid log levels are "
                 + $"{string.Join(", ", Levels)}");
     }
-
-    private static LogLevel LevelOf(string name) => name switch
-    {
-        "TRACE" => LogLevel.Trace,
-        "DEBUG" => LogLevel.Debug,
-        "INFO" => LogLevel.Information,
-        "WARN" => LogLevel.Warning,
-        "ERROR" => LogLevel.Error,
-        _ => LogLevel.Critical,
-    };
-
-    private static string NameOf(LogLevel level) => level switch
-    {
-        LogLevel.Trace => "TRACE",
-        LogLevel.Debug => "DEBUG",
-        LogLevel.Information => "INFO",
-        LogLevel.Warning => "WARN",
-        LogLevel.Error => "ERROR",
-        _ => "FATAL",
-    };
 }

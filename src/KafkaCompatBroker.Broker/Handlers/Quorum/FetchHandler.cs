@@ -22,6 +22,7 @@ public sealed class FetchHandler(MetadataLog log, ClusterView cluster, QuorumEnd
     public async ValueTask<FetchResponse> HandleAsync(RequestContext context, FetchRequest request, CancellationToken token)
     {
         context.Quota?.ExemptTime();
+        context.IsOfFollower = true;
         RaftFetchRequest? asked = FetchMessages.FromWire(request, context.ApiVersion, 0, cluster.NodeId);
         var (answer, leader, error) = await _quorum.AskAsync<RaftFetchResponse>(request.ClusterId, asked, token, request.MaxBytes)
             .ConfigureAwait(false);

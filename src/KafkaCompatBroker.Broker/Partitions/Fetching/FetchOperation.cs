@@ -98,7 +98,7 @@ public sealed class FetchOperation : TimerEntry, IValueTaskSource
     public void Count()
     {
         foreach (ref readonly FetchRead read in _reads.AsSpan())
-            read.Partition?.Counts.Fetched(_parameters.IsFollower ? 0 : read.Records.Length);
+            read.Partition?.Counts.Fetched(read.Records.Length, read.Error, _parameters.IsFollower);
     }
 
     public void GetResult(short token) => _source.GetResult(token);

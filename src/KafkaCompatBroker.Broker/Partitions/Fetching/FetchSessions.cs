@@ -36,6 +36,13 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         }
     }
 
+    /// <summary>Partitions of all sessions, and how many sessions had to make room so far.</summary>
+    internal (long Partitions, long Evicted) Measure()
+    {
+        lock (_lock)
+            return (_cache.PartitionCount, _cache.EvictedCount);
+    }
+
     /// <summary>Finds out what a request asks for: opens, continues or closes its session.</summary>
     public FetchPlan Plan(FetchRequest request, bool usesTopicIds, bool isFollower, long nowMs)
     {

@@ -20,6 +20,9 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
 
     public int LeaderId { get; } = leaderId;
 
+    /// <summary>Committed records that it lacked after the last answer of its leader.</summary>
+    public long Lag { get; private set; }
+
     public override FollowerPosition Position => Partition.Position;
 
     /// <summary>A copy that has all that is committed is not held back: it would leave the in-sync replicas.</summary>
@@ -56,10 +59,12 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
                 if (outcome.LastOffset < 0)
                     return ErrorCode.CorruptMessage;
                 state.Appended(log.LogEndOffset, batches.Length);
+                Partition.Counts.Copied(batches.Length);
             }
 
             TakeOver(log, state, answer);
-            _hasCaughtUp = log.LogEndOffset >= answer.HighWatermark;
+            Lag = Math.Max(0, answer.HighWatermark - log.LogEndOffset);
+            _hasCaughtUp = Lag == 0;
             return ErrorCode.None;
         });
         if (Partition.Throttled.HasFlag(ThrottledRoles.Follower))

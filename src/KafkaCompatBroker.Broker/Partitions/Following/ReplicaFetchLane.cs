@@ -26,6 +26,9 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
     private bool _isReachable = true;
     private ReusedFrame? _frame;
 
+    /// <summary>Fetches that were answered.</summary>
+    public long FetchCount { get; private set; }
+
     public void Follow(FollowerCopy copy)
     {
         lock (_lock)
@@ -131,6 +134,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
             lock (_lock) _isWaiting = false;
             FetchResponse response = await answer.ConfigureAwait(false);
             _isReachable = true;
+            FetchCount++;
             IReadOnlyList<FollowerStep> steps;
             bool mustPause;
             lock (_lock)

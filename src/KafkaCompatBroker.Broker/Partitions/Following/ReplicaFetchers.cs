@@ -97,6 +97,13 @@ public sealed class ReplicaFetchers
         }
     }
 
+    /// <summary>What is copied now, and in which lanes.</summary>
+    internal (FollowerCopy Copy, ReplicaFetchLane Lane)[] Followed()
+    {
+        lock (_lock)
+            return [.. _followed.Values];
+    }
+
     /// <summary>Completes when no copy is written any more.</summary>
     public async Task StopAsync()
     {

@@ -12,21 +12,21 @@ namespace KafkaCompatBroker.Broker.Serving.Measuring;
 /// <param name="highestVersion">Highest version of the API.</param>
 internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCounts
 {
-    // The newest span fills, the one before is read with it.
-    private const int Spans = 2;
+    private const int Stages = (int)RequestStage.Throttle + 1;
     private const int CountsPerCacheLine = 8;
     private static readonly int Places = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Min(16, Environment.ProcessorCount));
-    private static readonly int Stages = Enum.GetValues<RequestStage>().Length;
 
     private readonly int _placeLength = PlaceLength(highestVersion);
     private readonly long[] _byVersion = new long[Places * PlaceLength(highestVersion)];
     private readonly long[] _withoutError = new long[Places * CountsPerCacheLine];
     private readonly Dictionary<ErrorCode, long> _errors = [];
-    private readonly DurationHistogram?[] _durations = new DurationHistogram?[Spans * Stages];
+    private readonly RecentDurations[] _durations = [.. Enumerable.Range(0, Stages).Select(static _ => new RecentDurations())];
     private readonly Lock _gate = new();
-    private long _newestSpan;
 
     public string Name => name;
+
+    /// <summary>How long the requests since the start took in all.</summary>
+    public DurationBuckets Totals { get; } = new();
 
     /// <summary>How many requests there were in each version.</summary>
     public long[] ByVersion
@@ -57,6 +57,8 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
         }
     }
 
+    public RecentDurations this[RequestStage stage] => _durations[(int)stage];
+
     /// <summary>A request has got its answer, or needs none.</summary>
     public void Count(short version, IMessage? response)
     {
@@ -73,52 +75,14 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
             _errors[code] = _errors.GetValueOrDefault(code) + 1;
     }
 
-    /// <summary>Adds how long a stage of some requests took.</summary>
-    /// <param name="span">Counts the spans of time that durations are kept for.</param>
-    /// <param name="stage">The stage.</param>
-    /// <param name="microseconds">How long.</param>
-    /// <param name="weight">How many requests.</param>
-    public void Add(long span, RequestStage stage, long microseconds, int weight)
+    /// <summary>Adds the times of a request, as often as it stands for others.</summary>
+    public void Add(RequestTiming timing, int weight)
     {
-        if (Volatile.Read(ref _newestSpan) != span)
-            Begin(span);
-        ref DurationHistogram? durations = ref _durations[(span % Spans * Stages) + (int)stage];
-        (durations ?? Interlocked.CompareExchange(ref durations, new(), null) ?? durations).Add(microseconds, weight);
-    }
-
-    /// <summary>
-    /// Durations in milliseconds below which shares of the requests were, in this span of time and the one before.
-    /// </summary>
-    public static double[] Percentiles(IReadOnlyList<ApiMeasures> rows, long span, RequestStage stage, ReadOnlySpan<double> shares)
-    {
-        List<DurationHistogram> durations = [];
-        foreach (ApiMeasures row in rows)
-        {
-            row.Begin(span);
-            for (int index = (int)stage; index < row._durations.Length; index += Stages)
-            {
-                if (row._durations[index] is { } known)
-                    durations.Add(known);
-            }
-        }
-
-        return DurationHistogram.Percentiles(durations, shares);
+        long span = RecentDurations.CurrentSpan;
+        for (int stage = 0; stage < Stages; stage++)
+            _durations[stage].Add(span, timing[(RequestStage)stage], weight);
+        Totals.Add(timing[RequestStage.Total], weight);
     }
 
     private static int PlaceLength(int highestVersion) => (highestVersion + CountsPerCacheLine) / CountsPerCacheLine * CountsPerCacheLine;
-
-    private void Begin(long span)
-    {
-        lock (_gate)
-        {
-            // Whatever lies between is over, too.
-            for (long old = Math.Max(_newestSpan + 1, span - Spans + 1); old <= span; old++)
-            {
-                for (int stage = 0; stage < Stages; stage++)
-                    _durations[(old % Spans * Stages) + stage]?.Clear();
-            }
-
-            Volatile.Write(ref _newestSpan, Math.Max(_newestSpan, span));
-        }
-    }
 }

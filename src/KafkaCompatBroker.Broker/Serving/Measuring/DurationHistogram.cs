@@ -17,8 +17,6 @@ internal sealed class DurationHistogram
     /// <summary>Adds a duration as often as it stands for others.</summary>
     public void Add(long microseconds, int weight) => Interlocked.Add(ref _counts[BucketOf(microseconds)], weight);
 
-    public void Clear() => Array.Clear(_counts);
-
     /// <summary>The durations in milliseconds below which given shares of all lie; zeros when there is none.</summary>
     /// <param name="histograms">Taken together.</param>
     /// <param name="shares">Ascending, 0 to 1.</param>

@@ -33,6 +33,10 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
 
     internal QuotaWindows RateWindows => _windows;
 
+    /// <summary>Those who have used a quota lately.</summary>
+    internal IEnumerable<KeyValuePair<(QuotaKind Kind, QuotaShare Share), QuotaUsage>> Usages =>
+        _usages.Where(one => NowMs - one.Value.LastUsedMs is >= 0 and < ForgottenAfterMs);
+
     /// <summary>Takes over the quotas of the newest image, and from then on of each.</summary>
     public void Follow(MetadataPublisher publisher) => publisher.Follow(TakeOver, (before, after, _) =>
     {
