@@ -25,7 +25,8 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
     private const int ParkedBytesMax = 1024;
     private const int HttpHeadBytesMax = 16 * 1024;
 
-    private readonly int _prefixBytes = framing == Framing.Sized ? PrefixBytes : 0;
+    // A record of the usual limit fits, in Base64.
+    private const int HttpRequestBytesMax = 2 * 1024 * 1024;
 
     private ReceiveBuffer? _buffer;
     private int _start;
@@ -34,6 +35,9 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
 
     /// <summary>The largest frame that is taken.</summary>
     public int FrameBytesMax { get; set; } = frameBytesMax;
+
+    /// <summary>What the peer speaks, as far as that is known.</summary>
+    public Framing Framing { get; private set; } = framing;
 
     /// <summary>Bytes received and not cut yet.</summary>
     public int BufferedBytes => _end - _start;
@@ -44,7 +48,8 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
     public FrameStatus TryPeek(out ReadOnlyMemory<byte> frame)
     {
         frame = default;
-        if (framing == Framing.Http) return TryPeekHttp(out frame);
+        if (Framing == Framing.SizedOrHttp && BufferedBytes >= PrefixBytes) Framing = Recognize();
+        if (Framing == Framing.Http) return TryPeekHttp(out frame);
         if (BufferedBytes < PrefixBytes) return FrameStatus.Incomplete;
         int bytes = AnnouncedBytes;
         if (bytes <= 0) return FrameStatus.SizeInvalid;
@@ -57,8 +62,9 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
     /// <summary>Moves behind the frame last peeked at.</summary>
     public void Skip(int frameBytes)
     {
-        _start += _prefixBytes + frameBytes;
-        _provenBytes = Math.Max(_prefixBytes + frameBytes, _provenBytes / 2);
+        int bytes = Framing == Framing.Http ? frameBytes : PrefixBytes + frameBytes;
+        _start += bytes;
+        _provenBytes = Math.Max(bytes, _provenBytes / 2);
     }
 
     /// <summary>
@@ -68,7 +74,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
     public bool TryPrepare(out Span<byte> destination)
     {
         destination = default;
-        int needed = framing == Framing.Http ? FrameBytesMax
+        int needed = Framing == Framing.Http ? FrameBytesMax
             : BufferedBytes >= PrefixBytes ? PrefixBytes + AnnouncedBytes : PrefixBytes;
         int buffered = BufferedBytes;
         if (_buffer is null || (buffered == 0 && !TryRewind()))
@@ -105,6 +111,13 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
         _start = _end = 0;
     }
 
+    private Framing Recognize()
+    {
+        ReadOnlySpan<byte> first = _buffer!.Bytes.AsSpan(_start, PrefixBytes);
+        bool isHttp = first.SequenceEqual("GET "u8) || first.SequenceEqual("HEAD"u8) || first.SequenceEqual("POST"u8);
+        return isHttp ? Framing.Http : Framing.Sized;
+    }
+
     private FrameStatus TryPeekHttp(out ReadOnlyMemory<byte> request)
     {
         request = default;
@@ -115,7 +128,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
         if (!hasHead && buffered.Length > Math.Min(HttpHeadBytesMax, FrameBytesMax)) return FrameStatus.TooLarge;
         if (!hasHead) return FrameStatus.Incomplete;
         long length = headBytes + BodyBytes(buffered[..headBytes]);
-        if (length > FrameBytesMax) return FrameStatus.TooLarge;
+        if (length > Math.Min(HttpRequestBytesMax, FrameBytesMax)) return FrameStatus.TooLarge;
         if (length > buffered.Length) return FrameStatus.Incomplete;
         request = _buffer.Bytes.AsMemory(_start, (int)length);
         return FrameStatus.Complete;

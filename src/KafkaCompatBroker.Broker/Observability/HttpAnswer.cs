@@ -12,8 +12,13 @@ namespace KafkaCompatBroker.Broker.Observability;
 /// <param name="Lease">What the pieces belong to; null when they need nobody.</param>
 internal sealed record HttpAnswer(int Status, string ContentType, IReadOnlyList<ReadOnlyMemory<byte>> Body, IDisposable? Lease = null)
 {
-    // Below, the time costs more than the bytes.
-    private const int CompressedBytesMin = 16 * 1024;
+    // Below, an answer is one packet anyway.
+    private const int CompressedBytesMin = 1024;
+
+    /// <summary>Further lines of the head; never with text that a peer has sent.</summary>
+    public IReadOnlyList<string> Headers { get; init; } = [];
+
+    public CompressionLevel Compression { get; init; } = CompressionLevel.Fastest;
 
     public static HttpAnswer Of(int status, string text, string contentType = "text/plain; charset=utf-8") =>
         new(status, contentType, [Encoding.UTF8.GetBytes(text)]);
@@ -26,7 +31,7 @@ internal sealed record HttpAnswer(int Status, string ContentType, IReadOnlyList<
         bool isCompressed = request is { TakesGzip: true } && body.Sum(static piece => (long)piece.Length) >= CompressedBytesMin;
         if (isCompressed)
         {
-            body = [Compress(body)];
+            body = [Compress(body, Compression)];
             lease?.Dispose();
             lease = null;
         }
@@ -36,6 +41,8 @@ internal sealed record HttpAnswer(int Status, string ContentType, IReadOnlyList<
         if (Status != 204)
             head.Append(CultureInfo.InvariantCulture, $"Content-Length: {body.Sum(static piece => (long)piece.Length)}\r\n");
         head.Append("Cache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\n");
+        foreach (string header in Headers)
+            head.Append(header).Append("\r\n");
         if (isCompressed)
             head.Append("Content-Encoding: gzip\r\n");
         if (request is not { KeepsConnection: true })
@@ -53,10 +60,10 @@ internal sealed record HttpAnswer(int Status, string ContentType, IReadOnlyList<
         return frame;
     }
 
-    private static ReadOnlyMemory<byte> Compress(IReadOnlyList<ReadOnlyMemory<byte>> body)
+    private static ReadOnlyMemory<byte> Compress(IReadOnlyList<ReadOnlyMemory<byte>> body, CompressionLevel level)
     {
         MemoryStream compressed = new();
-        using (GZipStream stream = new(compressed, CompressionLevel.Fastest, leaveOpen: true))
+        using (GZipStream stream = new(compressed, level, leaveOpen: true))
         {
             foreach (ReadOnlyMemory<byte> piece in body)
                 stream.Write(piece.Span);
@@ -69,7 +76,10 @@ internal sealed record HttpAnswer(int Status, string ContentType, IReadOnlyList<
     {
         200 => "OK",
         204 => "No Content",
+        302 => "Found",
         400 => "Bad Request",
+        401 => "Unauthorized",
+        403 => "Forbidden",
         404 => "Not Found",
         405 => "Method Not Allowed",
         503 => "Service Unavailable",

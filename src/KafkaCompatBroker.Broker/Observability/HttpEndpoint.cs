@@ -1,3 +1,4 @@
+using System.Net;
 using KafkaCompatBroker.Network;
 using Microsoft.Extensions.Logging;
 
@@ -8,6 +9,9 @@ namespace KafkaCompatBroker.Broker.Observability;
 /// </summary>
 internal sealed class HttpEndpoint(NodePages pages, ILogger logger) : IConnectionHandler
 {
+    /// <summary>Pages beside those of the node, which are asked first.</summary>
+    public IReadOnlyList<IHttpSite> Sites { get; init; } = [];
+
     public void OnOpened(Connection connection)
     {
         // Nothing is remembered of a peer.
@@ -20,26 +24,32 @@ internal sealed class HttpEndpoint(NodePages pages, ILogger logger) : IConnectio
 
     public bool OnFrame(Connection connection, ReadOnlyMemory<byte> frame)
     {
+        // One page at a time: a peer that sends many requests at once does not have as many made.
+        if (connection.OpenRequests > 0)
+            return false;
+
         HttpRequest? request = HttpRequest.Read(frame.Span);
         ResponseSlot slot = connection.OpenSlot();
         slot.ReleaseFrame();
         if (request is null)
             Send(slot, null, HttpAnswer.Of(400, "This is no request for a page.\n"));
+        else if (Sites.FirstOrDefault(one => one.Serves(request)) is { } site)
+            _ = Task.Run(() => MakeAsync(slot, request, () => site.AnswerAsync(request, (IPEndPoint)connection.RemoteAddress)));
         else if (request.Method is not ("GET" or "HEAD"))
             Send(slot, null, HttpAnswer.Of(405, "Only GET and HEAD are answered.\n"));
         else if (pages.Find(request) is { } answer)
             Send(slot, request, answer);
         else
-            _ = Task.Run(() => MakeAsync(slot, request));
+            _ = Task.Run(() => MakeAsync(slot, request, () => pages.MakeAsync(request)));
         return true;
     }
 
-    private async Task MakeAsync(ResponseSlot slot, HttpRequest request)
+    private async Task MakeAsync(ResponseSlot slot, HttpRequest request, Func<Task<HttpAnswer>> make)
     {
         HttpAnswer answer;
         try
         {
-            answer = await pages.MakeAsync(request).ConfigureAwait(false);
+            answer = await make().ConfigureAwait(false);
         }
         catch (Exception cause) when (cause is not OutOfMemoryException)
         {

@@ -1,50 +1,58 @@
+using System.Globalization;
+using System.Net;
 using System.Text;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
-/// <summary>The head of an HTTP request, as far as this node looks at it.</summary>
+/// <summary>An HTTP request.</summary>
 /// <param name="Method">GET, HEAD, ...</param>
-/// <param name="Path">Without the query.</param>
-/// <param name="Query">What follows the question mark; may be empty.</param>
+/// <param name="Target">Path and query as they came.</param>
+/// <param name="Headers">By name, in any case; the values of one that came twice are joined by a comma.</param>
+/// <param name="Body">Of a POST; a copy.</param>
 /// <param name="KeepsConnection">Whether another request may follow.</param>
-/// <param name="TakesGzip">Whether the answer may be compressed.</param>
-internal sealed record HttpRequest(string Method, string Path, string Query, bool KeepsConnection, bool TakesGzip)
+internal sealed record HttpRequest(
+    string Method, string Target, IReadOnlyDictionary<string, string> Headers, ReadOnlyMemory<byte> Body, bool KeepsConnection)
 {
-    /// <summary>Reads a head; null when it is none, or announces a body, which nothing here takes.</summary>
-    public static HttpRequest? Read(ReadOnlySpan<byte> head)
+    /// <summary>Without the query, and without a slash at its end.</summary>
+    public string Path { get; } = "/" + Target.Split('?', 2)[0][1..].TrimEnd('/');
+
+    /// <summary>What follows the question mark; may be empty.</summary>
+    public string Query { get; } = Target.Split('?', 2).ElementAtOrDefault(1) ?? "";
+
+    /// <summary>The parts of the query, decoded.</summary>
+    public IEnumerable<(string Name, string Value)> Parameters => Query.Split('&', StringSplitOptions.RemoveEmptyEntries)
+        .Select(static part => part.Split('=', 2))
+        .Select(static pair => (WebUtility.UrlDecode(pair[0]), WebUtility.UrlDecode(pair.ElementAtOrDefault(1) ?? "")));
+
+    /// <summary>Whether the answer may be compressed.</summary>
+    public bool TakesGzip => AcceptsGzip(Header("Accept-Encoding") ?? "");
+
+    public string? Header(string name) => Headers.GetValueOrDefault(name);
+
+    /// <summary>Reads a frame; null when it is no request, or a proxy might see its end elsewhere than this node.</summary>
+    public static HttpRequest? Read(ReadOnlySpan<byte> frame)
     {
-        string[] lines = Encoding.Latin1.GetString(head).Split("\r\n");
+        ReadOnlySpan<byte> gap = "\r\n\r\n"u8;
+        int headBytes = frame.IndexOf(gap);
+        string[] lines = Encoding.Latin1.GetString(frame[..headBytes]).Split("\r\n");
         string[] start = lines[0].Split(' ');
         if (start.Length != 3 || !start[2].StartsWith("HTTP/1.", StringComparison.Ordinal) || !start[1].StartsWith('/'))
             return null;
 
-        bool keeps = start[2] != "HTTP/1.0";
-        bool takesGzip = false;
-        foreach (string line in lines.Skip(1).TakeWhile(static line => line.Length > 0))
+        Dictionary<string, string> headers = new(StringComparer.OrdinalIgnoreCase);
+        foreach (string line in lines.Skip(1))
         {
-            int colon = line.IndexOf(':', StringComparison.Ordinal);
-            if (colon <= 0)
+            if (line.Split(':', 2) is not [{ Length: > 0 } name, var value] || name.Any(char.IsWhiteSpace) || value.Contains('\n'))
                 return null;
-            string value = line[(colon + 1)..].Trim();
-            switch (line[..colon].ToLowerInvariant())
-            {
-                case "connection":
-                    keeps = keeps && !value.Contains("close", StringComparison.OrdinalIgnoreCase);
-                    break;
-                case "accept-encoding":
-                    takesGzip = AcceptsGzip(value);
-                    break;
-                case "content-length" when value != "0":
-                case "transfer-encoding":
-                    return null;
-                default:
-                    break;
-            }
+            headers[name] = headers.TryGetValue(name, out string? earlier) ? $"{earlier},{value.Trim()}" : value.Trim();
         }
 
-        string[] target = start[1].Split('?', 2);
-        string path = target[0].Length > 1 ? target[0].TrimEnd('/') : target[0];
-        return new(start[0], path, target.ElementAtOrDefault(1) ?? "", keeps, takesGzip);
+        ReadOnlySpan<byte> body = frame[(headBytes + gap.Length)..];
+        string announced = headers.GetValueOrDefault("Content-Length", "0");
+        if (headers.ContainsKey("Transfer-Encoding") || announced != body.Length.ToString(CultureInfo.InvariantCulture))
+            return null;
+        bool closes = headers.GetValueOrDefault("Connection", "").Contains("close", StringComparison.OrdinalIgnoreCase);
+        return new(start[0], start[1], headers, body.ToArray(), start[2] != "HTTP/1.0" && !closes);
     }
 
     private static bool AcceptsGzip(string encodings) => encodings.Split(',', StringSplitOptions.TrimEntries).Any(static encoding =>
