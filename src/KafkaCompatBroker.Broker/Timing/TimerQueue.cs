@@ -9,7 +9,8 @@ public sealed class TimerQueue : IDisposable
     private readonly Lock _lock = new();
     private readonly SemaphoreSlim _earlier = new(0);
     private readonly TimeProvider _time;
-    private readonly Thread _thread;
+    private readonly Thread? _thread;
+    private readonly Action<long>? _wakeIn;
     private TimerEntry[] _heap = new TimerEntry[16];
     private int _count;
     private long _wakeMs = long.MaxValue;
@@ -21,6 +22,9 @@ public sealed class TimerQueue : IDisposable
         _thread = new Thread(Run) { IsBackground = true, Name = "timers" };
         _thread.Start();
     }
+
+    /// <summary>Without a thread: <paramref name="wakeIn"/> is told in how many milliseconds to call <see cref="RunDue"/>.</summary>
+    internal TimerQueue(TimeProvider time, Action<long> wakeIn) => (_time, _wakeIn) = (time, wakeIn);
 
     /// <summary>Monotonic time in milliseconds; deadlines are given in it.</summary>
     public long NowMs => _time.GetTimestamp() / (_time.TimestampFrequency / 1000);
@@ -55,8 +59,12 @@ public sealed class TimerQueue : IDisposable
                 _wakeMs = dueMs;
         }
 
-        if (mustWake)
+        if (!mustWake)
+            return;
+        if (_wakeIn is null)
             _earlier.Release();
+        else
+            _wakeIn(delayMs);
     }
 
     /// <summary>Takes a deadline out. False when it was not queued: it has run, is running, or was never added.</summary>
@@ -81,20 +89,23 @@ public sealed class TimerQueue : IDisposable
         _isStopped = true;
         _earlier.Release();
         if (Thread.CurrentThread != _thread)
-            _thread.Join();
+            _thread?.Join();
         _earlier.Dispose();
+    }
+
+    /// <summary>Runs what is due; gives the milliseconds until the next deadline, <see cref="Timeout.Infinite"/> without one.</summary>
+    internal int RunDue()
+    {
+        int waitMs = 0;
+        while (!_isStopped && TakeDue(out waitMs) is { } due)
+            due.OnDue();
+        return waitMs;
     }
 
     private void Run()
     {
-        while (!_isStopped)
-        {
-            TimerEntry? due = TakeDue(out int waitMs);
-            if (due is not null)
-                due.OnDue();
-            else
-                _earlier.Wait(waitMs);
-        }
+        for (int waitMs = RunDue(); !_isStopped; waitMs = RunDue())
+            _earlier.Wait(waitMs);
     }
 
     private TimerEntry? TakeDue(out int waitMs)
