@@ -21,4 +21,6 @@ internal sealed record LoadedLog(
 {
     /// <summary>Whether the checkpoint vouches for something that had to be recovered.</summary>
     public bool IsCheckpointAhead { get; init; }
+
+    public required UnflushedEnds UnflushedEnds { get; init; }
 }

@@ -16,7 +16,7 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
     {
         string name = SegmentName.MarkedDirectory(
             log.TopicPartition.Topic, log.TopicPartition.Partition, Guid.NewGuid(), SegmentName.DeleteDirectorySuffix);
-        LogDirectory directory = directories.First(directory => directory.Path == log.LogDirectory);
+        LogDirectory directory = DirectoryOf(log);
         var departure = new Departure(log, directory, Path.Combine(directory.Path, name));
         if (!TryRename(departure, waits: false))
         {
@@ -24,6 +24,16 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
             _waiting[before] = departure;
             log.Environment.Lane.Post(() => Free(before));
         }
+    }
+
+    /// <summary>Deletes a log that goes on in another directory: a loss of power must not bring it back as a rival of that one.</summary>
+    public void DeleteForGood(PartitionLog log)
+    {
+        string path = log.DirectoryPath;
+        Delete(log);
+        Free(path);
+        LogDirectory directory = DirectoryOf(log);
+        directory.Attempt("delete log", () => directory.Store.SyncDirectory(directory.Path));
     }
 
     /// <summary>Sees to it that no log on its way out still has a directory's name.</summary>
@@ -43,6 +53,8 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
             }
         }
     }
+
+    private LogDirectory DirectoryOf(PartitionLog log) => directories.First(directory => directory.Path == log.LogDirectory);
 
     private bool TryRename(Departure departure, bool waits)
     {

@@ -17,6 +17,9 @@ internal sealed class LogFiles
 
     public long[] Snapshots { get; }
 
+    /// <summary>See <see cref="UnflushedEnds"/>.</summary>
+    public IReadOnlyList<long> Unflushed { get; private init; } = [];
+
     /// <summary>Base offsets of the segments that have an offset index.</summary>
     public IReadOnlySet<long> Indexed { get; }
 
@@ -31,6 +34,7 @@ internal sealed class LogFiles
         var baseOffsets = new List<long>();
         var snapshots = new List<long>();
         var indexed = new HashSet<long>();
+        var unflushed = new List<long>();
         foreach (string name in names)
         {
             if (SegmentName.TryParse(name, SegmentName.LogSuffix, out long baseOffset))
@@ -45,11 +49,15 @@ internal sealed class LogFiles
             {
                 indexed.Add(index);
             }
+            else if (SegmentName.TryParse(name, UnflushedEnds.Suffix, out long end))
+            {
+                unflushed.Add(end);
+            }
         }
 
         RemoveOrphans(store, directory, names, baseOffsets);
         baseOffsets.Sort();
-        return new LogFiles([.. baseOffsets], [.. snapshots], indexed);
+        return new LogFiles([.. baseOffsets], [.. snapshots], indexed) { Unflushed = unflushed };
     }
 
     // Deleted files go; a compaction that had not come to its swap is undone, one that had is finished.
@@ -65,7 +73,8 @@ internal sealed class LogFiles
                 firstCleaned = Math.Min(firstCleaned, offset);
             }
 
-            if (cleaned || name.EndsWith(SegmentName.DeletedSuffix, StringComparison.Ordinal))
+            bool deleted = name.EndsWith(SegmentName.DeletedSuffix, StringComparison.Ordinal);
+            if (cleaned || (deleted && !SegmentName.TryParse(name, UnflushedEnds.Suffix, out _)))
             {
                 store.Delete(Path.Combine(directory, name));
                 changed = true;

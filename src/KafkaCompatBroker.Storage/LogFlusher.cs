@@ -31,11 +31,14 @@ internal sealed class LogFlusher
         _segments = loaded.Segments;
         _producers = loaded.Producers;
         _epochs = loaded.Epochs;
+        UnflushedEnds = loaded.UnflushedEnds;
         _recoveryPoint = loaded.RecoveryPoint;
         _isCheckpointAhead = loaded.IsCheckpointAhead;
         // What the last run did not flush has waited long enough.
         _oldestUnflushedMs = loaded.RecoveryPoint < loaded.LogEndOffset ? 0 : -1;
     }
+
+    public UnflushedEnds UnflushedEnds { get; }
 
     public long RecoveryPoint => Volatile.Read(ref _recoveryPoint);
 
@@ -91,6 +94,11 @@ internal sealed class LogFlusher
         {
             _environment.RecoveryPointLowered();
             _isCheckpointAhead = false;
+        }
+
+        if (_segments.Active.End.NextOffset > RecoveryPoint)
+        {
+            UnflushedEnds.Add(_segments.Active.End.NextOffset);
         }
     }
 
@@ -216,7 +224,7 @@ internal sealed class LogFlusher
         try
         {
             _isFlushing = durable;
-            Persist(due, active, snapshots, closing, durable);
+            Persist(due, active, offset, snapshots, closing, durable);
         }
         catch (DiskFullException)
         {
@@ -257,7 +265,8 @@ internal sealed class LogFlusher
         return [.. due];
     }
 
-    private void Persist(Segment[] due, Segment active, ReadOnlySpan<(long Offset, byte[] Content)> snapshots, bool closing, bool durable)
+    private void Persist(
+        Segment[] due, Segment active, long offset, ReadOnlySpan<(long Offset, byte[] Content)> snapshots, bool closing, bool durable)
     {
         _producers.WritePending(snapshots, durable);
         bool newNames = snapshots.Length > 0;
@@ -279,6 +288,7 @@ internal sealed class LogFlusher
         }
 
         _epochs.WriteIfChanged(durable);
+        newNames |= durable && UnflushedEnds.Remove(end => end <= offset);
         if (newNames && durable)
         {
             SyncNames();

@@ -21,6 +21,7 @@ internal sealed class LogRecovery
     private readonly SegmentList _segments = new();
     private readonly ProducerLog _producers;
     private readonly EpochLog _epochs;
+    private readonly UnflushedEnds _unflushed;
     private IReadOnlySet<long> _indexed = new HashSet<long>();
     private ProducerStates? _statesAfterReindexed;
 
@@ -33,6 +34,7 @@ internal sealed class LogRecovery
         _nowMs = nowMs;
         _producers = new ProducerLog(environment, directory);
         _epochs = new EpochLog(environment, directory);
+        _unflushed = new UnflushedEnds(environment.Store, directory);
     }
 
     public static LoadedLog Load(
@@ -84,13 +86,17 @@ internal sealed class LogRecovery
     {
         AddEmpty(0);
         _ = _producers.Restore(0, 0, _nowMs, _config.ProducerExpirationMs);
-        return new LoadedLog(_segments, _producers, _epochs, LogStartOffset: 0, LogEndOffset: 0, RecoveryPoint: 0, HighWatermark: 0);
+        return new LoadedLog(_segments, _producers, _epochs, LogStartOffset: 0, LogEndOffset: 0, RecoveryPoint: 0, HighWatermark: 0)
+        {
+            UnflushedEnds = _unflushed,
+        };
     }
 
     private LoadedLog Load(in LogCheckpoint checkpoint)
     {
         LogFiles files = LogFiles.Collect(_environment.Store, _directory);
         _producers.Found(files.Snapshots);
+        _unflushed.Found(files.Unflushed);
         _indexed = files.Indexed;
         _epochs.Load();
         _segments.Replace([.. files.BaseOffsets.Select(OpenSegment)]);
@@ -125,8 +131,14 @@ internal sealed class LogRecovery
         // What had to be recovered is flushed again: the checkpoint may be of a time before it was cut and written anew.
         long recovered = trusted < files.BaseOffsets.Length ? files.BaseOffsets[trusted] : logEndOffset;
         long recoveryPoint = clean ? logEndOffset : Math.Min(checkpoint.RecoveryPoint, Math.Min(recovered, logEndOffset));
+        if (_unflushed.Remove(end => end <= recoveryPoint || end > logEndOffset))
+        {
+            _environment.Store.SyncDirectory(_directory);
+        }
+
         return new LoadedLog(_segments, _producers, _epochs, logStartOffset, logEndOffset, recoveryPoint, checkpoint.HighWatermark)
         {
+            UnflushedEnds = _unflushed,
             IsCheckpointAhead = trusted < files.BaseOffsets.Length && checkpoint.RecoveryPoint > files.BaseOffsets[trusted],
         };
     }
@@ -277,16 +289,12 @@ internal sealed class LogRecovery
             bool isCut = valid < length && !IsUnwritten(segment.File, valid);
             bool isLast = at + 1 == baseOffsets.Length;
             bool isTorn = isCut && isLast && IsTorn(segment.File, valid, segment.End.NextOffset);
-            if (valid < length)
-            {
-                // At once: what is cut off must not come back behind what is appended here next.
-                segment.File.Truncate(valid);
-                segment.File.Flush();
-            }
 
             // A compacted segment may end early; one with room behind its last batch had more, unless it goes on without a gap.
-            bool continues = isLast || segment.End.NextOffset == baseOffsets[at + 1]
-                || (valid == length && segment.End.NextOffset <= baseOffsets[at + 1]);
+            long end = segment.End.NextOffset;
+            bool continues = isLast
+                || end == baseOffsets[at + 1]
+                || (valid == length && end < baseOffsets[at + 1] && !_unflushed.IsAnyLost(end, baseOffsets[at + 1]));
             if ((isCut && !isTorn) || !continues)
             {
                 _environment.Run.NoteLoss();
@@ -301,8 +309,16 @@ internal sealed class LogRecovery
             if (!continues)
             {
                 Drop(baseOffsets[(at + 1)..]);
-                break;
             }
+
+            if (valid < length)
+            {
+                // At once, or it may come back behind what is appended next; after the later segments, or a crash would leave a gap.
+                segment.File.Truncate(valid);
+                segment.File.Flush();
+            }
+
+            if (!continues) break;
         }
 
         DropEmptyEnd();
@@ -382,7 +398,7 @@ internal sealed class LogRecovery
 
     private void Drop(long[] baseOffsets)
     {
-        foreach (long baseOffset in baseOffsets)
+        foreach (long baseOffset in baseOffsets.OrderDescending())
         {
             using Segment segment = OpenSegment(baseOffset);
             segment.MarkDeleted();

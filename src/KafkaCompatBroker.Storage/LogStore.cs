@@ -364,7 +364,12 @@ public sealed class LogStore : IDisposable
         {
             CleanedUpTo = directory.CleanedOffsets.GetValueOrDefault(key),
         };
-        Settle(log);
+
+        // The power took the topic's id before anything was flushed: the records may be those of a deleted topic of the same name.
+        bool isOfNobody = topicId == Uuid.Zero && log.LogEndOffset > 0 && checkpoint is { CleanShutdown: false, RecoveryPoint: 0 }
+            && directory.Store.FileExists(Path.Combine(path, PartitionMetadata.FileName));
+        if (isOfNobody) SetAside(log);
+        else Settle(log);
     }
 
     // Two directories hold the partition when a move ended in a crash; they were alike then, so what goes on longer is the truth. The other

@@ -26,15 +26,16 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             return;
         }
 
-        Segment[] dropped = log.Segments.RemoveAfter(offset);
+        // From the end backwards and durably: a crash must leave no gap, nor bring old batches back in the place of new ones.
+        Drop(NewestFirst(log.Segments.RemoveAfter(offset)));
         EndAt(log.Segments.Active.Truncate(offset, nowMs).NextOffset, nowMs);
-        Drop(dropped);
+        log.Segments.Active.File.Flush();
     }
 
     /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
     public void Restart(long offset, long nowMs)
     {
-        Segment[] old = log.Segments.All.ToArray();
+        Segment[] old = NewestFirst(log.Segments.All.ToArray());
         DelayedDeletions.MarkNow(old);
         log.Segments.Replace([appender.NewSegment(offset, nowMs)]);
         log.Producers.RemoveAll(offset);
@@ -96,6 +97,8 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         }
     }
 
+    private static Segment[] NewestFirst(Segment[] segments) => [.. segments.OrderByDescending(segment => segment.BaseOffset)];
+
     // Their names must not come back with a loss of power: what is appended next would be followed by what was cut off.
     private void Drop(Segment[] segments)
     {
@@ -124,5 +127,9 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         log.HighWatermark = Math.Min(log.HighWatermark, offset);
         log.Producers.States.HighWatermarkMovedTo(log.HighWatermark);
         log.PublishUnstable();
+        if (log.Flusher.UnflushedEnds.Remove(end => end > offset || end <= log.Segments.First.BaseOffset))
+        {
+            log.Environment.Store.SyncDirectory(log.Directory);
+        }
     }
 }

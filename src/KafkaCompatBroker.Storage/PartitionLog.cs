@@ -215,7 +215,7 @@ public sealed class PartitionLog : IDisposable
         lock (_log.Lock)
         {
             TopicId = topicId;
-            Checkpoints.PartitionMetadata.Write(_log.Environment.Store, DirectoryPath, topicId, durable: false);
+            Checkpoints.PartitionMetadata.Write(_log.Environment.Store, DirectoryPath, topicId, durable: true);
         }
     }
 

@@ -1,8 +1,7 @@
 namespace KafkaCompatBroker.Simulation.Logs;
 
 /// <summary>
-/// The plain model: everything that was appended and not truncated, what of it must be there and what may be gone, and what a loss of power
-/// may bring back.
+/// The plain model: everything that was appended and not truncated, what of it must be there and what may be gone.
 /// </summary>
 internal sealed class ExpectedLog
 {
@@ -11,9 +10,6 @@ internal sealed class ExpectedLog
 
     // Cut off, or appended when the process was killed: a process that starts then may find them.
     private readonly List<ExpectedRecord> _undecided = [];
-
-    // Cut off: a device that lost power may still have them where nothing else was flushed.
-    private readonly List<ExpectedRecord> _cutOff = [];
 
     public IReadOnlyList<ExpectedRecord> Records => _records;
 
@@ -67,6 +63,9 @@ internal sealed class ExpectedLog
     public ExpectedRecord? LastOf(long producerId) =>
         _records.FindLast(record => record.Facts.ProducerId == producerId && record.Facts.Marker is null);
 
+    /// <summary>Whether the log must know that a record is the last of its producer.</summary>
+    public bool IsRemembered(ExpectedRecord last) => last.Offset >= Start && !(last.MayBeGone && last.WasFollowed);
+
     /// <summary>Notes what is about to be appended.</summary>
     public void Expect(IEnumerable<ExpectedRecord> records) => _undecided.AddRange(records);
 
@@ -76,6 +75,7 @@ internal sealed class ExpectedLog
         _undecided.Clear();
         foreach (ExpectedRecord record in records)
         {
+            if (record.Facts.Marker is null) LastOf(record.Facts.ProducerId)?.WasFollowed = true;
             _records.Add(record);
             Track(record);
         }
@@ -102,7 +102,6 @@ internal sealed class ExpectedLog
     /// <summary>It was cut off, and the log ends there.</summary>
     public void EndTruncation(long end)
     {
-        _cutOff.AddRange(_undecided);
         _undecided.Clear();
         End = end;
         Start = Math.Min(Start, end);
@@ -128,18 +127,17 @@ internal sealed class ExpectedLog
         long certain = hasLostPower ? Math.Min(DurableEnd, End) : End;
         if (_records.FindLast(record => record.Offset < certain && !record.MayBeGone) is { } last && end <= last.Offset)
             throw new InvariantViolation("Lost", $"the log ends at {end}, but {last.Facts} was safe");
+        // A log that was never flushed may be lost as a whole, with the id of its topic.
+        if (hasLostPower && end == 0 && DurableEnd == 0) DurableStart = 0;
         long latestStart = Math.Max(Start, LatestStart);
         if (start < DurableStart || start > latestStart)
             throw new InvariantViolation("Start", $"the log begins at {start}, not within {DurableStart} and {latestStart}");
         LatestStart = 0;
-        if (hasLostPower) _undecided.AddRange(_cutOff);
         List<ExpectedRecord> left = [];
         int at = 0;
-        // A segment may have lost its end and the next one not: nobody can tell that from one that was compacted.
-        bool isOther = hasLostPower;
         foreach (RecordFacts record in found)
         {
-            for (; at < _records.Count && _records[at].Offset < record.Offset; at++) Miss(_records[at], start, certain, isOther, left);
+            for (; at < _records.Count && _records[at].Offset < record.Offset; at++) Miss(_records[at], start, left);
             if (at < _records.Count && _records[at].Facts == record)
             {
                 left.Add(_records[at++]);
@@ -148,12 +146,11 @@ internal sealed class ExpectedLog
 
             if (record.Offset < certain || _undecided.Find(other => other.Facts == record) is not { } known)
                 throw new InvariantViolation("Invented", $"{record} was never there, or not any more");
-            isOther = true;
             left.Add(known);
             while (at < _records.Count && _records[at].Offset <= record.Offset) at++;
         }
 
-        for (; at < _records.Count && _records[at].Offset < end; at++) Miss(_records[at], start, certain, isOther, left);
+        for (; at < _records.Count && _records[at].Offset < end; at++) Miss(_records[at], start, left);
         _records.Clear();
         _records.AddRange(left);
         _undecided.Clear();
@@ -163,14 +160,10 @@ internal sealed class ExpectedLog
         FollowTransactions();
     }
 
-    /// <summary>Whether a loss of power took records from the middle, markers perhaps: nobody knows then how producers stand.</summary>
-    public bool HasGap { get; private set; }
-
-    private void Miss(ExpectedRecord record, long start, long certain, bool isOther, List<ExpectedRecord> left)
+    private static void Miss(ExpectedRecord record, long start, List<ExpectedRecord> left)
     {
-        HasGap |= isOther && record.Offset >= certain;
         if (record.MayBeGone || record.Offset < start) left.Add(record);
-        else if (record.Offset < certain || !isOther) throw new InvariantViolation("Lost", $"{record.Facts} is gone");
+        else throw new InvariantViolation("Lost", $"{record.Facts} is gone");
     }
 
     private void FollowTransactions()

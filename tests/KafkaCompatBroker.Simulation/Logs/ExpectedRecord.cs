@@ -50,6 +50,9 @@ internal sealed class ExpectedRecord(in RecordFacts facts)
     /// <summary>Whether a round of compaction was allowed to remove it.</summary>
     public bool MayBeGone { get; set; }
 
+    /// <summary>Whether its producer wrote another: compaction keeps no trace of it then, though the other may be cut off later.</summary>
+    public bool WasFollowed { get; set; }
+
     /// <summary>From when on a round may remove this tombstone.</summary>
     public long HorizonMs { get; set; } = long.MaxValue;
 

@@ -18,7 +18,6 @@ internal sealed class LogChecks(ExpectedLog expected)
         Equal("End", expected.End, log.LogEndOffset);
         Equal("HighWatermark", expected.HighWatermark, log.HighWatermark);
         (long least, long most) = (LogRules.StableLeast(expected), LogRules.StableMost(expected));
-        if (expected.HasGap) return;
         if (log.LastStableOffset < least || log.LastStableOffset > most)
             throw new InvariantViolation("LastStable", $"{log.LastStableOffset} is not within {least} and {most}");
     }
@@ -165,11 +164,10 @@ internal sealed class LogChecks(ExpectedLog expected)
     // Who has a record in the log goes on with the sequence number after it.
     private void CheckProducers(PartitionLog log)
     {
-        if (expected.HasGap) return;
         ProducerRecord[] known = log.Producers.Active();
         foreach (long producerId in expected.Records.Select(record => record.Facts.ProducerId).Distinct())
         {
-            if (producerId < 0 || expected.LastOf(producerId) is not { } last || last.Offset < expected.Start) continue;
+            if (producerId < 0 || expected.LastOf(producerId) is not { } last || !expected.IsRemembered(last)) continue;
             int sequence = Array.Find(known, producer => producer.ProducerId == producerId).LastSequence;
             Equal($"Sequence of {producerId}", last.Sequence, sequence);
         }

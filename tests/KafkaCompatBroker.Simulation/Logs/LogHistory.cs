@@ -135,7 +135,7 @@ internal sealed class LogHistory
         {
             // The log may have forgotten a producer of which it has no record any more; who is in doubt begins with a new epoch.
             ExpectedRecord? last = _expected.LastOf(producerId);
-            bool isKnown = last?.Offset >= _expected.Start && !_expected.HasGap;
+            bool isKnown = last is not null && _expected.IsRemembered(last);
             if (!isKnown && _expected.Open.ContainsKey(producerId)) return $"{producerId} is in doubt";
             options = isKnown ? BatchSource.Of(producerId, last!.ProducerEpoch, last.Sequence + 1, isTransactional)
                 : BatchSource.Of(producerId, ++_producerEpoch, 0, isTransactional);
@@ -174,7 +174,7 @@ internal sealed class LogHistory
         long producerId = _random.Pick([.. _expected.Open.Keys]);
         bool commits = _random.Next(2) == 0;
         byte[] marker = ControlRecords.EndTransactionMarker(
-            commits, producerId, _expected.HasGap ? _producerEpoch : _expected.LastOf(producerId)!.ProducerEpoch, 0, NowMs);
+            commits, producerId, _expected.LastOf(producerId)!.ProducerEpoch, 0, NowMs);
         RecordFacts facts = new(_expected.End, NowMs, _epoch, producerId, -1, -1, commits);
         List<ExpectedRecord> records = [new ExpectedRecord(facts) { BatchOffset = _expected.End, AppendedMs = NowMs }];
         string what = Append(records, () => Log.Append(marker, new AppendContext(_epoch, AppendOrigin.Coordinator, NowMs)));
@@ -185,7 +185,8 @@ internal sealed class LogHistory
     private string Repeat()
     {
         ExpectedRecord? last = _expected.LastOf((_random.Next(2) == 0 ? TransactionalProducer : IdempotentProducer) + _random.Next(3));
-        if (last is null || _expected.HasGap || last.BatchOffset < _expected.Start || _expected.Open.ContainsKey(last.Facts.ProducerId))
+        if (last is null || !_expected.IsRemembered(last)) return "nothing to repeat";
+        if (last.BatchOffset < _expected.Start || _expected.Open.ContainsKey(last.Facts.ProducerId))
             return "nothing to repeat";
         int count = (int)(last.Offset - last.BatchOffset) + 1;
         RecordBatchBuilder builder = new(

@@ -76,8 +76,7 @@ internal sealed record LogSwarm
             LosesPower = losesPower,
             RunsFull = random.Next(4) == 0 && !onRealFiles,
             LosesIndexes = random.Next(4) == 0,
-            // Whose directory it was may be lost with the power until the first flush.
-            IsRecreated = random.Next(8) == 0 && !losesPower,
+            IsRecreated = random.Next(8) == 0,
         };
     }
 

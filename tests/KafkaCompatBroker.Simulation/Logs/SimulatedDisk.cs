@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Simulation.Logs;
 /// <summary>The disk of one log directory, in memory.</summary>
 internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<long> nowMs) : IFileStore
 {
-    private static readonly string[] Passing = [".deleted", ".cleaned", ".swap", "-delete"];
+    private static readonly string[] Passing = [".log.deleted", "index.deleted", ".cleaned", ".swap", "-delete"];
 
     private readonly DiskDirectory _root = new();
     private readonly HashSet<DiskFile> _open = [];
