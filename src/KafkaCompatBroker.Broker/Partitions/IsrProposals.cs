@@ -122,12 +122,12 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             Topics = [.. batch.GroupBy(static one => one.Key.TopicId).Select(topic => new AlterPartitionRequest.TopicData
             {
                 TopicId = topic.Key,
-                Partitions = [.. topic.Select(one => Wish(one.Key.Partition, one.Value.Proposal, epoch))],
+                Partitions = [.. topic.Select(one => Wish(one.Key.Partition, one.Value.Proposal, brokerId, epoch))],
             })],
         };
     }
 
-    private AlterPartitionRequest.PartitionData Wish(int index, IsrProposal proposal, long epoch) => new()
+    internal static AlterPartitionRequest.PartitionData Wish(int index, IsrProposal proposal, int brokerId, long epoch) => new()
     {
         PartitionIndex = index,
         LeaderEpoch = proposal.LeaderEpoch,

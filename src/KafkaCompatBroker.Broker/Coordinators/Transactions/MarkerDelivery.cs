@@ -91,7 +91,7 @@ public sealed class MarkerDelivery(
     }
 
     // An epoch that is above that of the marker has nothing open that the marker could end.
-    private static bool IsSettled(ErrorCode error) => error is ErrorCode.None or ErrorCode.InvalidProducerEpoch;
+    internal static bool IsSettled(ErrorCode error) => error is ErrorCode.None or ErrorCode.InvalidProducerEpoch;
 
     private async Task<(TopicPartition Partition, ErrorCode Error)[]> WriteOnceAsync(TopicPartition[] partitions, WriteMarkers markers)
     {
