@@ -1,10 +1,13 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Security;
+using KafkaCompatBroker.Broker.Security.OAuth;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.LogIn;
 using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker;
@@ -19,30 +22,46 @@ public sealed class NodeProtection(BrokerConfig config, MetadataPublisher publis
     private const string BrokersLogIn = "sasl.mechanism.inter.broker.protocol";
     private const string ControllersLogIn = "sasl.mechanism.controller.protocol";
 
+    private readonly ConcurrentDictionary<string, ListenerIdentity> _made = new(StringComparer.Ordinal);
+
     /// <summary>How it reaches other brokers.</summary>
-    public NodeSecurity AtBrokers() => At(config.InterBrokerListener, BrokersLogIn);
+    public NodeSecurity AtBrokers() => At(config.InterBrokerListener, BrokersLogIn, mayBeAlone: true);
 
     /// <summary>How it reaches controllers.</summary>
-    public NodeSecurity AtControllers() => At(config.ControllerListener, ControllersLogIn);
+    public NodeSecurity AtControllers() => At(config.ControllerListener, ControllersLogIn, mayBeAlone: config.IsController);
 
     /// <summary>What clients of a listener have to show.</summary>
     /// <exception cref="BrokerConfigException">A store, a user or a property is missing or bad.</exception>
-    public ListenerIdentity Of(ListenerConfig listener)
+    public ListenerIdentity Of(ListenerConfig listener) => _made[listener.Name] = Make(listener, PropertiesOf(listener.Name));
+
+    /// <summary>Why the listeners could not be protected with other dynamic properties; null when they could. Reads files.</summary>
+    /// <param name="changed">All dynamic properties as they would be.</param>
+    /// <param name="names">Those that an operator sets, perhaps to what they were because their files are new.</param>
+    public string? FindProblem(DynamicBrokerConfigs changed, IReadOnlyList<string> names)
     {
-        ListenerProperties properties = PropertiesOf(listener.Name);
-        return new ListenerIdentity(
-            listener.Name, listener.IsController ? ApiListeners.Controller : ApiListeners.Broker, listener.SecurityProtocol)
+        try
         {
-            Sasl = listener.HasSasl ? new SaslListener(properties, publisher, time, refused) : null,
-            Tls = listener.HasTls ? new TlsListener(properties, listener.HasSasl, refused) : null,
-        };
+            foreach (ListenerConfig listener in config.With(changed).Listeners)
+            {
+                ListenerProperties properties = new(listener.Name, config.Resolver, () => changed);
+                if (!_made.TryGetValue(listener.Name, out ListenerIdentity? open)) _ = Make(listener, properties);
+                else if (names.Any(name => name.StartsWith($"listener.name.{listener.Name}.ssl.", StringComparison.OrdinalIgnoreCase)))
+                    open.Tls?.Stores.CheckChange(properties, listener.Name == config.InterBrokerListener);
+            }
+
+            return null;
+        }
+        catch (BrokerConfigException cause)
+        {
+            return cause.Message;
+        }
     }
 
     /// <summary>The listeners that whoever reaches them may use without saying who he is, beyond this machine.</summary>
     public IReadOnlyList<string> FindOpen() =>
     [
-        .. config.Listeners.Where(listener => !listener.HasSasl && !IsLoopback(listener.Host)
-            && !(listener.HasTls && AsksForCertificates(listener))).Select(static one => $"{one.Name}://{one.Host}:{one.Port}"),
+        .. config.Listeners.Where(listener => !IsLoopback(listener.Host) && !AsksForProof(listener))
+            .Select(static one => $"{one.Name}://{one.Host}:{one.Port}"),
     ];
 
     /// <summary>Opens everything that a start would open, and says in words what is wrong.</summary>
@@ -51,7 +70,7 @@ public sealed class NodeProtection(BrokerConfig config, MetadataPublisher publis
         List<string> problems = [];
         foreach (ListenerConfig listener in config.Listeners)
         {
-            Try(() => Of(listener));
+            Try(() => Of(listener).Sasl?.Opened.Wait());
             if (!listener.HasTls) continue;
             Try(() => problems.AddRange(ProblemsOf(listener, new TlsStores(PropertiesOf(listener.Name), refused).Now().Own)));
         }
@@ -73,6 +92,14 @@ public sealed class NodeProtection(BrokerConfig config, MetadataPublisher publis
         }
     }
 
+    private ListenerIdentity Make(ListenerConfig listener, ListenerProperties properties) =>
+        new(listener.Name, listener.IsController ? ApiListeners.Controller : ApiListeners.Broker, listener.SecurityProtocol)
+        {
+            Sasl = listener.HasSasl ? new SaslListener(properties, publisher, time, refused) : null,
+            Tls = listener.HasTls ? new TlsListener(properties, listener.HasSasl, refused) : null,
+            FindProtectionProblem = FindProblem,
+        };
+
     private IEnumerable<string> ProblemsOf(ListenerConfig listener, OwnCertificate? own)
     {
         if (own?.Certificate is not { } certificate) yield break;
@@ -86,15 +113,20 @@ public sealed class NodeProtection(BrokerConfig config, MetadataPublisher publis
             yield return $"{listener.Name}: clients are told {host}, which is no name in the certificate of {certificate.Subject}.";
     }
 
-    private NodeSecurity At(string listener, string mechanismProperty) => NodeSecurity.From(
-        new ListenerProperties(listener, config.Resolver), config.SecurityProtocolOf(listener),
-        config.Values.Text(mechanismProperty) ?? "", refused);
+    private NodeSecurity At(string listener, string mechanismProperty, bool mayBeAlone) => NodeSecurity.From(
+        PropertiesOf(listener), config.SecurityProtocolOf(listener), config.Values.Text(mechanismProperty) ?? "", time, refused,
+        mayBeAlone);
 
     private ListenerProperties PropertiesOf(string listener) =>
         new(listener, config.Resolver, () => publisher.Image.DynamicConfigsOf(config.NodeId));
 
-    private bool AsksForCertificates(ListenerConfig listener) =>
-        string.Equals(PropertiesOf(listener.Name).Text("ssl.client.auth")?.Trim(), "required", StringComparison.OrdinalIgnoreCase);
+    private bool AsksForProof(ListenerConfig listener)
+    {
+        ListenerProperties properties = PropertiesOf(listener.Name);
+        return listener.HasSasl
+            ? !properties.Items("sasl.enabled.mechanisms").Contains(SaslMechanisms.OAuth) || TokenIssuer.AsksForSignatures(properties)
+            : listener.HasTls && "required".Equals(properties.Text("ssl.client.auth")?.Trim(), StringComparison.OrdinalIgnoreCase);
+    }
 
     private static bool IsLoopback(string host) =>
         host.Equals("localhost", StringComparison.OrdinalIgnoreCase)

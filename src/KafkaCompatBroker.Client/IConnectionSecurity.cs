@@ -9,6 +9,6 @@ public interface IConnectionSecurity
     /// <exception cref="IOException">The other side is not who it should be.</exception>
     Stream Secure(Stream connection, string host);
 
-    /// <summary>Begins a log-in; null where clients do not log in.</summary>
-    ISaslClient? BeginLogIn();
+    /// <summary>Begins a log-in at a host; null where clients do not log in.</summary>
+    ISaslClient? BeginLogIn(string host);
 }

@@ -191,7 +191,7 @@ public sealed class ServerConnection : IDisposable
 
     private void LogIn()
     {
-        if (_settings.Security?.BeginLogIn() is not { } logIn) return;
+        if (_settings.Security?.BeginLogIn(Address.Host) is not { } logIn) return;
         Send(new SaslHandshakeRequest { Mechanism = logIn.Mechanism }, HandshakeVersion);
         SaslHandshakeResponse handshake = Receive<SaslHandshakeRequest, SaslHandshakeResponse>(HandshakeVersion);
         if (handshake.ErrorCode != ErrorCode.None)

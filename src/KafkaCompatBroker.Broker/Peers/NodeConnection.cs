@@ -230,7 +230,7 @@ internal sealed class NodeConnection(DnsEndPoint address, string clientId, NodeS
     /// <summary>Logs this node in where that is asked; only while nobody else sends.</summary>
     private async Task LogInAsync(CancellationToken token)
     {
-        if (security.BeginLogIn() is not { } client) return;
+        if (await security.BeginLogInAsync(Address.Host, token).ConfigureAwait(false) is not { } client) return;
         SaslHandshakeResponse handshake = await ExchangeAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
             new SaslHandshakeRequest { Mechanism = client.Mechanism }, HandshakeVersion, frame: null, WriteAsync, token)
                 .ConfigureAwait(false);

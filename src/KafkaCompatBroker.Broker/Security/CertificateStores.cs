@@ -35,9 +35,9 @@ internal static class CertificateStores
     public static X509Certificate2Collection OpenTrusted(byte[] store, string? password)
     {
         X509Certificate2Collection trusted = [];
-        if (IsPem(store)) trusted.ImportFromPem(Encoding.UTF8.GetString(store));
+        if (IsPem(store)) trusted.ImportFromPem(Apart(Encoding.UTF8.GetString(store)));
         else if (JksStore.IsJks(store))
-            foreach (byte[] one in JksStore.Read(store, password).Trusted) trusted.Add(X509CertificateLoader.LoadCertificate(one));
+            foreach (byte[] one in JksStore.ReadTrusted(store, password)) trusted.Add(X509CertificateLoader.LoadCertificate(one));
         else trusted = OpenPkcs12(store, password);
         return trusted.Count > 0 ? trusted : throw new FormatException("the store has no certificate");
     }
@@ -47,7 +47,7 @@ internal static class CertificateStores
     public static OwnCertificate FromPem(string certificates, string key, string? keyPassword)
     {
         X509Certificate2Collection chain = [];
-        chain.ImportFromPem(certificates);
+        chain.ImportFromPem(Apart(certificates));
         if (chain.Count == 0) throw new FormatException($"there is no {CertificateLabel}");
         X509Certificate2 own = chain[0];
         chain.RemoveAt(0);
@@ -58,10 +58,15 @@ internal static class CertificateStores
         return new OwnCertificate(own, chain);
     }
 
+    // In a property that goes on over several lines, nothing is left between one certificate and the next.
+    private static string Apart(string pem) => pem.Replace(PemMark, "\n" + PemMark, StringComparison.Ordinal);
+
     private static bool IsPem(ReadOnlySpan<byte> store) => store.IndexOf(Encoding.ASCII.GetBytes(PemMark)) >= 0;
 
+    // The limits are against strangers; an operator's trust store may hold hundreds of certificates.
     private static X509Certificate2Collection OpenPkcs12(byte[] store, string? password) =>
-        X509CertificateLoader.LoadPkcs12Collection(store, password, X509KeyStorageFlags.EphemeralKeySet);
+        X509CertificateLoader.LoadPkcs12Collection(
+            store, password, X509KeyStorageFlags.EphemeralKeySet, Pkcs12LoaderLimits.DangerousNoLimits);
 
     private static OwnCertificate FromJks(JksStore store)
     {

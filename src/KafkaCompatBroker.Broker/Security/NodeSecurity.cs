@@ -1,112 +1,80 @@
-using System.Net.Security;
-using System.Security.Authentication;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
+using KafkaCompatBroker.Broker.Security.Kerberos;
+using KafkaCompatBroker.Broker.Security.OAuth;
 using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Broker.Security;
 
-/// <summary>How this node makes itself known to the others at one of their listeners: TLS, a log-in, both or neither.</summary>
+/// <summary>How a node or a tool makes itself known at a listener of others: TLS, a log-in, both or neither.</summary>
 public sealed class NodeSecurity
 {
-    private const int NonceBytes = 24;
-    private const string Plain = "PLAIN";
+    private const int NonceDigits = 48;
 
-    private readonly TlsStores? _stores;
-    private readonly SslProtocols _protocols;
-    private readonly bool _checksNames;
-    private readonly Func<ISaslClient>? _clients;
+    private readonly TlsClient? _tls;
+    private readonly LogIn? _logIn;
 
-    private NodeSecurity(TlsStores? stores, SslProtocols protocols, bool checksNames, Func<ISaslClient>? clients)
-    {
-        _stores = stores;
-        _protocols = protocols;
-        _checksNames = checksNames;
-        _clients = clients;
-    }
+    private NodeSecurity(TlsClient? tls, LogIn? logIn) => (_tls, _logIn) = (tls, logIn);
+
+    private delegate Task<ISaslClient> LogIn(string host, CancellationToken token);
 
     /// <summary>Neither.</summary>
-    public static NodeSecurity None { get; } = new(null, SslProtocols.None, false, null);
+    public static NodeSecurity None { get; } = new(null, null);
 
     /// <summary>Reads the properties of a listener as this node uses it as a client.</summary>
     /// <param name="properties">Those of the listener.</param>
     /// <param name="protocol">PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.</param>
     /// <param name="mechanism">How nodes log in there.</param>
-    /// <param name="refused">Told of stores that are not taken.</param>
+    /// <param name="time">Says when a token is old.</param>
+    /// <param name="refused">Told of stores that are not taken and tokens that cannot be had.</param>
+    /// <param name="mayBeAlone">Perhaps there is nobody to reach: a log-in that is missing is told, and fails when it is needed.</param>
     /// <exception cref="BrokerConfigException">A store or the log-in is missing or cannot be read.</exception>
-    public static NodeSecurity From(ListenerProperties properties, string protocol, string mechanism, Action<string> refused)
+    public static NodeSecurity From(
+        ListenerProperties properties, string protocol, string mechanism, TimeProvider time, Action<string> refused,
+        bool mayBeAlone = false)
     {
-        bool hasTls = protocol.EndsWith("SSL", StringComparison.Ordinal);
-        bool hasSasl = protocol.StartsWith("SASL_", StringComparison.Ordinal);
-        if (!hasTls && !hasSasl) return None;
-        return new NodeSecurity(
-            hasTls ? new TlsStores(properties, refused) : null, TlsNames.Protocols(properties.Items("ssl.enabled.protocols")),
-            !string.IsNullOrWhiteSpace(properties.Text("ssl.endpoint.identification.algorithm")),
-            hasSasl ? ClientsOf(properties, mechanism) : null);
+        TlsClient? tls = protocol.EndsWith("SSL", StringComparison.Ordinal) ? new TlsClient(properties, refused) : null;
+        try
+        {
+            return new(tls, protocol.StartsWith("SASL_", StringComparison.Ordinal) ? LogInOf(properties, mechanism, time, refused) : null);
+        }
+        catch (BrokerConfigException cause) when (mayBeAlone)
+        {
+            refused($"This node cannot log in at listener {properties.Listener} of other nodes. {cause.Message}");
+            return new(tls, (_, _) => throw new IOException(cause.Message));
+        }
     }
 
-    /// <summary>Begins a log-in; null where nodes do not log in.</summary>
-    public ISaslClient? BeginLogIn() => _clients?.Invoke();
+    /// <summary>Random text for one log-in by SCRAM.</summary>
+    public static string NewNonce() => RandomNumberGenerator.GetHexString(NonceDigits);
+
+    /// <summary>Begins a log-in at a host; null where nobody logs in.</summary>
+    /// <exception cref="IOException">No ticket or token can be had.</exception>
+    public async Task<ISaslClient?> BeginLogInAsync(string host, CancellationToken token) =>
+        _logIn is null ? null : await _logIn(host, token).ConfigureAwait(false);
 
     /// <summary>Puts a new connection behind TLS where that is wanted.</summary>
     /// <exception cref="IOException">The other side is not who it should be.</exception>
-    public async Task<Stream> SecureAsync(Stream connection, string host, CancellationToken token)
-    {
-        if (_stores is null) return connection;
-        TlsStores.Contents contents = _stores.Now();
-        string? problem = null;
-        SslStream stream = new(connection);
-        try
-        {
-            await stream.AuthenticateAsClientAsync(
-                new SslClientAuthenticationOptions
-                {
-                    TargetHost = host,
-                    EnabledSslProtocols = _protocols,
-                    ClientCertificateContext = contents.Own is { } own
-                        ? SslStreamCertificateContext.Create(own.Certificate, own.Chain, offline: true) : null,
-                    RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                        (problem = ProblemOf(certificate, chain, errors, contents.Trusted, host)) is null,
-                },
-                token).ConfigureAwait(false);
-            return stream;
-        }
-        catch (AuthenticationException cause)
-        {
-            await stream.DisposeAsync().ConfigureAwait(false);
-            throw new IOException(problem ?? cause.InnerException?.Message ?? cause.Message, cause);
-        }
-    }
+    public Task<Stream> SecureAsync(Stream connection, string host, CancellationToken token) =>
+        _tls?.SecureAsync(connection, host, token) ?? Task.FromResult(connection);
 
-    private string? ProblemOf(
-        X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors, X509Certificate2Collection? trusted, string host)
-    {
-        if (shown is not X509Certificate2 certificate) return $"{host} shows no certificate";
-        if (_checksNames && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
-            return $"the certificate of {certificate.Subject} is not for {host}";
-        return PeerTrust.ProblemOf(certificate, chain, trusted, errors);
-    }
-
-    private static Func<ISaslClient> ClientsOf(ListenerProperties properties, string mechanism)
+    private static LogIn LogInOf(ListenerProperties properties, string mechanism, TimeProvider time, Action<string> refused)
     {
         ScramHash? hash = ScramHash.Of(mechanism);
-        if (hash is null && mechanism != Plain)
+        if (hash is null && mechanism is not (SaslMechanisms.Plain or SaslMechanisms.OAuth or SaslMechanisms.Kerberos))
+            throw new BrokerConfigException($"There is no log-in by {mechanism}: expected {SaslMechanisms.Listed}.");
+        // In Java the name and password of any module serve each mechanism that asks for them.
+        JaasModule module = properties.JaasModule(mechanism, orWithOption: "username")
+            ?? throw new BrokerConfigException(properties.MissingModule(mechanism));
+        if (mechanism == SaslMechanisms.Kerberos) return new KerberosUser(properties, module).BeginAsync;
+        if (mechanism == SaslMechanisms.OAuth)
         {
-            throw new BrokerConfigException(
-                $"Nodes log in at listener {properties.Listener} by {mechanism}; this build has {Plain}, {ScramHash.Sha256.Mechanism} and "
-                + $"{ScramHash.Sha512.Mechanism}: set sasl.mechanism.inter.broker.protocol and sasl.mechanism.controller.protocol.");
+            TokenHolder holder = new(properties, module, time, refused);
+            return (_, token) => holder.BeginAsync(token);
         }
 
-        JaasModule? module = properties.JaasModule(mechanism);
-        if (module?.Option("username") is not { } user || module.Option("password") is not { } password)
-        {
-            throw new BrokerConfigException(
-                $"Nodes log in at listener {properties.Listener} and {properties.JaasProperty(mechanism)} has no username and password.");
-        }
-
-        bool isToken = string.Equals(module.Option("tokenauth"), "true", StringComparison.OrdinalIgnoreCase);
-        return hash is null
-            ? () => new PlainClient(user, password)
-            : () => new ScramClient(hash, user, password, Convert.ToHexString(RandomNumberGenerator.GetBytes(NonceBytes)), isToken);
+        if (module.Option("username") is not { } user || module.Option("password") is not { } password)
+            throw new BrokerConfigException($"The login module of {properties.JaasProperty(mechanism)} has no username and password.");
+        return (_, _) => Task.FromResult<ISaslClient>(
+            hash is null ? new PlainClient(user, password) : new ScramClient(hash, user, password, NewNonce(), module.IsOn("tokenauth")));
     }
 }

@@ -1,4 +1,3 @@
-using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 
 namespace KafkaCompatBroker.Broker.Security;
@@ -8,32 +7,35 @@ internal static class PeerTrust
 {
     private const X509ChainStatusFlags Unanchored = X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.PartialChain;
 
+    /// <summary>How the chain of a peer is built. No address that a stranger's certificate names is visited.</summary>
+    /// <param name="trusted">The anchors; null for the system's.</param>
+    public static X509ChainPolicy PolicyOf(X509Certificate2Collection? trusted)
+    {
+        X509ChainPolicy policy = new() { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
+        if (trusted is null) return policy;
+        policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        policy.CustomTrustStore.AddRange(trusted);
+        return policy;
+    }
+
     /// <summary>Null when it is good, else what is wrong with it.</summary>
     /// <param name="certificate">The peer's.</param>
-    /// <param name="sent">The chain with what else it sent.</param>
+    /// <param name="chain">Its chain, built by <see cref="PolicyOf"/>.</param>
     /// <param name="trusted">The anchors; null for the system's.</param>
-    /// <param name="errors">What the system finds.</param>
-    public static string? ProblemOf(
-        X509Certificate2 certificate, X509Chain? sent, X509Certificate2Collection? trusted, SslPolicyErrors errors)
+    public static string? ProblemOf(X509Certificate2 certificate, X509Chain chain, X509Certificate2Collection? trusted)
     {
-        if (trusted is null)
-            return errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) ? $"{certificate.Subject} is not trusted" : null;
-        using X509Chain chain = new();
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
-        chain.ChainPolicy.CustomTrustStore.AddRange(trusted);
-        chain.ChainPolicy.ExtraStore.AddRange(trusted);
-        foreach (X509ChainElement element in sent?.ChainElements ?? Enumerable.Empty<X509ChainElement>())
-            chain.ChainPolicy.ExtraStore.Add(element.Certificate);
-        chain.Build(certificate);
         foreach (X509ChainElement element in chain.ChainElements)
         {
-            X509ChainStatus problem = element.ChainElementStatus.FirstOrDefault(static one => (one.Status & ~Unanchored) != 0);
+            bool isAnchor = trusted?.Any(one => one.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span)) ?? false;
+            // Who signed an anchor does not matter; one that is no authority still signs for nobody else.
+            X509ChainStatusFlags faults = isAnchor
+                ? X509ChainStatusFlags.NotTimeValid | X509ChainStatusFlags.InvalidBasicConstraints : ~Unanchored;
+            X509ChainStatus problem = element.ChainElementStatus.FirstOrDefault(one => (one.Status & faults) != 0);
             if (problem.Status != 0) return $"{element.Certificate.Subject}: {problem.StatusInformation.Trim()}";
-            if (trusted.Any(anchor => anchor.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span))) return null;
+            if (isAnchor) return null;
         }
 
-        return $"{certificate.Subject} of {certificate.Issuer} leads to no certificate of the trust store";
+        return trusted is null && chain is { ChainElements.Count: > 0, ChainStatus: [] }
+            ? null : $"{certificate.Subject} of {certificate.Issuer} leads to no certificate of the trust store";
     }
 }

@@ -1,5 +1,6 @@
-using System.Security.Cryptography;
+using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using static KafkaCompatBroker.Broker.Security.OperatorInput;
 
 namespace KafkaCompatBroker.Broker.Security;
 
@@ -37,25 +38,39 @@ public sealed class TlsStores
     public Contents Now()
     {
         Contents known = _contents;
-        if (known.Stamp == Stamp()) return known;
+        long stamp = Stamp();
+        if (known.Stamp == stamp) return known;
         lock (_gate)
         {
             if (!ReferenceEquals(known, _contents)) return _contents;
             try
             {
                 Contents opened = Open();
-                if (opened.Own is { } own && known.Own is { } before) RequireSameNames(before.Certificate, own.Certificate);
+                RequireSameNames(known.Own, opened.Own);
                 return _contents = opened;
             }
             catch (BrokerConfigException cause)
             {
                 _refused(cause.Message);
-                return _contents = known with { Stamp = Stamp() };
+                return _contents = known with { Stamp = stamp };
             }
         }
     }
 
-    private Contents Open() => new(OpenKeys(), OpenTrusted(), Stamp());
+    /// <summary>Checks that the stores of other properties could take the place of these.</summary>
+    /// <param name="changed">The other properties.</param>
+    /// <param name="isBetweenBrokers">Brokers change one by one, so the old stores and the new ones must trust each other.</param>
+    /// <exception cref="BrokerConfigException">They could not.</exception>
+    public void CheckChange(ListenerProperties changed, bool isBetweenBrokers)
+    {
+        (Contents now, Contents then) = (Now(), new TlsStores(changed, _refused)._contents);
+        RequireSameNames(now.Own, then.Own);
+        if (isBetweenBrokers && (now.Distrusts(then.Own!) ?? then.Distrusts(now.Own!)) is { } problem && now.Distrusts(now.Own!) is null)
+            throw new BrokerConfigException($"Brokers could not reach each other any more: {problem}.");
+    }
+
+    // The stamp first: a file that changes while it is read is read again.
+    private Contents Open() => new(Stamp: Stamp(), Own: OpenKeys(), Trusted: OpenTrusted());
 
     private OwnCertificate? OpenKeys()
     {
@@ -63,11 +78,11 @@ public sealed class TlsStores
         if (_properties.Text("ssl.keystore.key") is { Length: > 0 } key)
         {
             string chain = _properties.Text("ssl.keystore.certificate.chain") ?? "";
-            return Try("ssl.keystore.key", () => CertificateStores.FromPem(chain, key, keyPassword));
+            return Read("ssl.keystore.key", () => CertificateStores.FromPem(chain, key, keyPassword));
         }
 
         return _properties.Text(KeyLocation) is { Length: > 0 } path
-            ? Try($"{KeyLocation}={path}", () =>
+            ? Read($"{KeyLocation}={path}", () =>
                 CertificateStores.OpenKeys(File.ReadAllBytes(path), _properties.Text("ssl.keystore.password"), keyPassword))
             : null;
     }
@@ -75,39 +90,26 @@ public sealed class TlsStores
     private X509Certificate2Collection? OpenTrusted()
     {
         if (_properties.Text("ssl.truststore.certificates") is { Length: > 0 } pem)
-            return Try("ssl.truststore.certificates", () => CertificateStores.OpenTrusted(System.Text.Encoding.UTF8.GetBytes(pem), null));
+            return Read("ssl.truststore.certificates", () => CertificateStores.OpenTrusted(System.Text.Encoding.UTF8.GetBytes(pem), null));
         return _properties.Text(TrustLocation) is { Length: > 0 } path
-            ? Try($"{TrustLocation}={path}", () =>
+            ? Read($"{TrustLocation}={path}", () =>
                 CertificateStores.OpenTrusted(File.ReadAllBytes(path), _properties.Text("ssl.truststore.password")))
             : null;
     }
 
-    private static T Try<T>(string where, Func<T> open)
+    private void RequireSameNames(OwnCertificate? old, OwnCertificate? renewed)
     {
-        try
-        {
-            return open();
-        }
-        catch (Exception cause) when (cause is FormatException or IOException or UnauthorizedAccessException or CryptographicException
-            or ArgumentException)
-        {
-            throw new BrokerConfigException($"{where}: {cause.Message.TrimEnd('.')}.");
-        }
-    }
-
-    private void RequireSameNames(X509Certificate2 before, X509Certificate2 after)
-    {
-        if (before.Subject != after.Subject && !IsSet("ssl.allow.dn.changes"))
+        if (old?.Certificate is not { } before) return;
+        X509Certificate2 after = renewed?.Certificate ?? throw new BrokerConfigException($"{KeyLocation}: a key store cannot be removed.");
+        if (!before.Subject.Equals(after.Subject, StringComparison.OrdinalIgnoreCase) && !_properties.IsOn("ssl.allow.dn.changes"))
             throw new BrokerConfigException($"{KeyLocation}: the subject was {before.Subject} and is {after.Subject} now.");
-        if (NamesOf(before) != NamesOf(after) && !IsSet("ssl.allow.san.changes"))
-            throw new BrokerConfigException($"{KeyLocation}: the alternative names were {NamesOf(before)} and are {NamesOf(after)} now.");
+        if (NamesOf(before).Except(NamesOf(after)).FirstOrDefault() is { } lost && !_properties.IsOn("ssl.allow.san.changes"))
+            throw new BrokerConfigException($"{KeyLocation}: the new certificate lacks the alternative name {lost}.");
     }
 
-    private bool IsSet(string name) => string.Equals(_properties.Text(name)?.Trim(), "true", StringComparison.OrdinalIgnoreCase);
-
-    private static string NamesOf(X509Certificate2 certificate) => string.Join(
-        ", ", certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(static one =>
-            one.EnumerateDnsNames().Concat(one.EnumerateIPAddresses().Select(static address => address.ToString()))));
+    private static IEnumerable<string> NamesOf(X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(static one =>
+            one.EnumerateDnsNames().Concat(one.EnumerateIPAddresses().Select(static address => address.ToString())));
 
     /// <summary>Of what operators may set again, and of the files.</summary>
     private long Stamp()
@@ -119,11 +121,36 @@ public sealed class TlsStores
         return stamp.ToHashCode();
     }
 
-    private DateTime StampOf(string location) =>
-        _properties.Text(location) is { Length: > 0 } path ? File.GetLastWriteTimeUtc(path) : default;
+    private DateTime StampOf(string location)
+    {
+        if (_properties.Text(location) is not { Length: > 0 } path) return default;
+        try
+        {
+            // Opened, so that links are followed: Kubernetes and certbot renew what a link points to.
+            using var file = File.OpenHandle(path, share: FileShare.ReadWrite);
+            return File.GetLastWriteTimeUtc(file);
+        }
+        catch (Exception cause) when (IsUnreadable(cause))
+        {
+            return default;
+        }
+    }
 
     /// <param name="Own">The certificate that this node shows; null when it has none.</param>
     /// <param name="Trusted">Whom it trusts; null for those whom the system trusts.</param>
     /// <param name="Stamp">Tells one state of the files from another.</param>
-    public sealed record Contents(OwnCertificate? Own, X509Certificate2Collection? Trusted, long Stamp);
+    public sealed record Contents(OwnCertificate? Own, X509Certificate2Collection? Trusted, long Stamp)
+    {
+        /// <summary>The own certificate, ready for handshakes.</summary>
+        public SslStreamCertificateContext? Shown { get; } =
+            Own is null ? null : SslStreamCertificateContext.Create(Own.Certificate, Own.Chain, offline: true);
+
+        internal string? Distrusts(OwnCertificate peer)
+        {
+            using X509Chain chain = new() { ChainPolicy = PeerTrust.PolicyOf(Trusted) };
+            chain.ChainPolicy.ExtraStore.AddRange(peer.Chain);
+            chain.Build(peer.Certificate);
+            return PeerTrust.ProblemOf(peer.Certificate, chain, Trusted);
+        }
+    }
 }

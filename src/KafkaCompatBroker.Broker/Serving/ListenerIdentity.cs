@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Serving.LogIn;
+using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Serving;
@@ -14,4 +15,7 @@ public sealed record ListenerIdentity(string Name, ApiListeners Kind, string Sec
 
     /// <summary>How it is encrypted, and who clients are by their certificates; null without TLS.</summary>
     public TlsListener? Tls { get; init; }
+
+    /// <summary>Why the listeners of its node could not work with other dynamic properties, of which the named ones are set.</summary>
+    public Func<DynamicBrokerConfigs, IReadOnlyList<string>, string?>? FindProtectionProblem { get; init; }
 }

@@ -1,55 +1,71 @@
 namespace KafkaCompatBroker.Coordination.Configs;
 
 /// <summary>
-/// Security and policies that Apache Kafka has and this broker has not yet. Whoever asks for one is refused: a cluster must not be open
-/// whose owner believes it closed. What comes to work loses its line here.
+/// Properties that name a Java class which protects a cluster. The work of Kafka's own classes is built in; whoever names another is
+/// refused, for a cluster must not be open whose owner believes it closed.
 /// </summary>
 public static class MissingSecurity
 {
-    /// <summary>Classes of Kafka whose work this broker does itself: naming them is right.</summary>
-    private static readonly Dictionary<string, string[]> BuiltIn = new(StringComparer.Ordinal)
+    private const string Security = "org.apache.kafka.common.security.";
+    private const string OAuth = Security + "oauthbearer.";
+    private const string ByJaas = "the options of sasl.jaas.config";
+    private const string ByStores = "ssl.keystore.location and ssl.truststore.location, which are read again when they change";
+
+    private static readonly Dictionary<string, (string Instead, string[] BuiltIn)> Classes = new(StringComparer.Ordinal)
     {
-        ["authorizer.class.name"] =
+        ["alter.config.policy.class.name"] = ("ACLs for ALTER_CONFIGS", []),
+        ["create.topic.policy.class.name"] = ("ACLs for CREATE", []),
+        ["client.quota.callback.class"] = ("the quotas of kafka-configs", []),
+        ["authorizer.class.name"] = ("org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         [
             "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "kafka.security.authorizer.AclAuthorizer",
             "kafka.security.auth.SimpleAclAuthorizer",
-        ],
-        ["sasl.server.callback.handler.class"] =
+        ]),
+        ["principal.builder.class"] = ("ssl.principal.mapping.rules or sasl.kerberos.principal.to.local.rules", []),
+        ["sasl.client.callback.handler.class"] = (ByJaas,
         [
-            "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler",
-            "org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerValidatorCallbackHandler",
-        ],
+            Security + "authenticator.SaslClientCallbackHandler", Security + "kerberos.KerberosClientCallbackHandler",
+            OAuth + "internals.OAuthBearerSaslClientCallbackHandler",
+        ]),
+        ["sasl.login.callback.handler.class"] = ($"{ByJaas}, or {OAuth}OAuthBearerLoginCallbackHandler",
+        [
+            OAuth + "OAuthBearerLoginCallbackHandler", OAuth + "secured.OAuthBearerLoginCallbackHandler",
+            OAuth + "internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler",
+            Security + "authenticator.AbstractLogin$DefaultLoginCallbackHandler",
+        ]),
+        ["sasl.login.class"] = (ByJaas,
+            [Security + "authenticator.DefaultLogin", Security + "kerberos.KerberosLogin", OAuth + "internals.OAuthBearerRefreshingLogin"]),
+        ["sasl.oauthbearer.jwt.retriever.class"] = ("a file: URL in sasl.oauthbearer.token.endpoint.url",
+            [OAuth + "ClientCredentialsJwtRetriever", OAuth + "FileJwtRetriever", OAuth + "JwtBearerJwtRetriever"]),
+        ["sasl.oauthbearer.jwt.validator.class"] = ("sasl.oauthbearer.expected.issuer and sasl.oauthbearer.expected.audience",
+            [OAuth + "BrokerJwtValidator", OAuth + "ClientJwtValidator"]),
+        ["sasl.server.callback.handler.class"] = ($"users in sasl.jaas.config, SCRAM, or {OAuth}OAuthBearerValidatorCallbackHandler",
+        [
+            OAuth + "OAuthBearerValidatorCallbackHandler", OAuth + "secured.OAuthBearerValidatorCallbackHandler",
+            OAuth + "internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler",
+            Security + "authenticator.SaslServerCallbackHandler",
+            Security + "plain.internals.PlainServerCallbackHandler", Security + "scram.internals.ScramServerCallbackHandler",
+        ]),
+        ["security.providers"] = ("the providers of the system's OpenSSL", []),
+        ["ssl.engine.factory.class"] =
+            (ByStores, [Security + "ssl.DefaultSslEngineFactory", Security + "ssl.CommonNameLoggingSslEngineFactory"]),
     };
 
-    /// <summary>Properties that must keep their defaults, on the whole node and on each listener.</summary>
-    private static readonly string[] Properties =
-    [
-        "alter.config.policy.class.name",
-        "authorizer.class.name",
-        "client.quota.callback.class",
-        "create.topic.policy.class.name",
-        "principal.builder.class",
-        "sasl.client.callback.handler.class",
-        "sasl.login.callback.handler.class",
-        "sasl.login.class",
-        "sasl.server.callback.handler.class",
-        "security.providers",
-        "ssl.engine.factory.class",
-    ];
-
-    /// <summary>Finds the first property that asks for something missing.</summary>
-    /// <returns>Null when there is none, else one line that names it.</returns>
-    public static string? Find(IReadOnlyDictionary<string, string> configs) =>
-        configs.Keys.Order(StringComparer.Ordinal).FirstOrDefault(name => IsMissing(name, configs[name])) is { } found
-            ? $"{found} has no effect in this broker yet, and without it the cluster would be less protected than it says. "
-                + "Remove it to start all the same."
-            : null;
-
-    private static bool IsMissing(string name, string value)
+    /// <summary>Finds the first property that names a class which is not built in, with whichever prefix.</summary>
+    /// <returns>Null when there is none, else one line that names it and what to use instead.</returns>
+    public static string? Find(IReadOnlyDictionary<string, string> configs)
     {
-        ConfigDefinition definition = ConfigResolver.DefinitionOf(name);
-        string property = definition.Synonyms is [var ofListener] ? ofListener : name;
-        return Properties.Contains(property) && value.Trim() != (ConfigDefinitions.Broker[property].Default ?? "")
-            && !(BuiltIn.TryGetValue(property, out string[]? classes) && classes.Contains(value.Trim()));
+        foreach (string name in configs.Keys.Order(StringComparer.Ordinal))
+        {
+            string property = ConfigResolver.DefinitionOf(name).Synonyms is [var ofListener] ? ofListener : name;
+            string value = configs[name].Trim();
+            if (Classes.TryGetValue(property, out (string Instead, string[] BuiltIn) known) && value.Length > 0
+                && value != ConfigDefinitions.Broker[property].Default && !known.BuiltIn.Contains(value))
+            {
+                return $"{name}={value}: Java classes cannot be loaded here. Remove it and use {known.Instead}.";
+            }
+        }
+
+        return null;
     }
 }

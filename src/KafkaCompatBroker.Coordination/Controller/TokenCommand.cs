@@ -30,8 +30,8 @@ internal static class TokenCommand
             Requester = requester,
             Renewers = [.. request.Renewers.Select(static renewer => UserPrefix + renewer.PrincipalName)],
             IssueTimestamp = nowMs,
-            MaxTimestamp = nowMs + lifetimeMs,
-            ExpirationTimestamp = nowMs + Math.Min(lifetimeMs, values.Long("delegation.token.expiry.time.ms")),
+            MaxTimestamp = After(nowMs, lifetimeMs),
+            ExpirationTimestamp = After(nowMs, Math.Min(lifetimeMs, values.Long("delegation.token.expiry.time.ms"))),
             TokenId = context.NewTopicId().ToString(),
         };
         return new Decision<CreateDelegationTokenResponse>([token], new CreateDelegationTokenResponse
@@ -54,7 +54,7 @@ internal static class TokenCommand
         if (token is null) return Decision<RenewDelegationTokenResponse>.Answer(new RenewDelegationTokenResponse { ErrorCode = error });
         long periodMs = context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Long("delegation.token.expiry.time.ms");
         if (request.RenewPeriodMs > 0) periodMs = Math.Min(periodMs, request.RenewPeriodMs);
-        DelegationTokenRecord renewed = Until(token, nowMs + periodMs);
+        DelegationTokenRecord renewed = Until(token, After(nowMs, periodMs));
         return new Decision<RenewDelegationTokenResponse>(
             [renewed], new RenewDelegationTokenResponse { ExpiryTimestampMs = renewed.ExpirationTimestamp });
     }
@@ -62,17 +62,18 @@ internal static class TokenCommand
     public static Decision<ExpireDelegationTokenResponse> Expire(
         ControllerContext context, ExpireDelegationTokenRequest request, string principal, long nowMs)
     {
-        bool isAtOnce = request.ExpiryTimePeriodMs < 0;
-        (ErrorCode error, DelegationTokenRecord? token) = Find(context, request.Hmac.Span, principal, nowMs, withExpired: isAtOnce);
+        (ErrorCode error, DelegationTokenRecord? token) = Find(context, request.Hmac.Span, principal, nowMs, withExpired: true);
         if (token is null) return Decision<ExpireDelegationTokenResponse>.Answer(new ExpireDelegationTokenResponse { ErrorCode = error });
-        if (isAtOnce)
+        if (request.ExpiryTimePeriodMs < 0)
         {
             return new Decision<ExpireDelegationTokenResponse>(
                 [new RemoveDelegationTokenRecord { TokenId = token.TokenId }],
-                new ExpireDelegationTokenResponse { ExpiryTimestampMs = request.ExpiryTimePeriodMs });
+                new ExpireDelegationTokenResponse { ExpiryTimestampMs = nowMs });
         }
 
-        DelegationTokenRecord shortened = Until(token, nowMs + request.ExpiryTimePeriodMs);
+        if (IsOver(token, nowMs))
+            return Decision<ExpireDelegationTokenResponse>.Answer(new() { ErrorCode = ErrorCode.DelegationTokenExpired });
+        DelegationTokenRecord shortened = Until(token, After(nowMs, request.ExpiryTimePeriodMs));
         return new Decision<ExpireDelegationTokenResponse>(
             [shortened], new ExpireDelegationTokenResponse { ExpiryTimestampMs = shortened.ExpirationTimestamp });
     }
@@ -94,6 +95,9 @@ internal static class TokenCommand
         return found.Owner == principal || found.Renewers.Contains(principal, StringComparer.Ordinal)
             ? (ErrorCode.None, found) : (ErrorCode.DelegationTokenOwnerMismatch, null);
     }
+
+    // People write the largest number for "never".
+    private static long After(long nowMs, long periodMs) => nowMs + Math.Min(periodMs, long.MaxValue - nowMs);
 
     private static bool IsOver(DelegationTokenRecord token, long nowMs) => token.MaxTimestamp < nowMs || token.ExpirationTimestamp < nowMs;
 

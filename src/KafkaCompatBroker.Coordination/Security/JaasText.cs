@@ -7,6 +7,12 @@ public sealed record JaasModule(string ClassName, IReadOnlyDictionary<string, st
 {
     /// <summary>An option, or null.</summary>
     public string? Option(string name) => Options.GetValueOrDefault(name);
+
+    public bool IsOn(string name) => bool.TryParse(Option(name), out bool isOn) && isOn;
+
+    /// <summary>The options whose names begin alike, each by the rest of its name.</summary>
+    public IEnumerable<(string Name, string Value)> OptionsUnder(string prefix) =>
+        Options.Where(one => one.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(one => (one.Key[prefix.Length..], one.Value));
 }
 
 /// <summary>
@@ -31,39 +37,35 @@ public sealed class JaasText
         return reader.Next() is null ? module : throw new FormatException("there must be one login module only");
     }
 
-    /// <summary>Reads a file: the first module of each context, by its name.</summary>
+    /// <summary>Reads a file: the modules of each context, by its name.</summary>
     /// <exception cref="FormatException">It is no such file; the message never repeats a value.</exception>
-    public static IReadOnlyDictionary<string, JaasModule> ReadFile(string text)
+    public static ILookup<string, JaasModule> ReadFile(string text)
     {
-        Dictionary<string, JaasModule> contexts = new(StringComparer.Ordinal);
+        List<(string Context, JaasModule Module)> modules = [];
         JaasText reader = new(text);
         while (reader.Next() is { } name)
         {
             reader.Expect("{");
             for (Token token = reader.Required("}"); !token.Is("}"); token = reader.Required("}"))
-            {
-                JaasModule module = reader.Module(token);
-                contexts.TryAdd(name.Text, module);
-            }
-
+                modules.Add((name.Text, reader.Module(token)));
             reader.Expect(";");
         }
 
-        return contexts;
+        return modules.ToLookup(static one => one.Context, static one => one.Module, StringComparer.Ordinal);
     }
 
     private JaasModule Module(Token className)
     {
         Token flag = Required("a flag such as required");
         if (!Flags.Contains(flag.Text, StringComparer.OrdinalIgnoreCase))
-            throw new FormatException($"after {className.Text} there must be one of {string.Join(", ", Flags)}");
+            throw new FormatException($"after the class of a login module there must be one of {string.Join(", ", Flags)}");
         Dictionary<string, string> options = new(StringComparer.Ordinal);
         for (Token name = Required(";"); !name.Is(";"); name = Required(";"))
         {
             if (name.IsMark) throw new FormatException("an option must begin with its name");
             Expect("=");
             Token value = Required("a value");
-            options[name.Text] = value.IsMark ? throw new FormatException($"the option {name.Text} has no value") : value.Text;
+            options[name.Text] = value.IsMark ? throw new FormatException("an option has no value") : value.Text;
         }
 
         return new JaasModule(className.Text, options);

@@ -21,6 +21,7 @@ public sealed class JksStore
     private const int HashBytes = SHA1.HashSizeInBytes;
 
     private readonly byte[] _bytes;
+    private readonly List<byte[]> _ofKeys = [];
     private int _at;
 
     private JksStore(byte[] bytes) => _bytes = bytes;
@@ -38,13 +39,24 @@ public sealed class JksStore
     /// <param name="password">Of the store; null leaves it unchecked, which is enough for certificates.</param>
     /// <param name="keyPassword">Of its keys; null when it is the store's.</param>
     /// <exception cref="FormatException">It is damaged, or a password is wrong.</exception>
-    public static JksStore Read(byte[] bytes, string? password, string? keyPassword = null)
+    public static JksStore Read(byte[] bytes, string? password, string? keyPassword = null) =>
+        Open(bytes, password, keyPassword ?? password);
+
+    /// <summary>What Java trusts of a store: its certificates, and the own one of each key, which stays locked.</summary>
+    /// <exception cref="FormatException">It is damaged, or the password is wrong.</exception>
+    public static IReadOnlyList<byte[]> ReadTrusted(byte[] bytes, string? password)
+    {
+        JksStore store = Open(bytes, password, keyPassword: null);
+        return [.. store.Trusted, .. store._ofKeys];
+    }
+
+    private static JksStore Open(byte[] bytes, string? password, string? keyPassword)
     {
         JksStore store = new(bytes);
         try
         {
             if (password is not null) store.CheckPassword(password);
-            store.ReadEntries(keyPassword ?? password);
+            store.ReadEntries(keyPassword);
         }
         catch (Exception cause) when (cause is ArgumentOutOfRangeException or AsnContentException or DecoderFallbackException)
         {
@@ -86,6 +98,7 @@ public sealed class JksStore
             int certificates = Number();
             List<byte[]> chain = [];
             for (int at = 0; at < certificates; at++) chain.Add(Certificate(version));
+            _ofKeys.AddRange(chain.Take(1));
             if (keyPassword is not null) Keys.Add(new JksKey(Unprotect(key, keyPassword), chain));
         }
     }

@@ -2,19 +2,32 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace KafkaCompatBroker.Coordination.Security;
 
 /// <summary>What a token must say.</summary>
 /// <param name="Issuer">Its iss; null when any will do.</param>
-/// <param name="Audiences">One of them must be in its aud; none when any will do.</param>
+/// <param name="Audiences">One of them must be in its aud.</param>
 /// <param name="SkewMs">How much clocks may differ.</param>
 /// <param name="SubjectClaim">Which claim names the user.</param>
-public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, long SkewMs, string SubjectClaim);
+public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, long SkewMs, string SubjectClaim)
+{
+    /// <summary>Without audiences a token may name any; otherwise it must name none then, for it is meant for somebody else.</summary>
+    public bool TakesAnyAudience { get; init; }
+
+    /// <summary>All of them must be in the claim <see cref="ScopeClaim"/>.</summary>
+    public IReadOnlyList<string> Scopes { get; init; } = [];
+
+    public string ScopeClaim { get; init; } = "scope";
+}
 
 /// <summary>A JSON web token (RFC 7519), taken apart but not believed.</summary>
 public sealed class JwtToken
 {
+    /// <summary>The algorithm of a token without a signature.</summary>
+    public const string Unsigned = "none";
+
     private readonly string _signed;
     private readonly byte[] _signature;
     private readonly JsonElement _claims;
@@ -24,13 +37,25 @@ public sealed class JwtToken
         _signed = signed;
         _signature = signature;
         _claims = claims;
-        Algorithm = Text(header, "alg") ?? "";
-        KeyId = Text(header, "kid");
+        Algorithm = header.Text("alg") ?? "";
+        KeyId = header.Text("kid");
     }
 
     public string Algorithm { get; }
 
     public string? KeyId { get; }
+
+    /// <summary>Its exp in milliseconds since 1970, or null.</summary>
+    public long? EndsAtMs => MomentMs("exp");
+
+    /// <summary>Puts a token together.</summary>
+    public static string Compose(JsonObject header, JsonObject claims, Func<byte[], byte[]> sign)
+    {
+        string signed = $"{Encode(header)}.{Encode(claims)}";
+        return $"{signed}.{Base64Url.EncodeToString(sign(Encoding.UTF8.GetBytes(signed)))}";
+
+        static string Encode(JsonObject part) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(part.ToJsonString()));
+    }
 
     /// <summary>Takes a token apart; null when it is none.</summary>
     public static JwtToken? Parse(string token)
@@ -39,12 +64,9 @@ public sealed class JwtToken
         if (parts.Length != 3) return null;
         try
         {
-            JsonElement header = Json(parts[0]);
-            JsonElement claims = Json(parts[1]);
-            return header.ValueKind == JsonValueKind.Object && claims.ValueKind == JsonValueKind.Object
-                ? new JwtToken($"{parts[0]}.{parts[1]}", Base64Url.DecodeFromChars(parts[2]), header, claims) : null;
+            return new JwtToken($"{parts[0]}.{parts[1]}", Base64Url.DecodeFromChars(parts[2]), Json(parts[0]), Json(parts[1]));
         }
-        catch (Exception cause) when (cause is FormatException or JsonException)
+        catch (FormatException)
         {
             return null;
         }
@@ -64,18 +86,20 @@ public sealed class JwtToken
         };
     }
 
-    /// <summary>Who it names at a moment, when it says what it must; null else. Whoever asks has looked at the signature.</summary>
-    public SaslIdentity? Judge(JwtRules rules, long nowMs)
+    /// <summary>What is wrong with its claims at a moment, to follow "the token"; null when nothing.</summary>
+    public string? FindProblem(JwtRules rules, long nowMs)
     {
-        if (Seconds("exp") is not { } endMs || endMs + rules.SkewMs <= nowMs) return null;
-        if (Seconds("nbf") is { } beginMs && beginMs - rules.SkewMs > nowMs) return null;
-        if (Seconds("iat") is { } issuedMs && issuedMs - rules.SkewMs > nowMs) return null;
-        if (rules.Issuer is not null && Text(_claims, "iss") != rules.Issuer) return null;
-        if (rules.Audiences.Count > 0 && !Texts("aud").Intersect(rules.Audiences, StringComparer.Ordinal).Any()) return null;
-        return Text(_claims, rules.SubjectClaim) is { Length: > 0 } name ? new SaslIdentity(name, EndsAtMs: endMs) : null;
+        if (EndsAtMs is not { } endMs) return "has no end";
+        if (endMs + rules.SkewMs <= nowMs) return "has expired";
+        if (MomentMs("nbf") - rules.SkewMs > nowMs || MomentMs("iat") - rules.SkewMs > nowMs) return "is not valid yet";
+        if (rules.Issuer is not null && _claims.Text("iss") != rules.Issuer) return "is of another issuer";
+        bool isForUs = rules.Audiences.Count > 0
+            ? Texts("aud").Intersect(rules.Audiences, StringComparer.Ordinal).Any() : rules.TakesAnyAudience || !Texts("aud").Any();
+        if (!isForUs) return "is for another audience";
+        return string.IsNullOrWhiteSpace(_claims.Text(rules.SubjectClaim)) ? $"has no claim {rules.SubjectClaim}" : null;
     }
 
-    /// <summary>The texts of a claim that is a text, words in it or a list of them.</summary>
+    /// <summary>The texts of a claim that is a text or a list of them.</summary>
     public IEnumerable<string> Texts(string claim)
     {
         if (!_claims.TryGetProperty(claim, out JsonElement value)) return [];
@@ -88,18 +112,11 @@ public sealed class JwtToken
         };
     }
 
-    private long? Seconds(string claim) =>
+    private long? MomentMs(string claim) =>
         _claims.TryGetProperty(claim, out JsonElement value) && value.ValueKind == JsonValueKind.Number
-            && value.TryGetDouble(out double seconds) && seconds is > 0 and < 1e12 ? (long)(seconds * 1000) : null;
+            && value.TryGetDouble(out double seconds) ? (long)Math.Round(Math.Clamp(seconds, 0, 1e15) * 1000) : null;
 
-    private static string? Text(JsonElement element, string name) =>
-        element.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
-
-    private static JsonElement Json(string part)
-    {
-        using JsonDocument document = JsonDocument.Parse(Base64Url.DecodeFromChars(part));
-        return document.RootElement.Clone();
-    }
+    private static JsonElement Json(string part) => JsonText.ObjectOf(Base64Url.DecodeFromChars(part));
 
     private static HashAlgorithmName? HashOf(string bits) => bits switch
     {

@@ -2,41 +2,46 @@ using System.Text;
 
 namespace KafkaCompatBroker.Coordination.Security;
 
-/// <summary>Judges a token at a moment: who it names, or null when it is not good.</summary>
-public delegate SaslIdentity? TokenJudge(string token);
-
 /// <summary>
 /// OAUTHBEARER (RFC 7628): the client shows a token. A bad one is answered by an error in JSON that does not fail yet; the client
 /// acknowledges it with one byte, and then comes the refusal.
 /// </summary>
-/// <param name="judge">Says whether a token is good.</param>
-/// <param name="scope">What a token needs, told to who shows another; null when nothing.</param>
-public sealed class OAuthExchange(TokenJudge judge, string? scope) : ISaslExchange
+/// <param name="rules">What a token must say.</param>
+/// <param name="isGenuine">Whether it is signed as it must be.</param>
+/// <param name="nowMs">The time when it is shown.</param>
+public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, bool> isGenuine, Func<long> nowMs) : ISaslExchange
 {
-    private const char Separator = '\u0001';
-    private const string Bearer = "bearer ";
+    private const string Bearer = "auth=bearer ";
+    private const string InvalidToken = """{"status":"invalid_token"}""";
 
-    private bool _isRefused;
+    private SaslStep? _refusal;
+
+    /// <summary>The token in a client's first message, or null.</summary>
+    public static JwtToken? TokenOf(ReadOnlySpan<byte> message) => Read(message) is var (_, text) ? JwtToken.Parse(text) : null;
 
     public SaslStep Take(ReadOnlySpan<byte> message)
     {
-        if (_isRefused) return SaslStep.Refuse("Authentication failed: the token is not valid");
-        string[] parts = Encoding.UTF8.GetString(message).Split(Separator);
-        string[] header = parts[0].Split(',');
-        if (header.Length != 3 || header[0] != "n" || parts.Length < 4 || parts[^1].Length > 0 || parts[^2].Length > 0)
-            return SaslStep.Refuse("Authentication failed: the first message cannot be read");
-        string? authorization = parts.FirstOrDefault(static part => part.StartsWith("auth=", StringComparison.Ordinal))?["auth=".Length..];
-        if (authorization is null || !authorization.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase))
-            return SaslStep.Refuse("Authentication failed: the first message has no bearer token");
-        if (judge(authorization[Bearer.Length..].Trim()) is not { } identity)
-        {
-            _isRefused = true;
-            string wanted = scope is null ? "" : $",\"scope\":\"{scope}\"";
-            return SaslStep.Continue(Encoding.UTF8.GetBytes($"{{\"status\":\"invalid_token\"{wanted}}}"));
-        }
-
-        string authorizationId = header[1].StartsWith("a=", StringComparison.Ordinal) ? header[1][2..] : "";
+        if (_refusal is { } refusal) return refusal;
+        if (Read(message) is not var (authorizationId, text)) return SaslStep.Invalid(SaslMechanisms.OAuth);
+        if (JwtToken.Parse(text) is not { } token) return Object(InvalidToken, "is no JWT");
+        if (!isGenuine(token)) return Object(InvalidToken, "is not signed as this listener asks");
+        if (token.FindProblem(rules, nowMs()) is { } problem) return Object(InvalidToken, problem);
+        if (rules.Scopes.Except(token.Texts(rules.ScopeClaim).SelectMany(static one => one.Split(' '))).Any())
+            return Object($$"""{"status":"insufficient_scope", "scope":"[{{string.Join(", ", rules.Scopes)}}]"}""", "lacks a scope");
+        SaslIdentity identity = new(token.Texts(rules.SubjectClaim).First(), EndsAtMs: token.EndsAtMs);
         return authorizationId.Length == 0 || authorizationId == identity.Name ? SaslStep.Done([], identity) : SaslStep.Refuse(
             "Authentication failed: Client requested an authorization id that is different from the token's principal name");
     }
+
+    private SaslStep Object(string error, string problem)
+    {
+        _refusal = SaslStep.Refuse(error) with { Cause = $"the token {problem}" };
+        return SaslStep.Continue(Encoding.UTF8.GetBytes(error));
+    }
+
+    private static (string AuthorizationId, string Token)? Read(ReadOnlySpan<byte> message) =>
+        Encoding.UTF8.GetString(message).Split('\u0001') is [var header, .. var fields, "", ""]
+            && header.Split(',') is ["n", var asWhom, ""]
+            && fields.FirstOrDefault(static field => field.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)) is { } bearer
+            ? (asWhom.StartsWith("a=", StringComparison.Ordinal) ? asWhom[2..] : "", bearer[Bearer.Length..].Trim()) : null;
 }

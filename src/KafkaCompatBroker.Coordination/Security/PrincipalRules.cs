@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.RegularExpressions;
 
 namespace KafkaCompatBroker.Coordination.Security;
@@ -11,9 +10,6 @@ public sealed class PrincipalRules
 {
     private const string Default = "DEFAULT";
     private const string RuleMark = "RULE:";
-
-    // A pattern of an operator against a subject of a client: it must not run for ever.
-    private static readonly TimeSpan MatchTimeMax = TimeSpan.FromMilliseconds(100);
 
     private readonly List<Rule> _rules = [];
 
@@ -38,14 +34,7 @@ public sealed class PrincipalRules
         {
             if (rule.Pattern is null) return subject;
             Match match = rule.Pattern.Match(subject);
-            if (!match.Success) continue;
-            string name = match.Result(rule.Replacement);
-            return rule.Case switch
-            {
-                'L' => name.ToLowerInvariant(),
-                'U' => name.ToUpperInvariant(),
-                _ => name,
-            };
+            if (match.Success) return JavaPattern.InCase(match.Result(rule.Replacement), rule.Case);
         }
 
         return null;
@@ -70,39 +59,8 @@ public sealed class PrincipalRules
         char letters = at < text.Length && text[at] is 'L' or 'U' ? text[at++] : default;
         while (at < text.Length && char.IsWhiteSpace(text[at])) at++;
         if (at < text.Length && text[at] != ',') throw Unreadable(text, start);
-        try
-        {
-            Regex whole = new($@"\A(?:{pattern})\z", RegexOptions.CultureInvariant, MatchTimeMax);
-            return new Rule(whole, Translate(replacement, whole.GetGroupNumbers().Length - 1), letters);
-        }
-        catch (ArgumentException cause)
-        {
-            throw new FormatException($"{text[start..at]}: {cause.Message}", cause);
-        }
-    }
-
-    /// <summary>
-    /// From Java's way to write a replacement: a backslash before a character that means itself, $1 for a group that exists.
-    /// </summary>
-    private static string Translate(string replacement, int groups)
-    {
-        StringBuilder result = new();
-        for (int at = 0; at < replacement.Length; at++)
-        {
-            char letter = replacement[at];
-            int group = letter == '$' && at + 1 < replacement.Length ? replacement[at + 1] - '0' : -1;
-            if (group >= 0 && group <= Math.Min(groups, 9))
-            {
-                result.Append("${").Append(group).Append('}');
-                at++;
-                continue;
-            }
-
-            if (letter == '\\' && at + 1 < replacement.Length) letter = replacement[++at];
-            result.Append(letter == '$' ? "$$" : letter.ToString());
-        }
-
-        return result.ToString();
+        Regex whole = JavaPattern.Whole(pattern);
+        return new Rule(whole, JavaPattern.Replacement(whole, replacement), letters);
     }
 
     private static string? UpToSlash(string text, ref int at)

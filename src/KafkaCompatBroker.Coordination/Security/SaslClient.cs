@@ -20,7 +20,7 @@ public interface ISaslClient
 /// <summary>PLAIN: the password as it is.</summary>
 public sealed class PlainClient(string user, string password) : ISaslClient
 {
-    public string Mechanism => "PLAIN";
+    public string Mechanism => SaslMechanisms.Plain;
 
     public byte[] First() => Encoding.UTF8.GetBytes($"\0{user}\0{password}");
 

@@ -12,6 +12,13 @@ public sealed record SaslIdentity(string Name, bool IsByToken = false, long? End
 /// <param name="Refusal">Why not; told to the client, so it must not say what he has guessed right.</param>
 public readonly record struct SaslStep(byte[] Answer, SaslIdentity? Identity, string? Refusal)
 {
+    /// <summary>What is behind a refusal, for the operator only.</summary>
+    public string? Cause { get; init; }
+
+    /// <summary>One text for everything that can be wrong.</summary>
+    public static SaslStep Invalid(string mechanism) =>
+        Refuse($"Authentication failed during authentication due to invalid credentials with SASL mechanism {mechanism}");
+
     public static SaslStep Continue(byte[] answer) => new(answer, null, null);
 
     public static SaslStep Done(byte[] answer, SaslIdentity identity) => new(answer, identity, null);

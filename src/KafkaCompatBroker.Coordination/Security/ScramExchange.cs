@@ -18,9 +18,7 @@ public sealed class ScramExchange(ScramHash hash, ScramLookup find, string nonce
     private ScramCredential? _credential;
     private string _challenge = "";
 
-    // One text for everything that can be wrong.
-    private SaslStep Refusal => SaslStep.Refuse(
-        $"Authentication failed during authentication due to invalid credentials with SASL mechanism {hash.Mechanism}");
+    private SaslStep Refusal => SaslStep.Invalid(hash.Mechanism);
 
     public SaslStep Take(ReadOnlySpan<byte> message)
     {
@@ -41,12 +39,10 @@ public sealed class ScramExchange(ScramHash hash, ScramLookup find, string nonce
 
     private SaslStep Finish(string text, ScramCredential credential)
     {
-        if (!ScramFinalMessage.TryParse(text, out ScramFinalMessage? final) || final.Nonce != _first!.Nonce + nonce
-            || final.Proof.Length != hash.Bytes)
-        {
-            return Refusal;
-        }
-
+        if (!ScramFinalMessage.TryParse(text, out ScramFinalMessage? final) || final.Proof.Length != hash.Bytes) return Refusal;
+        // librdkafka before 2.6.1 says its own nonce twice. That of the server is signed all the same.
+        string both = _first!.Nonce + nonce;
+        if (final.Nonce != both && final.Nonce != _first.Nonce + both) return Refusal;
         string said = $"{_first.Bare},{_challenge},{final.WithoutProof}";
         byte[] clientKey = ScramHash.Xor(final.Proof, hash.Sign(credential.StoredKey, said));
         return CryptographicOperations.FixedTimeEquals(hash.Hash(clientKey), credential.StoredKey)

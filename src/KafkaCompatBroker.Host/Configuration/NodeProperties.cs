@@ -37,9 +37,12 @@ internal static class NodeProperties
     }
 
     /// <summary>The file of login modules that a Java machine would be told of.</summary>
-    public static string? JaasFile(string? javaOptions) => (javaOptions ?? "")
+    public static string? JaasFile(string? javaOptions) => JavaOption(javaOptions, JaasProperty)?.TrimStart('=');
+
+    /// <summary>What -DNAME= says among the options of a Java machine.</summary>
+    public static string? JavaOption(string? javaOptions, string name) => (javaOptions ?? "")
         .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
-        .LastOrDefault(static option => option.StartsWith($"-D{JaasProperty}=", StringComparison.Ordinal))?[$"-D{JaasProperty}=".Length..]
+        .LastOrDefault(option => option.StartsWith($"-D{name}=", StringComparison.Ordinal))?[$"-D{name}=".Length..]
         .Trim('"', '\'');
 
     private static Dictionary<string, string> SingleNode() => new(StringComparer.Ordinal)

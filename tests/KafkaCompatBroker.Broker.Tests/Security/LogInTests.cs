@@ -24,14 +24,14 @@ public sealed class LogInTests
         {
             using TestClient client = await broker.ConnectAsync("CLIENTS");
             Assert.Equal(ErrorCode.None, (await client.LogInAsync(user)).ErrorCode);
-            Assert.Equal(ErrorCode.None, await DescribeAsync(client));
+            Assert.Equal(ErrorCode.None, await client.DescribeOrdersAsync());
         }
 
         using TestClient bob = await broker.ConnectAsync("CLIENTS");
         await bob.LogInAsync(new PlainClient("bob", "secret"));
-        Assert.Equal(ErrorCode.TopicAuthorizationFailed, await DescribeAsync(bob));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, await bob.DescribeOrdersAsync());
         await broker.AllowAsync("User:bob", AclOperation.Describe, AclResourceType.Topic, "orders");
-        Assert.Equal(ErrorCode.None, await DescribeAsync(bob));
+        Assert.Equal(ErrorCode.None, await bob.DescribeOrdersAsync());
     }
 
     [Theory]
@@ -51,18 +51,30 @@ public sealed class LogInTests
     }
 
     [Fact]
+    public async Task Each_mechanism_finds_its_module_in_a_file_and_a_lone_node_needs_no_user_of_its_own()
+    {
+        string file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, $"KafkaServer {{ a.ScramLoginModule required; {SecuredBroker.Users} }};");
+        await using TestBroker broker = await TestBroker.StartAsync(new Dictionary<string, string>
+        {
+            ["listeners"] = "CLIENTS://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+            ["listener.security.protocol.map"] = "CONTROLLER:SASL_PLAINTEXT,CLIENTS:SASL_PLAINTEXT",
+            ["inter.broker.listener.name"] = "CLIENTS",
+            ["sasl.enabled.mechanisms"] = "GSSAPI,SCRAM-SHA-256,PLAIN",
+            ["listener.name.clients.plain.sasl.server.callback.handler.class"] =
+                "org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler",
+            ["java.security.auth.login.config"] = file,
+        });
+        File.Delete(file);
+        Assert.Equal("bob", await broker.WhoIsAsync(new PlainClient("bob", "secret")));
+    }
+
+    [Fact]
     public async Task Nothing_is_served_before_the_log_in()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         using TestClient client = await broker.ConnectAsync("CLIENTS");
         await client.SendAsync(new MetadataRequest(), 12);
         Assert.True(await client.IsClosedByBrokerAsync());
-    }
-
-    private static async Task<ErrorCode> DescribeAsync(TestClient client)
-    {
-        MetadataResponse response = await client.CallAsync<MetadataRequest, MetadataResponse>(
-            new MetadataRequest { Topics = [new MetadataRequest.MetadataRequestTopic { Name = "orders" }] }, 12);
-        return Assert.Single(response.Topics).ErrorCode;
     }
 }

@@ -1,4 +1,6 @@
 using System.Text;
+using KafkaCompatBroker.Broker.Security;
+using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
@@ -47,6 +49,35 @@ internal static class SecuredBroker
             if (answer.ErrorCode != ErrorCode.None || (message = user.Next(answer.AuthBytes.Span)) is null) return answer;
         }
     }
+
+    /// <summary>Begins log-ins as a client with these properties does; of two with one name the later counts.</summary>
+    public static Func<Task<ISaslClient>> User(string mechanism, params (string Name, string Value)[] properties)
+    {
+        NodeSecurity security = NodeSecurity.From(
+            ListenerProperties.OfClient(Enumerable.Reverse(properties).DistinctBy(static one => one.Name).ToDictionary()), "SASL_PLAINTEXT",
+            mechanism, TimeProvider.System, static _ => { });
+        return async () => (await security.BeginLogInAsync("127.0.0.1", CancellationToken.None))!;
+    }
+
+    /// <summary>Whom the broker takes somebody for, which it says in any answer about a new token; null when it refuses him.</summary>
+    public static async Task<string?> WhoIsAsync(this TestBroker broker, ISaslClient user)
+    {
+        using TestClient client = await broker.ConnectAsync("CLIENTS");
+        return (await client.LogInAsync(user)).ErrorCode == ErrorCode.SaslAuthenticationFailed ? null
+            : (await client.CallAsync<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(new(), 2)).PrincipalName;
+    }
+
+    /// <summary>What the client gets that asks for the topic "orders".</summary>
+    public static async Task<ErrorCode> DescribeOrdersAsync(this TestClient client) => Assert.Single(
+        (await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = "orders" }] }, 12)).Topics).ErrorCode;
+
+    /// <summary>Sets one property of a topic or a broker.</summary>
+    public static async Task<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse> SetAsync(
+        this TestClient client, ConfigResourceType type, string resource, string name, string value) =>
+        (await client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(new()
+        {
+            Resources = [new() { ResourceType = (sbyte)type, ResourceName = resource, Configs = [new() { Name = name, Value = value }] }],
+        }, 1)).Responses[0];
 
     /// <summary>Gives somebody a right by an ACL.</summary>
     public static async Task AllowAsync(

@@ -12,11 +12,14 @@ internal sealed class TestCertificates : IDisposable
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("certificates-");
     private readonly X509Certificate2 _authority;
 
-    public TestCertificates()
+    /// <param name="parent">Who signs this authority; null for a root.</param>
+    /// <param name="isAuthority">False for one that signs without the right to.</param>
+    public TestCertificates(TestCertificates? parent = null, bool isAuthority = true)
     {
-        CertificateRequest request = Request("CN=Authority,O=Example");
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
-        _authority = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(2));
+        CertificateRequest request = Request(parent is null ? "CN=Authority,O=Example" : "CN=Branch,O=Example");
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(isAuthority, false, 0, true));
+        DateTimeOffset end = DateTimeOffset.UtcNow.AddDays(2);
+        _authority = parent?.Sign(request, end) ?? request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), end);
         File.WriteAllText(Authority, _authority.ExportCertificatePem());
     }
 
@@ -32,8 +35,7 @@ internal sealed class TestCertificates : IDisposable
         names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
         DateTimeOffset end = DateTimeOffset.UtcNow.AddHours(isExpired ? -1 : 24);
-        using X509Certificate2 signed = request.Create(
-            _authority, DateTimeOffset.UtcNow.AddHours(-12), end, RandomNumberGenerator.GetBytes(8));
+        using X509Certificate2 signed = Sign(request, end);
         return signed.CopyWithPrivateKey((ECDsa)_keys[^1]);
     }
 
@@ -55,6 +57,10 @@ internal sealed class TestCertificates : IDisposable
     }
 
     private readonly List<AsymmetricAlgorithm> _keys = [];
+
+    private X509Certificate2 Sign(CertificateRequest request, DateTimeOffset end) => request.Create(
+        _authority.SubjectName, X509SignatureGenerator.CreateForECDsa((ECDsa)_keys[0]), DateTimeOffset.UtcNow.AddHours(-12), end,
+        RandomNumberGenerator.GetBytes(8));
 
     private CertificateRequest Request(string subject)
     {

@@ -1,6 +1,8 @@
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
@@ -43,7 +45,7 @@ public sealed class TlsTests
     {
         using TestCertificates certificates = new();
         string store = certificates.IssueStore("CN=broker");
-        await using TestBroker broker = await StartAsync(certificates, store);
+        await using TestBroker broker = await StartAsync(certificates, File.CreateSymbolicLink(store + ".link", store).FullName);
         X509Certificate2 ann = certificates.Issue("CN=Ann,O=Example");
         string before = await SerialAsync(broker, ann);
         certificates.WriteStore(store, "CN=somebody else");
@@ -54,73 +56,64 @@ public sealed class TlsTests
         Assert.NotEqual(before, await SerialAsync(broker, ann));
     }
 
-    /// <summary>
-    /// Registration, heartbeats, metadata, replication and forwarding: a topic with two replicas takes records with acks=all.
-    /// </summary>
     [Theory]
     [InlineData("PLAIN")]
     [InlineData("SCRAM-SHA-256")]
-    public async Task Nodes_reach_each_other_by_tls_and_a_log_in(string mechanism)
+    public Task Nodes_reach_each_other_by_tls_and_a_log_in(string mechanism) =>
+        SecuredNodes.ReplicateAsync(mechanism, "a.LoginModule required username=node password=secret user_node=secret;");
+
+    [Fact]
+    public async Task A_store_that_an_operator_sets_is_tried_first()
+    {
+        const string Property = "listener.name.tls.ssl.keystore.location";
+        using TestCertificates certificates = new();
+        await using TestBroker broker = await StartAsync(certificates, certificates.IssueStore("CN=broker"));
+        X509Certificate2 ann = certificates.Issue("CN=Ann,O=Example");
+        string before = await SerialAsync(broker, ann);
+        using TestClient admin = await broker.ConnectAsync();
+        foreach (string bad in (string[])["/no/such/store", "", certificates.Authority, certificates.IssueStore("CN=other")])
+            Assert.Equal(ErrorCode.InvalidRequest, (await admin.SetAsync(ConfigResourceType.Broker, "1", Property, bad)).ErrorCode);
+        await admin.SetAsync(ConfigResourceType.Broker, "1", Property, certificates.IssueStore("CN=broker"));
+        Assert.NotEqual(before, await SerialAsync(broker, ann));
+    }
+
+    [Fact]
+    public async Task An_intermediate_authority_is_an_anchor_for_what_it_has_signed_itself()
+    {
+        using TestCertificates root = new();
+        using TestCertificates branch = new(root);
+        using TestCertificates namesake = new(root);
+        await using TestBroker broker = await StartAsync(branch, root.IssueStore("CN=broker"));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, await DescribeAsync(broker, branch.Issue("CN=Ann")));
+        await Assert.ThrowsAnyAsync<IOException>(() => DescribeAsync(broker, namesake.Issue("CN=Ann")));
+        await Assert.ThrowsAnyAsync<IOException>(() => DescribeAsync(broker, root.Issue("CN=Ann")));
+    }
+
+    [Fact]
+    public async Task A_trusted_client_signs_for_nobody_else()
+    {
+        using TestCertificates root = new();
+        using TestCertificates client = new(root, isAuthority: false);
+        await using TestBroker broker = await StartAsync(client, root.IssueStore("CN=broker"));
+        await Assert.ThrowsAnyAsync<IOException>(() => DescribeAsync(broker, client.Issue("CN=Root")));
+    }
+
+    [Fact]
+    public async Task A_thousand_handshakes_that_stall_keep_nobody_out_and_are_ended()
     {
         using TestCertificates certificates = new();
-        string module = mechanism == "PLAIN" ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
-        string logIn = $"org.apache.kafka.common.security.{module} required username=\"node\" password=\"secret\" user_node=\"secret\";";
-        Dictionary<string, string> properties = new()
+        await using TestBroker broker = await StartAsync(certificates, certificates.IssueStore("CN=broker"));
+        List<TcpClient> stalled = [];
+        while (stalled.Count < 1_000)
         {
-            ["controller.listener.names"] = "CONTROLLER",
-            ["listener.security.protocol.map"] = "CONTROLLER:SASL_SSL,PLAINTEXT:PLAINTEXT,NODES:SASL_SSL",
-            ["inter.broker.listener.name"] = "NODES",
-            ["sasl.enabled.mechanisms"] = mechanism,
-            ["sasl.mechanism.inter.broker.protocol"] = mechanism,
-            ["sasl.mechanism.controller.protocol"] = "PLAIN",
-            ["listener.name.controller.sasl.enabled.mechanisms"] = "PLAIN",
-            ["listener.name.controller.plain.sasl.jaas.config"] = logIn,
-            [$"listener.name.nodes.{mechanism.ToLowerInvariant()}.sasl.jaas.config"] = logIn,
-            ["connections.max.reauth.ms"] = "2000",
-            ["ssl.keystore.location"] = certificates.IssueStore("CN=node"),
-            ["ssl.keystore.password"] = TestCertificates.Password,
-            ["ssl.truststore.location"] = certificates.Authority,
-            ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            ["super.users"] = "User:node;User:ANONYMOUS",
-            ["offsets.topic.replication.factor"] = "2",
-        };
-        await using TestCluster cluster = await TestCluster.StartAsync(2, properties, "PLAINTEXT://127.0.0.1:0,NODES://127.0.0.1:0");
-        if (ScramHash.Of(mechanism) is { } hash) await cluster.Brokers[0].AddUserAsync(hash, "node", "secret");
-        using TestClient client = await cluster.Brokers[0].ConnectAsync();
-        CreateTopicsResponse created = await client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(new CreateTopicsRequest
-        {
-            Topics =
-            [
-                new CreateTopicsRequest.CreatableTopic
-                {
-                    Name = "t",
-                    NumPartitions = 1,
-                    ReplicationFactor = 2,
-                    Configs = [new CreateTopicsRequest.CreatableTopicConfig { Name = "min.insync.replicas", Value = "2" }],
-                },
-            ],
-        }, 7);
-        Assert.Equal(ErrorCode.None, Assert.Single(created.Topics).ErrorCode);
-        ErrorCode[] answers = [await ProduceAsync(cluster.Brokers[0]), await ProduceAsync(cluster.Brokers[1])];
-        Assert.Equal([ErrorCode.None, ErrorCode.NotLeaderOrFollower], answers.Order());
-    }
+            stalled.Add(new TcpClient());
+            await stalled[^1].ConnectAsync(broker.Server.Endpoints["TLS"]);
+            await stalled[^1].GetStream().WriteAsync(new byte[] { 0x16, 3, 1, 0x3F, 0xFF, 1 });
+        }
 
-    private static async Task<ErrorCode> ProduceAsync(TestBroker broker)
-    {
-        using TestClient client = await broker.ConnectAsync();
-        // A broker may hear of a new topic a moment later than the one that was asked to create it.
-        return await UntilAsync(() => ProduceAsync(client), static answer => answer != ErrorCode.UnknownTopicOrPartition);
-    }
-
-    private static async Task<ErrorCode> ProduceAsync(TestClient client)
-    {
-        ProduceResponse response = await client.CallAsync<ProduceRequest, ProduceResponse>(new ProduceRequest
-        {
-            Acks = -1,
-            TimeoutMs = 15_000,
-            TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Of("x") }] }],
-        }, 9);
-        return response.Responses[0].PartitionResponses[0].ErrorCode;
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, await DescribeAsync(broker, certificates.Issue("CN=Ann")));
+        foreach (TcpClient one in stalled)
+            using (one) await UntilAsync(() => one.Client.Poll(0, SelectMode.SelectRead));
     }
 
     private static Task<TestBroker> StartAsync(TestCertificates certificates, string store) => TestBroker.StartAsync(
@@ -129,6 +122,7 @@ public sealed class TlsTests
             ["listeners"] = "PLAINTEXT://127.0.0.1:0,TLS://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
             ["listener.security.protocol.map"] = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,TLS:SSL",
             ["inter.broker.listener.name"] = "PLAINTEXT",
+            ["ssl.enabled.protocols"] = "TLSv1.3,TLSv1.2,TLSv1.1,TLSv1",
             ["ssl.keystore.location"] = store,
             ["ssl.keystore.password"] = TestCertificates.Password,
             ["listener.name.tls.ssl.truststore.location"] = certificates.Authority,
@@ -141,9 +135,7 @@ public sealed class TlsTests
     private static async Task<ErrorCode> DescribeAsync(TestBroker broker, X509Certificate2? certificate)
     {
         using TestClient client = await ConnectAsync(broker, certificate);
-        MetadataResponse response = await client.CallAsync<MetadataRequest, MetadataResponse>(
-            new MetadataRequest { Topics = [new MetadataRequest.MetadataRequestTopic { Name = "orders" }] }, 12);
-        return Assert.Single(response.Topics).ErrorCode;
+        return await client.DescribeOrdersAsync();
     }
 
     private static async Task<string> SerialAsync(TestBroker broker, X509Certificate2 certificate)

@@ -27,7 +27,7 @@ public sealed class TokenTests
         SaslAuthenticateResponse logIn = await holder.LogInAsync(Holder(created));
         Assert.Equal(ErrorCode.None, logIn.ErrorCode);
         Assert.InRange(logIn.SessionLifetimeMs, 1, created.ExpiryTimestampMs - created.IssueTimestampMs);
-        Assert.Equal(ErrorCode.None, await DescribeAsync(holder));
+        Assert.Equal(ErrorCode.None, await holder.DescribeOrdersAsync());
         Assert.Equal(ErrorCode.DelegationTokenRequestNotAllowed, (await CreateAsync(holder)).ErrorCode);
 
         using TestClient bob = await broker.ConnectAsync("CLIENTS");
@@ -36,6 +36,20 @@ public sealed class TokenTests
         Assert.Equal(ErrorCode.None, await EndAsync(ann, created));
         using TestClient late = await broker.ConnectAsync("CLIENTS");
         Assert.Equal(ErrorCode.SaslAuthenticationFailed, (await late.LogInAsync(Holder(created))).ErrorCode);
+    }
+
+    [Fact]
+    public async Task A_delegation_token_may_live_for_ever()
+    {
+        const string Never = "9223372036854775807";
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+            ("delegation.token.secret.key", "k"), ("delegation.token.max.lifetime.ms", Never), ("delegation.token.expiry.time.ms", Never),
+            ("connections.max.reauth.ms", Never));
+        using TestClient ann = await broker.ConnectAsync("CLIENTS");
+        await ann.LogInAsync(new PlainClient("ann", "secret"));
+        CreateDelegationTokenResponse created = await CreateAsync(ann);
+        Assert.Equal((long.MaxValue, long.MaxValue), (created.ExpiryTimestampMs, created.MaxTimestampMs));
+        Assert.Equal("ann", await broker.WhoIsAsync(Holder(created)));
     }
 
     [Fact]
@@ -55,13 +69,13 @@ public sealed class TokenTests
         await broker.AllowAsync("User:ann", AclOperation.Describe, AclResourceType.Topic, "orders");
 
         using TestClient client = await broker.ConnectAsync("CLIENTS");
-        SaslAuthenticateResponse answer = await client.LogInAsync(new BearerClient(Token(key)));
+        SaslAuthenticateResponse answer = await client.LogInAsync(new OAuthClient(Token(key), []));
         Assert.Equal((ErrorCode.None, 0), (answer.ErrorCode, answer.AuthBytes.Length));
         Assert.True(answer.SessionLifetimeMs > 0);
-        Assert.Equal(ErrorCode.None, await DescribeAsync(client));
+        Assert.Equal(ErrorCode.None, await client.DescribeOrdersAsync());
 
         using TestClient forger = await broker.ConnectAsync("CLIENTS");
-        Assert.Equal(ErrorCode.SaslAuthenticationFailed, (await forger.LogInAsync(new BearerClient(Token(other)))).ErrorCode);
+        Assert.Equal(ErrorCode.SaslAuthenticationFailed, (await forger.LogInAsync(new OAuthClient(Token(other), []))).ErrorCode);
         File.Delete(keys);
     }
 
@@ -76,13 +90,6 @@ public sealed class TokenTests
         (await client.CallAsync<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>(
             new ExpireDelegationTokenRequest { Hmac = token.Hmac, ExpiryTimePeriodMs = -1 }, 2)).ErrorCode;
 
-    private static async Task<ErrorCode> DescribeAsync(TestClient client)
-    {
-        MetadataResponse response = await client.CallAsync<MetadataRequest, MetadataResponse>(
-            new MetadataRequest { Topics = [new MetadataRequest.MetadataRequestTopic { Name = "orders" }] }, 12);
-        return Assert.Single(response.Topics).ErrorCode;
-    }
-
     private static string Token(RSA key)
     {
         string claims = $$"""{"sub":"ann","aud":"kafka","exp":{{DateTimeOffset.UtcNow.AddMinutes(5).ToUnixTimeSeconds()}}}""";
@@ -92,14 +99,4 @@ public sealed class TokenTests
     }
 
     private static string Encode(string json) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(json));
-
-    /// <summary>Shows a token, and acknowledges that it is refused.</summary>
-    private sealed class BearerClient(string token) : ISaslClient
-    {
-        public string Mechanism => "OAUTHBEARER";
-
-        public byte[] First() => Encoding.UTF8.GetBytes($"n,,\u0001auth=Bearer {token}\u0001\u0001");
-
-        public byte[]? Next(ReadOnlySpan<byte> answer) => answer.IsEmpty ? null : [1];
-    }
 }

@@ -45,7 +45,7 @@ public sealed class JaasTextTests
             };
             sasl_ssl.KafkaServer { a.Scram required username="bob" password="y"; };
             """);
-        Assert.Equal("a.Plain", contexts["KafkaServer"].ClassName);
-        Assert.Equal("bob", contexts["sasl_ssl.KafkaServer"].Option("username"));
+        Assert.Equal(["a.Plain", "a.Scram"], contexts["KafkaServer"].Select(static module => module.ClassName));
+        Assert.Equal("bob", contexts["sasl_ssl.KafkaServer"].Single().Option("username"));
     }
 }

@@ -8,6 +8,7 @@ namespace KafkaCompatBroker.Coordination.Tests.Security;
 public sealed class JwtTokenTests
 {
     private const long NowMs = 1_800_000_000_000;
+    private const string Good = """{"iss":"https://issuer","aud":"kafka","sub":"ann","exp":1800000100,"scope":"read write"}""";
 
     private static readonly JwtRules Rules = new("https://issuer", ["kafka"], 30_000, "sub");
 
@@ -22,11 +23,22 @@ public sealed class JwtTokenTests
     [InlineData("""{"iss":"https://issuer","aud":"other","sub":"ann","exp":1800000100}""", null)]
     [InlineData("""{"iss":"https://issuer","aud":"kafka","sub":"","exp":1800000100}""", null)]
     [InlineData("""{"iss":"https://issuer","aud":"kafka","sub":"ann","exp":1800000100,"nbf":1800000050}""", null)]
-    public void Claims_decide(string claims, string? name)
+    [InlineData("""{"iss":"https://issuer","aud":"kafka","sub":"\ud800","exp":1800000100}""", null)]
+    public void Claims_decide(string claims, string? name) => Assert.Equal(name, Exchange(Rules).Take(Showing(claims)).Identity?.Name);
+
+    [Fact]
+    public void A_token_that_names_an_audience_is_not_for_a_listener_without_one()
     {
-        SaslIdentity? identity = JwtToken.Parse($"{Encode("{}")}.{Encode(claims)}.")!.Judge(Rules, NowMs);
-        Assert.Equal(name, identity?.Name);
+        Assert.Null(Exchange(Rules with { Audiences = [] }).Take(Showing(Good)).Identity);
+        Assert.NotNull(Exchange(Rules with { Audiences = [], TakesAnyAudience = true }).Take(Showing(Good)).Identity);
     }
+
+    [Theory]
+    [InlineData(3_600, 2_970)]
+    [InlineData(1_000, 700)]
+    [InlineData(200, 165)]
+    public void A_token_is_replaced_in_good_time(int lifeSeconds, int afterSeconds) => Assert.Equal(
+        NowMs + (afterSeconds * 1000), new TokenRefresh(0.8, 0.05, 60_000, 300_000).DueMs(NowMs, NowMs + (lifeSeconds * 1000), 0.5));
 
     [Fact]
     public void A_signature_is_good_for_its_key_and_text_only()
@@ -60,18 +72,25 @@ public sealed class JwtTokenTests
     [Fact]
     public void A_bad_token_is_refused_in_two_steps()
     {
-        OAuthExchange exchange = new(static token => token == "good" ? new SaslIdentity("ann") : null, scope: null);
+        OAuthExchange exchange = Exchange(Rules);
         SaslStep error = exchange.Take("n,,\u0001auth=Bearer bad\u0001\u0001"u8);
         Assert.Equal("""{"status":"invalid_token"}""", Encoding.UTF8.GetString(error.Answer));
         Assert.Null(error.Refusal);
-        Assert.NotNull(exchange.Take("\u0001"u8).Refusal);
-
-        Assert.Equal(
-            "ann", new OAuthExchange(static _ => new SaslIdentity("ann"), null).Take(
-            "n,,\u0001auth=Bearer good\u0001x=y\u0001\u0001"u8).Identity?.Name);
-        Assert.NotNull(
-            new OAuthExchange(static _ => new SaslIdentity("ann"), null).Take("n,a=bob,\u0001auth=Bearer good\u0001\u0001"u8).Refusal);
+        Assert.Equal("""{"status":"invalid_token"}""", exchange.Take(Showing(Good)).Refusal);
     }
+
+    [Fact]
+    public void Nobody_logs_in_as_another() => Assert.NotNull(Exchange(Rules).Take([.. "n,a=bob"u8, .. Showing(Good).AsSpan(2)]).Refusal);
+
+    [Theory]
+    [InlineData("write", "")]
+    [InlineData("rule", """{"status":"insufficient_scope", "scope":"[rule]"}""")]
+    public void A_scope_that_is_missing_is_named(string scope, string answer) =>
+        Assert.Equal(answer, Encoding.UTF8.GetString(Exchange(Rules with { Scopes = [scope] }).Take(Showing(Good)).Answer));
+
+    private static OAuthExchange Exchange(JwtRules rules) => new(rules, static _ => true, static () => NowMs);
+
+    private static byte[] Showing(string claims) => new OAuthClient($"{Encode("{}")}.{Encode(claims)}.", [("x", "y")]).First();
 
     private static string Encode(string json) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(json));
 }

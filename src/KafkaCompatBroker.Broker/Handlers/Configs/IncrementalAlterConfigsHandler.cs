@@ -21,7 +21,7 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
     {
         var answeredHere = new AlterConfigsResourceResponse?[request.Resources.Length];
         for (int index = 0; index < answeredHere.Length; index++)
-            answeredHere[index] = await AnswerHereAsync(request.Resources[index], request.ValidateOnly).ConfigureAwait(false);
+            answeredHere[index] = await AnswerHereAsync(context, request.Resources[index], request.ValidateOnly).ConfigureAwait(false);
         if (Array.TrueForAll(answeredHere, static one => one is null))
             return await controller.IncrementalAlterConfigsAsync(request, token).ConfigureAwait(false);
         var others =
@@ -38,11 +38,12 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
     }
 
     /// <summary>Null for what the controller decides.</summary>
-    private async ValueTask<AlterConfigsResourceResponse?> AnswerHereAsync(AlterConfigsResource resource, bool validateOnly)
+    private async ValueTask<AlterConfigsResourceResponse?> AnswerHereAsync(
+        RequestContext context, AlterConfigsResource resource, bool validateOnly)
     {
         if (IsLogger(resource))
             return AlterLogger(resource, validateOnly);
-        return await OwnConfigRules.FindProblemAsync(cluster, resource).ConfigureAwait(false) is { } problem
+        return await OwnConfigRules.FindProblemAsync(cluster, resource, context.Listener).ConfigureAwait(false) is { } problem
             ? Answer(resource, ErrorCode.InvalidRequest, problem) : null;
     }
 

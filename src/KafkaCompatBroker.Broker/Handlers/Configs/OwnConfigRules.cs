@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Network;
@@ -19,9 +20,9 @@ internal static class OwnConfigRules
 
     /// <summary>Null when the change is good, is not for this broker, or is refused by the controller anyway.</summary>
     public static async ValueTask<string?> FindProblemAsync(
-        ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource)
+        ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, ListenerIdentity asked)
     {
-        if (FindProblem(cluster, resource, out IEnumerable<ListenerConfig> opened) is { } problem)
+        if (FindProblem(cluster, resource, out IEnumerable<ListenerConfig> opened, out DynamicBrokerConfigs? good) is { } problem)
             return problem;
 
         foreach (ListenerConfig listener in opened)
@@ -31,13 +32,15 @@ internal static class OwnConfigRules
                 return $"listeners: {listener.Name} cannot be bound to {listener.Host}:{listener.Port}: {reason}";
         }
 
-        return null;
+        string[] names = [.. resource.Configs.Select(static change => change.Name)];
+        return good is null ? null : await Task.Run(() => asked.FindProtectionProblem?.Invoke(good, names)).ConfigureAwait(false);
     }
 
     private static string? FindProblem(
-        ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, out IEnumerable<ListenerConfig> opened)
+        ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, out IEnumerable<ListenerConfig> opened,
+        out DynamicBrokerConfigs? good)
     {
-        opened = [];
+        (opened, good) = ([], null);
         bool isOneBroker = resource.ResourceName.Length > 0;
         if (resource.ResourceType != (sbyte)ConfigResourceType.Broker
             || (isOneBroker && resource.ResourceName != cluster.NodeId.ToString(CultureInfo.InvariantCulture)))
@@ -59,6 +62,7 @@ internal static class OwnConfigRules
 
         // A port that another listener has now may be free when it is needed.
         opened = then!.Listeners.Where(one => !now.Listeners.Any(other => other.Port == one.Port));
+        good = after;
         return FindChangedProtocol(now, then!);
     }
 

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Security;
+using KafkaCompatBroker.Broker.Security.Kerberos;
+using KafkaCompatBroker.Broker.Security.OAuth;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -10,15 +12,14 @@ namespace KafkaCompatBroker.Broker.Serving.LogIn;
 /// <summary>How clients log in at one listener: its mechanisms, their users, and how long a log-in is good.</summary>
 public sealed class SaslListener
 {
-    private const string Plain = "PLAIN";
-    private const string OAuth = "OAUTHBEARER";
-    private const int NonceBytes = 24;
+    private const int SaltBytes = 24;
     private const int TokenIterations = 4096;
 
     private readonly ListenerProperties _properties;
     private readonly MetadataPublisher _publisher;
     private readonly TimeProvider _time;
     private readonly TokenSecret? _tokens;
+    private readonly TokenIssuer? _issuer;
     private readonly Dictionary<string, Func<ISaslExchange>> _exchanges = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _lifetimesMs = new(StringComparer.Ordinal);
 
@@ -27,17 +28,27 @@ public sealed class SaslListener
     /// <param name="publisher">Has the users of SCRAM and the delegation tokens.</param>
     /// <param name="time">Says when tokens are over.</param>
     /// <param name="failed">Told what goes wrong later.</param>
-    /// <exception cref="BrokerConfigException">A mechanism is not served, or has no users.</exception>
+    /// <exception cref="BrokerConfigException">A property cannot be read, or nobody could log in.</exception>
     public SaslListener(ListenerProperties properties, MetadataPublisher publisher, TimeProvider time, Action<string> failed)
     {
         _properties = properties;
         _publisher = publisher;
         _time = time;
         _tokens = properties.Text("delegation.token.secret.key") is { Length: > 0 } key ? new TokenSecret(key) : null;
-        foreach (string mechanism in properties.Items("sasl.enabled.mechanisms"))
+        IReadOnlyList<string> enabled = properties.Items("sasl.enabled.mechanisms");
+        _issuer = enabled.Contains(SaslMechanisms.OAuth) ? TokenIssuer.From(properties, time, failed) : null;
+        foreach (string mechanism in enabled)
         {
-            _exchanges[mechanism] = ExchangesOf(mechanism, failed);
+            if (ExchangesOf(mechanism) is { } exchanges) _exchanges[mechanism] = exchanges;
             _lifetimesMs[mechanism] = properties.Number("connections.max.reauth.ms", mechanism);
+        }
+
+        // The property is often one for all listeners, of which each has users for a part only.
+        foreach (string unused in enabled.Except(_exchanges.Keys))
+        {
+            string problem = $"Listener {properties.Listener} has no user for {unused}. {WhatIsMissing(unused)}";
+            if (_exchanges.Count == 0) throw new BrokerConfigException(problem);
+            failed(problem);
         }
 
         MessageBytesMax = (int)properties.Number("sasl.server.max.receive.size");
@@ -53,37 +64,40 @@ public sealed class SaslListener
     /// <summary>connection.failed.authentication.delay.ms</summary>
     public TimeSpan FailureDelay { get; }
 
+    /// <summary>Completes when what is fetched at the start is there, or it was told why not.</summary>
+    public Task Opened => _issuer?.Opened ?? Task.CompletedTask;
+
     /// <summary>Begins a log-in; null for a mechanism that is not enabled.</summary>
     public ISaslExchange? Begin(string mechanism) => _exchanges.GetValueOrDefault(mechanism)?.Invoke();
 
     /// <summary>connections.max.reauth.ms; 0 when a log-in is good for as long as the connection.</summary>
     public long LifetimeMs(string mechanism) => _lifetimesMs[mechanism];
 
-    private Func<ISaslExchange> ExchangesOf(string mechanism, Action<string> failed)
+    /// <summary>Completes when a message can be judged: a token may have to wait for the keys of its issuer.</summary>
+    public Task PrepareFor(string mechanism, ReadOnlySpan<byte> message) =>
+        mechanism == SaslMechanisms.OAuth ? _issuer!.PrepareFor(message) : Task.CompletedTask;
+
+    private Func<ISaslExchange>? ExchangesOf(string mechanism)
     {
-        if (mechanism == OAuth) return new TokenIssuer(_properties, mechanism, _time, failed).Begin;
-        if (_properties.Text("sasl.server.callback.handler.class", mechanism) is { Length: > 0 } handler)
-        {
-            throw new BrokerConfigException(
-                $"sasl.server.callback.handler.class={handler}: Java classes cannot be loaded; give the users of {mechanism} in "
-                + "sasl.jaas.config, or use SCRAM with users made by kafka-configs.");
-        }
-
         if (ScramHash.Of(mechanism) is { } hash)
-            return () => new ScramExchange(hash, (name, isTokenId) => Find(hash, name, isTokenId), Nonce());
-        if (mechanism != Plain)
+            return () => new ScramExchange(hash, (name, isTokenId) => Find(hash, name, isTokenId), NodeSecurity.NewNonce());
+        return (mechanism, _properties.JaasModule(mechanism)) switch
         {
-            throw new BrokerConfigException(
-                $"sasl.enabled.mechanisms: listener {_properties.Listener} has {mechanism}; this build serves {Plain}, {OAuth}, "
-                + $"{ScramHash.Sha256.Mechanism} and {ScramHash.Sha512.Mechanism}.");
-        }
-
-        PlainUsers users = new(_properties.JaasModule(mechanism)?.Options ?? new Dictionary<string, string>());
-        if (users.Count > 0) return () => new PlainExchange(users);
-        throw new BrokerConfigException(
-            $"Listener {_properties.Listener} has no user for {Plain}: expected {_properties.JaasProperty(mechanism)}="
-            + "org.apache.kafka.common.security.plain.PlainLoginModule required user_NAME=\"PASSWORD\";");
+            (SaslMechanisms.OAuth, _) when _issuer is not null => _issuer.Begin,
+            (SaslMechanisms.Kerberos, { } module) => new KerberosService(_properties, module).Begin,
+            (SaslMechanisms.Plain, { } module) when new PlainUsers(module.Options) is { Count: > 0 } users =>
+                () => new PlainExchange(users),
+            _ => null,
+        };
     }
+
+    private string WhatIsMissing(string mechanism) => mechanism switch
+    {
+        SaslMechanisms.Plain => $"Expected {_properties.JaasProperty(mechanism)}="
+            + "org.apache.kafka.common.security.plain.PlainLoginModule required user_NAME=\"PASSWORD\";",
+        SaslMechanisms.OAuth or SaslMechanisms.Kerberos => _properties.MissingModule(mechanism),
+        _ => $"Expected {SaslMechanisms.Listed} in sasl.enabled.mechanisms.",
+    };
 
     private ScramCredential? Find(ScramHash hash, string name, bool isTokenId)
     {
@@ -106,9 +120,7 @@ public sealed class SaslListener
 
         string owner = token.Owner[(token.Owner.IndexOf(':', StringComparison.Ordinal) + 1)..];
         return ScramCredential.Of(
-            hash, _tokens.PasswordOf(tokenId), RandomNumberGenerator.GetBytes(NonceBytes), TokenIterations,
+            hash, _tokens.PasswordOf(tokenId), RandomNumberGenerator.GetBytes(SaltBytes), TokenIterations,
             new SaslIdentity(owner, IsByToken: true, token.ExpirationTimestamp));
     }
-
-    private static string Nonce() => Convert.ToHexString(RandomNumberGenerator.GetBytes(NonceBytes));
 }

@@ -29,12 +29,12 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
     private const short TokensInRequestsVersion = 1;
     private const short FirstVersionWithSoftware = 3;
 
-    private Stage _stage = Stage.New;
+    private volatile Stage _stage = Stage.New;
     private ISaslExchange? _exchange;
     private string? _mechanism;
     private string? _firstMechanism;
     private short? _versionsAsked;
-    private long _loggedInMs;
+    private long _repeatedMs;
     private long _endsMs = long.MaxValue;
 
     private enum Stage
@@ -120,6 +120,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         }
 
         _mechanism = mechanism;
+        if (IsRepeated) _repeatedMs = NowMs();
         _stage = head.Version < TokensInRequestsVersion ? Stage.BareTokens : Stage.TokensInRequests;
         connection.OpenSlot().Complete(Frame(answer, head));
     }
@@ -151,7 +152,22 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
             return;
         }
 
-        SaslStep step = _exchange!.Take(token.Span);
+        ResponseSlot slot = connection.OpenSlot();
+        Task prepared = listener.PrepareFor(_mechanism!, token.Span);
+        if (prepared.IsCompleted) Answer(connection, session, slot, _exchange!.Take(token.Span), head);
+        else _ = AnswerLaterAsync(token.ToArray());
+
+        // No other frame is looked at while the slot is open.
+        async Task AnswerLaterAsync(byte[] message)
+        {
+            await prepared.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Answer(connection, session, slot, _exchange!.Take(message), head);
+        }
+    }
+
+    private void Answer(
+        Connection connection, ClientSession session, ResponseSlot slot, SaslStep step, (short Version, int CorrelationId)? head)
+    {
         if (step.Identity is { } identity && IsRepeated && new Principal(Principal.UserType, identity.Name) is var other
             && other.Text != session.Principal.Text)
         {
@@ -164,34 +180,37 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         {
             _stage = Stage.Refused;
             SaslAuthenticateResponse refusal = new() { ErrorCode = ErrorCode.SaslAuthenticationFailed, ErrorMessage = reason };
-            _ = RefuseLaterAsync(connection.OpenSlot(), head is null ? null : Frame(refusal, head.Value), reason);
+            _ = RefuseLaterAsync(slot, head is null ? null : Frame(refusal, head.Value), step.Cause ?? reason);
             return;
         }
 
         long lifetimeMs = step.Identity is null ? 0 : LogIn(session, step.Identity);
         SaslAuthenticateResponse answer = new() { ErrorMessage = null, AuthBytes = step.Answer, SessionLifetimeMs = lifetimeMs };
-        connection.OpenSlot().Complete(head is null ? new ResponseFrame(step.Answer) : Frame(answer, head.Value));
-        if (_stage == Stage.LoggedIn) connection.LimitFrames(null);
+        if (step.Identity is not null) connection.LimitFrames(null);
+        // Among bare tokens, the last of Kerberos has no answer, not even an empty one.
+        bool isSilent = step.Identity is not null && _mechanism == SaslMechanisms.Kerberos;
+        slot.Complete(head is not null ? Frame(answer, head.Value) : isSilent ? null : new ResponseFrame(step.Answer));
     }
 
     /// <summary>Gives how long it is good, 0 for as long as the connection.</summary>
     private long LogIn(ClientSession session, SaslIdentity identity)
     {
-        _stage = Stage.LoggedIn;
         _firstMechanism ??= _mechanism;
         _exchange = null;
-        _loggedInMs = NowMs();
+        long nowMs = NowMs();
         long lifetimeMs = listener.LifetimeMs(_mechanism!);
         if (identity.EndsAtMs is { } end)
         {
-            long leftMs = Math.Max(1, end - _loggedInMs);
+            long leftMs = Math.Max(1, end - nowMs);
             lifetimeMs = lifetimeMs > 0 ? Math.Min(lifetimeMs, leftMs) : leftMs;
         }
 
-        _endsMs = lifetimeMs > 0 ? _loggedInMs + lifetimeMs : long.MaxValue;
+        _endsMs = lifetimeMs > 0 ? nowMs + Math.Min(lifetimeMs, long.MaxValue - 1 - nowMs) : long.MaxValue;
         Principal principal = new(Principal.UserType, identity.Name) { IsByToken = identity.IsByToken };
         // Quotas know the same user by the same object.
         if (session.Principal != principal) session.Principal = principal;
+        // Last: from here on requests are served, perhaps by another thread.
+        _stage = Stage.LoggedIn;
         return lifetimeMs;
     }
 
@@ -203,7 +222,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         slot.CompleteAndClose(answer, CloseReason.AuthenticationFailed, reason);
     }
 
-    private bool MayRepeat() => _endsMs != long.MaxValue && NowMs() - _loggedInMs >= RepeatPauseMs;
+    private bool MayRepeat() => _endsMs != long.MaxValue && NowMs() - _repeatedMs >= RepeatPauseMs;
 
     private void End(Connection connection, string detail)
     {

@@ -14,8 +14,8 @@ public sealed class TlsListener
     private const string None = "none";
     private const string Required = "required";
     private const string ClientAuth = "ssl.client.auth";
+    private const string Rules = "ssl.principal.mapping.rules";
 
-    private readonly TlsStores _stores;
     private readonly PrincipalRules _rules;
     private readonly string _clientAuth;
     private readonly SslProtocols _protocols;
@@ -30,8 +30,8 @@ public sealed class TlsListener
     public TlsListener(ListenerProperties properties, bool withSasl, Action<string> refused)
     {
         _refused = refused;
-        _stores = new TlsStores(properties, refused);
-        if (_stores.Now().Own is null)
+        Stores = new TlsStores(properties, refused);
+        if (Stores.Now().Own is null)
         {
             throw new BrokerConfigException(
                 $"Listener {properties.Listener} uses TLS and has no certificate: set ssl.keystore.location, or ssl.keystore.key with "
@@ -39,34 +39,31 @@ public sealed class TlsListener
         }
 
         _clientAuth = (withSasl ? properties.Own(ClientAuth) ?? None : properties.Text(ClientAuth) ?? None).Trim().ToLowerInvariant();
-        _protocols = TlsNames.Protocols(properties.Items("ssl.enabled.protocols"));
-        _suites = TlsNames.Suites(properties.Items("ssl.cipher.suites"));
-        try
-        {
-            _rules = new PrincipalRules(properties.Text("ssl.principal.mapping.rules") ?? "");
-        }
-        catch (FormatException cause)
-        {
-            throw new BrokerConfigException($"ssl.principal.mapping.rules: {cause.Message}.");
-        }
+        if (_clientAuth is not (None or Required or "requested"))
+            throw new BrokerConfigException($"{ClientAuth}={_clientAuth} of {properties.Listener}: expected required, requested or none.");
+        _protocols = TlsNames.Protocols(properties);
+        _suites = TlsNames.Suites(properties);
+        _rules = OperatorInput.Read(Rules, () => new PrincipalRules(properties.Text(Rules) ?? ""));
     }
+
+    public TlsStores Stores { get; }
 
     /// <summary>What the next handshake goes by.</summary>
     public SslServerAuthenticationOptions Options()
     {
-        TlsStores.Contents contents = _stores.Now();
+        TlsStores.Contents contents = Stores.Now();
         if (_known is { } known && ReferenceEquals(known.Contents, contents)) return known.Options;
         SslServerAuthenticationOptions options = new()
         {
-            ServerCertificateContext = SslStreamCertificateContext.Create(contents.Own!.Certificate, contents.Own.Chain, offline: true),
+            ServerCertificateContext = contents.Shown,
+            CertificateChainPolicy = PeerTrust.PolicyOf(contents.Trusted),
             EnabledSslProtocols = _protocols,
             CipherSuitesPolicy = _suites,
             ClientCertificateRequired = _clientAuth != None,
             // A resumed session would not show the client's certificate again.
             AllowTlsResume = _clientAuth == None,
             AllowRenegotiation = false,
-            RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                IsWelcome(certificate, chain, errors, contents.Trusted),
+            RemoteCertificateValidationCallback = (_, certificate, chain, _) => IsWelcome(certificate, chain, contents.Trusted),
         };
         _known = new KnownOptions(contents, options);
         return options;
@@ -87,11 +84,11 @@ public sealed class TlsListener
         }
     }
 
-    private bool IsWelcome(X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors, X509Certificate2Collection? trusted)
+    private bool IsWelcome(X509Certificate? shown, X509Chain? chain, X509Certificate2Collection? trusted)
     {
         if (_clientAuth == None) return true;
         if (shown is not X509Certificate2 certificate) return _clientAuth != Required;
-        if (PeerTrust.ProblemOf(certificate, chain, trusted, errors) is not { } problem) return true;
+        if (PeerTrust.ProblemOf(certificate, chain!, trusted) is not { } problem) return true;
         _refused($"A client's certificate is refused: {problem}.");
         return false;
     }

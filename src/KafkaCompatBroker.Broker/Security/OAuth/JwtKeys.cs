@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using KafkaCompatBroker.Coordination.Security;
 
-namespace KafkaCompatBroker.Broker.Serving.LogIn;
+namespace KafkaCompatBroker.Broker.Security.OAuth;
 
 /// <summary>The public keys of an issuer (JWKS, RFC 7517).</summary>
 public sealed class JwtKeys

@@ -1,0 +1,63 @@
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Security;
+
+public sealed class KerberosTests : IDisposable
+{
+    private const string ServerModule = "listener.name.clients.gssapi.sasl.jaas.config";
+
+    private readonly TestRealm _realm = new();
+
+    public void Dispose() => _realm.Dispose();
+
+    [KerberosFact]
+    public async Task A_ticket_logs_in_under_the_name_that_the_rules_give()
+    {
+        await using TestBroker broker = await StartAsync(_realm.Add("kafka/127.0.0.1"));
+        Assert.Equal("ann", await broker.WhoIsAsync(await UserAsync(_realm.Add("ann"))));
+        Assert.Equal("ann", await broker.WhoIsAsync(await UserAsync(_realm.Kinit("ann"))));
+        Assert.Equal("BILLING", await broker.WhoIsAsync(await UserAsync(_realm.Add("app/billing"))));
+    }
+
+    [KerberosFact]
+    public async Task Tickets_that_are_repeated_or_for_others_and_principals_without_a_name_are_refused()
+    {
+        await using TestBroker broker = await StartAsync(_realm.Add("kafka/127.0.0.1"));
+        string ann = _realm.Add("ann");
+        ISaslClient once = await UserAsync(ann);
+        Assert.Equal("ann", await broker.WhoIsAsync(once));
+        Assert.Null(await broker.WhoIsAsync(once));
+        _realm.Add("mail/127.0.0.1");
+        Assert.Null(await broker.WhoIsAsync(await UserAsync(ann, service: "mail")));
+        Assert.Null(await broker.WhoIsAsync(await UserAsync(_realm.Add("guest/elsewhere"))));
+        await Assert.ThrowsAsync<IOException>(() => UserAsync(ann, service: "unknown"));
+
+        foreach (byte[] bytes in (byte[][])[[], [0x60, 0x84, 0xFF, 0xFF, 0xFF, 0xFF], once.First()[..^9], new byte[100_000]])
+        {
+            using TestClient client = await broker.ConnectAsync("CLIENTS");
+            await client.CallAsync<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = "GSSAPI" }, 1);
+            var answer = await client.CallAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(new() { AuthBytes = bytes }, 2);
+            Assert.Equal(ErrorCode.SaslAuthenticationFailed, answer.ErrorCode);
+        }
+    }
+
+    [KerberosFact]
+    public async Task A_keytab_without_the_principal_refuses_the_start()
+    {
+        string module = _realm.Add("ann").Replace("\"ann@", "\"kafka@", StringComparison.Ordinal);
+        BrokerConfigException refusal = await Assert.ThrowsAsync<BrokerConfigException>(() => StartAsync(module));
+        Assert.Contains("kafka@EXAMPLE.TEST", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [KerberosFact]
+    public Task Nodes_log_in_at_each_other() => SecuredNodes.ReplicateAsync("GSSAPI", _realm.Add("node/127.0.0.1"));
+
+    private static Task<TestBroker> StartAsync(string module) => SecuredBroker.StartAsync(
+        ("sasl.enabled.mechanisms", "GSSAPI"), (ServerModule, module),
+        ("sasl.kerberos.principal.to.local.rules", "RULE:[2:$1-$2](app-.*)s/app-//U,RULE:[1:$1@$0](.*@EXAMPLE.TEST)s/@.*//"));
+
+    private static Task<ISaslClient> UserAsync(string module, string service = "kafka") =>
+        SecuredBroker.User("GSSAPI", ("sasl.jaas.config", module), ("sasl.kerberos.service.name", service))();
+}

@@ -1,0 +1,119 @@
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Security;
+
+public sealed class OAuthTests : IDisposable
+{
+    private const string Package = "org.apache.kafka.common.security.oauthbearer.";
+    private const string Module = Package + "OAuthBearerLoginModule required";
+
+    private readonly TestIssuer _issuer = new();
+    private readonly string _file = Path.GetTempFileName();
+
+    private (string, string)[] OfIssuer =>
+    [
+        ("sasl.server.callback.handler.class", Package + "OAuthBearerValidatorCallbackHandler"),
+        ("sasl.login.callback.handler.class", Package + "OAuthBearerLoginCallbackHandler"),
+        ("sasl.oauthbearer.jwks.endpoint.url", _issuer.Address), ("sasl.oauthbearer.token.endpoint.url", _issuer.Address),
+    ];
+
+    public void Dispose()
+    {
+        _issuer.Dispose();
+        File.Delete(_file);
+    }
+
+    [Fact]
+    public async Task Only_what_the_issuer_has_signed_for_this_listener_logs_in()
+    {
+        // The first client comes before the keys do.
+        _issuer.Outage = 3;
+        await using TestBroker broker = await StartAsync();
+        Assert.Equal("ann", await WhoAsync(_issuer.Token("ann")));
+        Assert.Null(await WhoAsync(_issuer.Token("ann", audience: "mail")));
+        foreach (string algorithm in (string[])["none", "HS256", "RS256", "ES384", "es256", ""])
+            Assert.Null(await WhoAsync(_issuer.Token("ann", algorithm: algorithm)));
+
+        string old = _issuer.Token("ann");
+        _issuer.ChangeKey();
+        await UntilAsync(async () => await WhoAsync(_issuer.Token("bob")) == "bob");
+        Assert.Null(await WhoAsync(old));
+
+        Task<string?> WhoAsync(string token) => broker.WhoIsAsync(new OAuthClient(token, []));
+    }
+
+    [Fact]
+    public async Task A_client_asks_once_for_all_its_connections()
+    {
+        _issuer.Outage = 1;
+        var user = User("clientId=ann clientSecret=secret scope='a b'");
+        ISaslClient[] logIns = await Task.WhenAll(user(), user(), user());
+        await using TestBroker broker = await StartAsync();
+        foreach (ISaslClient logIn in logIns) Assert.Equal("ann", await broker.WhoIsAsync(logIn));
+        Assert.Equal("a b", Assert.Single(_issuer.Granted)["scope"]);
+    }
+
+    [Fact]
+    public async Task An_old_token_is_replaced_and_serves_on_while_the_issuer_is_away()
+    {
+        var user = User(
+            "clientId=ann clientSecret=secret", ("sasl.login.refresh.window.factor", "0"), ("sasl.login.refresh.window.jitter", "0"),
+            ("sasl.login.refresh.min.period.seconds", "0"), ("sasl.login.retry.backoff.max.ms", "0"));
+        (byte[] first, byte[] second) = ((await user()).First(), (await user()).First());
+        Assert.NotEqual(first, second);
+        _issuer.Outage = 100;
+        Assert.Equal(second, (await user()).First());
+    }
+
+    [Fact]
+    public async Task A_refusal_of_the_issuer_is_told_without_the_secret()
+    {
+        IOException refusal = await Assert.ThrowsAsync<IOException>(User("clientId=ann clientSecret=guess"));
+        Assert.Contains("401", refusal.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("guess", refusal.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("JwtBearerJwtRetriever", "urn:ietf:params:oauth:grant-type:jwt-bearer")]
+    [InlineData("ClientCredentialsJwtRetriever", "client_credentials")]
+    public async Task A_client_with_a_key_signs_an_assertion(string retriever, string grant)
+    {
+        await File.WriteAllTextAsync(_file, _issuer.ClientKey.ExportPkcs8PrivateKeyPem());
+        ISaslClient logIn = await User(
+            "", ("sasl.oauthbearer.jwt.retriever.class", Package + retriever), ("sasl.oauthbearer.assertion.private.key.file", _file),
+            ("sasl.oauthbearer.assertion.algorithm", "ES256"), ("sasl.oauthbearer.assertion.claim.sub", "ann"))();
+        Assert.Equal(["ann"], OAuthExchange.TokenOf(logIn.First())!.Texts("sub"));
+        Assert.Equal(grant, Assert.Single(_issuer.Granted)["grant_type"]);
+    }
+
+    [Fact]
+    public async Task A_token_may_come_from_a_file()
+    {
+        await File.WriteAllTextAsync(_file, _issuer.Token("ann") + "\n");
+        ISaslClient logIn = await User("", ("sasl.oauthbearer.token.endpoint.url", "file:" + _file))();
+        Assert.Equal(["ann"], OAuthExchange.TokenOf(logIn.First())!.Texts("sub"));
+    }
+
+    [Fact]
+    public Task Unsigned_tokens_are_not_taken_without_a_login_module_that_says_so() =>
+        Assert.ThrowsAsync<BrokerConfigException>(() => SecuredBroker.StartAsync(("sasl.enabled.mechanisms", "OAUTHBEARER")));
+
+    [Fact]
+    public Task Nodes_log_in_with_unsigned_tokens() =>
+        SecuredNodes.ReplicateAsync("OAUTHBEARER", $"{Module} unsecuredLoginStringClaim_sub=node unsecuredLoginListClaim_scope='|a|b' "
+            + "unsecuredValidatorRequiredScope=b;");
+
+    [Fact]
+    public Task Nodes_log_in_with_tokens_of_the_issuer() => SecuredNodes.ReplicateAsync(
+        "OAUTHBEARER", $"{Module} clientId=node clientSecret=secret;", [.. OfIssuer, ("sasl.oauthbearer.expected.audience", "kafka")]);
+
+    private Task<TestBroker> StartAsync() => SecuredBroker.StartAsync(
+    [
+        .. OfIssuer, ("sasl.enabled.mechanisms", "OAUTHBEARER"),
+        ("listener.name.clients.oauthbearer.sasl.oauthbearer.expected.audience", "kafka"),
+    ]);
+
+    private Func<Task<ISaslClient>> User(string options, params (string, string)[] properties) =>
+        SecuredBroker.User("OAUTHBEARER", [.. OfIssuer, ("sasl.jaas.config", $"{Module} {options};"), .. properties]);
+}

@@ -1,0 +1,84 @@
+using System.Buffers.Text;
+using System.Collections.Specialized;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using System.Web;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Security;
+
+/// <summary>An issuer of tokens on loopback: its key for a GET, a token for who posts the password "secret" or an assertion.</summary>
+internal sealed class TestIssuer : IDisposable
+{
+    private readonly HttpListener _listener = new();
+    private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+    private int _keyId;
+
+    public TestIssuer()
+    {
+        _listener.Prefixes.Add(Address);
+        _listener.Start();
+        _ = Task.Run(ServeAsync);
+    }
+
+    public string Address { get; } = $"http://127.0.0.1:{Ports.Next()}/";
+
+    /// <summary>Signs the assertions that are believed.</summary>
+    public ECDsa ClientKey { get; } = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+
+    /// <summary>The forms for which it has given tokens.</summary>
+    public List<NameValueCollection> Granted { get; } = [];
+
+    /// <summary>So many of the next requests get 503.</summary>
+    public int Outage { get; set; }
+
+    public void ChangeKey()
+    {
+        _key.GenerateKey(ECCurve.NamedCurves.nistP256);
+        _keyId++;
+    }
+
+    public string Token(string subject, string audience = "kafka", string algorithm = "ES256") => JwtToken.Compose(
+        new() { ["alg"] = algorithm, ["kid"] = $"k{_keyId}" },
+        new() { ["sub"] = subject, ["aud"] = audience, ["exp"] = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds() },
+        bytes => _key.SignData(bytes, HashAlgorithmName.SHA256));
+
+    public void Dispose()
+    {
+        _listener.Close();
+        _key.Dispose();
+        ClientKey.Dispose();
+    }
+
+    private async Task ServeAsync()
+    {
+        while (_listener.IsListening)
+        {
+            HttpListenerContext call = await _listener.GetContextAsync();
+            (call.Response.StatusCode, string body) = Outage-- > 0 ? (503, "") : call.Request.HasEntityBody ? Grant(call.Request) : Keys();
+            call.Response.Close(Encoding.UTF8.GetBytes(body), willBlock: true);
+        }
+    }
+
+    private (int, string) Keys()
+    {
+        ECPoint point = _key.ExportParameters(includePrivateParameters: false).Q;
+        (string x, string y) = (Base64Url.EncodeToString(point.X), Base64Url.EncodeToString(point.Y));
+        return (200, $$"""{"keys":[{"kty":"EC","crv":"P-256","kid":"k{{_keyId}}","x":"{{x}}","y":"{{y}}"}]}""");
+    }
+
+    private (int, string) Grant(HttpListenerRequest request)
+    {
+        using StreamReader body = new(request.InputStream);
+        NameValueCollection form = HttpUtility.ParseQueryString(body.ReadToEnd());
+        string basic = Encoding.UTF8.GetString(Convert.FromBase64String(request.Headers["Authorization"]?["Basic ".Length..] ?? ""));
+        JwtToken? assertion = JwtToken.Parse(form["assertion"] ?? form["client_assertion"] ?? "");
+        string? subject = basic.Split(':') is [var id, "secret"] ? id
+            : assertion?.IsSignedBy(ClientKey) == true ? assertion.Texts("sub").Single() : null;
+        if (subject is null) return (401, basic);
+        Granted.Add(form);
+        return (200, $$"""{"access_token":"{{Token(subject)}}"}""");
+    }
+}
