@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker;
@@ -14,9 +13,8 @@ public static class RandomId
         Span<byte> bytes = stackalloc byte[Uuid.SizeBytes];
         while (true)
         {
-            RandomNumberGenerator.Fill(bytes);
-            bytes[6] = (byte)((bytes[6] & 0x0f) | 0x40);
-            bytes[8] = (byte)((bytes[8] & 0x3f) | 0x80);
+            // The kernel's random bytes. RandomNumberGenerator would load OpenSSL: 3.5 MiB on a node that has no other use for it.
+            _ = Guid.NewGuid().TryWriteBytes(bytes, bigEndian: true, out _);
             var id = Uuid.FromBytes(bytes);
             if (!id.IsReserved && !id.ToString().StartsWith('-')) return id;
         }
