@@ -45,6 +45,8 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
 
             HostLog.Listening(logger, string.Join(", ", config.Listeners.Select(Address)), string.Join(", ", config.LogDirectories));
             HostLog.Started(logger, config.NodeId);
+            var notice = new ServiceNotice(environment["NOTIFY_SOCKET"] as string, logger);
+            notice.Ready();
             await Task.WhenAny(signals.First, server.Failure);
             if (server.Failure.IsCompleted)
             {
@@ -52,6 +54,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
             }
 
             HostLog.ShuttingDown(logger, await signals.First);
+            notice.Stopping();
         }
 
         HostLog.Stopped(logger, config.NodeId);

@@ -21,6 +21,9 @@ internal static partial class HostLog
     [LoggerMessage(5, LogLevel.Information, "[KafkaRaftServer nodeId={NodeId}] Kafka Server stopped")]
     public static partial void Stopped(ILogger logger, int nodeId);
 
+    [LoggerMessage(20, LogLevel.Warning, "{State} did not reach NOTIFY_SOCKET={Address}: {Reason}")]
+    public static partial void NoticeFailed(ILogger logger, string state, string address, string reason);
+
     [LoggerMessage(99, LogLevel.Critical, "A failure that nobody foresaw ends the process")]
     public static partial void Crashed(ILogger logger, Exception cause);
 }
