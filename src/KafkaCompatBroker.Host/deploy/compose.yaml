@@ -1,0 +1,51 @@
+# Three nodes, each broker and controller. Clients on this machine: localhost:9092; in other containers: kafka-1:19092.
+name: kafka
+
+x-node: &node
+  image: kafka-compat-broker
+  pull_policy: never
+  read_only: true
+  restart: unless-stopped
+
+x-cluster: &cluster
+  KAFKA_PROCESS_ROLES: broker,controller
+  KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka-1:9093,2@kafka-2:9093,3@kafka-3:9093
+  KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
+  KAFKA_LISTENERS: PLAINTEXT://:19092,HOST://:9092,CONTROLLER://:9093
+  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: PLAINTEXT:PLAINTEXT,HOST:PLAINTEXT,CONTROLLER:PLAINTEXT
+  KAFKA_DEFAULT_REPLICATION_FACTOR: "3"
+  KAFKA_MIN_INSYNC_REPLICAS: "2"
+
+services:
+  kafka-1:
+    <<: *node
+    hostname: kafka-1
+    ports: ["127.0.0.1:9092:9092"]
+    volumes: ["data-1:/var/lib/kafka/data"]
+    environment:
+      <<: *cluster
+      KAFKA_NODE_ID: "1"
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-1:19092,HOST://localhost:9092
+  kafka-2:
+    <<: *node
+    hostname: kafka-2
+    ports: ["127.0.0.1:9192:9092"]
+    volumes: ["data-2:/var/lib/kafka/data"]
+    environment:
+      <<: *cluster
+      KAFKA_NODE_ID: "2"
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-2:19092,HOST://localhost:9192
+  kafka-3:
+    <<: *node
+    hostname: kafka-3
+    ports: ["127.0.0.1:9292:9092"]
+    volumes: ["data-3:/var/lib/kafka/data"]
+    environment:
+      <<: *cluster
+      KAFKA_NODE_ID: "3"
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-3:19092,HOST://localhost:9292
+
+volumes:
+  data-1:
+  data-2:
+  data-3:

@@ -1,0 +1,72 @@
+# Three nodes, each broker and controller, for Kubernetes 1.28 or later. Clients in the cluster: kafka.NAMESPACE.svc:9092.
+apiVersion: v1
+kind: Service
+metadata: { name: kafka }
+spec:
+  clusterIP: None
+  # Nodes become ready by finding each other.
+  publishNotReadyAddresses: true
+  selector: { app: kafka }
+  ports:
+    - { name: clients, port: 9092 }
+    - { name: http, port: 9404 }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: kafka }
+spec:
+  maxUnavailable: 1
+  selector: { matchLabels: { app: kafka } }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: kafka }
+spec:
+  serviceName: kafka
+  replicas: 3
+  # The first start needs a majority. Updates still go node by node.
+  podManagementPolicy: Parallel
+  selector: { matchLabels: { app: kafka } }
+  template:
+    metadata: { labels: { app: kafka } }
+    spec:
+      # Links to services are variables such as KAFKA_UI_PORT, which would be taken for properties.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 360
+      securityContext: { runAsNonRoot: true, fsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: { matchLabels: { app: kafka } }
+      containers:
+        - name: kafka
+          image: kafka-compat-broker
+          imagePullPolicy: IfNotPresent
+          env:
+            - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
+            - { name: KAFKA_NODE_ID, valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } } }
+            - { name: ADDRESS, value: "kafka-$(KAFKA_NODE_ID).kafka.$(NAMESPACE).svc" }
+            - { name: KAFKA_PROCESS_ROLES, value: "broker,controller" }
+            - { name: KAFKA_CONTROLLER_QUORUM_VOTERS, value: "0@kafka-0.kafka:9093,1@kafka-1.kafka:9093,2@kafka-2.kafka:9093" }
+            - { name: KAFKA_CONTROLLER_LISTENER_NAMES, value: CONTROLLER }
+            - { name: KAFKA_LISTENERS, value: "PLAINTEXT://:9092,CONTROLLER://:9093" }
+            - { name: KAFKA_ADVERTISED_LISTENERS, value: "PLAINTEXT://$(ADDRESS):9092,CONTROLLER://$(ADDRESS):9093" }
+            - { name: KAFKA_LOG_DIRS, value: /var/lib/kafka/data/log }
+            - { name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3" }
+            - { name: KAFKA_MIN_INSYNC_REPLICAS, value: "2" }
+          startupProbe: { httpGet: { path: /health/live, port: 9404 }, periodSeconds: 1, failureThreshold: 600 }
+          livenessProbe: { httpGet: { path: /health/live, port: 9404 }, timeoutSeconds: 5 }
+          readinessProbe: { httpGet: { path: /health/ready, port: 9404 }, periodSeconds: 2 }
+          # A node that serves stays until the others can do without it, five minutes at most.
+          lifecycle:
+            preStop:
+              exec:
+                command: [timeout, "300", sh, -c, "cd /etc/kafka/docker; while ./is-ready && ! ./is-ready stoppable; do sleep 1; done"]
+          resources: { requests: { cpu: 100m, memory: 256Mi } }
+          securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/kafka/data }
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
