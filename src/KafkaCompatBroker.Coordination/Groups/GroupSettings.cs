@@ -120,6 +120,9 @@ public sealed record GroupSettings
     /// <summary>Records that may be missing from the state of a task that counts as restored.</summary>
     public long StreamsAcceptableRecoveryLag { get; init; } = 10_000;
 
+    /// <summary>Whether members are asked to describe their topologies (KIP-1331).</summary>
+    public bool StreamsKeepDescriptions { get; init; }
+
     /// <summary>Protocols that the coordinator serves, as in group.coordinator.rebalance.protocols.</summary>
     public IReadOnlyList<string> RebalanceProtocols { get; init; } = ["classic", "consumer", "streams"];
 
@@ -174,6 +177,7 @@ public sealed record GroupSettings
         StreamsTaskOffsetIntervalMs = values.Int("group.streams.task.offset.interval.ms"),
         StreamsMinTaskOffsetIntervalMs = values.Int("group.streams.min.task.offset.interval.ms"),
         StreamsAcceptableRecoveryLag = values.Long("group.streams.acceptable.recovery.lag"),
+        StreamsKeepDescriptions = values.Text("group.streams.topology.description.plugin.class") is not null,
         RebalanceProtocols = values.List("group.coordinator.rebalance.protocols"),
     };
 }

@@ -192,8 +192,15 @@ public sealed class GroupShard : ICoordinatorShard
         StreamsHeartbeat.Run(_streams, step, client, request, reply);
 
     /// <summary>Describes one streams group.</summary>
-    public void StreamsGroupDescribe(ShardStep step, string groupId, Reply<StreamsGroupDescribeResponse.DescribedGroup> reply) =>
-        step.Answer(reply, StreamsGroupDescription.Of(_streams, groupId));
+    public void StreamsGroupDescribe(
+        ShardStep step, string groupId, Reply<StreamsGroupDescribeResponse.DescribedGroup> reply, bool withNodes = false) =>
+        step.Answer(reply, StreamsGroupDescription.Of(_streams, groupId, withNodes));
+
+    /// <summary>Keeps what a member of a streams group says of the nodes of its topology (KIP-1331).</summary>
+    public void DescribeTopology(
+        ShardStep step, StreamsGroupTopologyDescriptionUpdateRequest request, Reply<StreamsGroupTopologyDescriptionUpdateResponse> reply) =>
+        step.Answer(reply, TopologyDescriptions.TryTake(_streams, request) is { } error
+            ? new() { ErrorCode = error.Code, ErrorMessage = error.Message } : new());
 
     /// <summary>
     /// Commits offsets. Topics are those that exist and that the sender may read; each carries its name, and its id from v10 on.

@@ -18,29 +18,13 @@ public sealed class ConsumerGroupDescribeHandler(CoordinatorRuntime<GroupShard> 
     public async ValueTask<ConsumerGroupDescribeResponse> HandleAsync(
         RequestContext context, ConsumerGroupDescribeRequest request, CancellationToken token)
     {
-        if (!ConsumerGroupProtocol.IsOn(cluster))
-            return new() { Groups = [.. request.GroupIds.Select(static groupId => Refuse(groupId, ErrorCode.UnsupportedVersion))] };
-
         GroupClient client = context.Client();
-        DescribedGroup[] invalid =
-            [.. request.GroupIds.Where(static groupId => groupId.Length == 0)
-                .Select(static groupId => Refuse(groupId, ErrorCode.InvalidGroupId))];
-        DescribedGroup[] described = await groups.AskEachAsync<string, DescribedGroup>(
-            request.GroupIds.Where(static groupId => groupId.Length > 0),
-            static groupId => groupId,
-            (shard, step, groupId, reply) => shard.ConsumerGroupDescribe(step, client, groupId, reply),
-            Refuse);
-        if (request.IncludeAuthorizedOperations)
-        {
-            foreach (DescribedGroup group in described)
-            {
-                group.AuthorizedOperations = group.ErrorCode == ErrorCode.None
-                    ? AuthorizedOperations.EveryGroupOperation : AuthorizedOperations.Omitted;
-            }
-        }
-
-        return new() { Groups = [.. invalid, .. described] };
+        DescribedGroup[] described = await groups.DescribeAsync<DescribedGroup>(
+            request.GroupIds, ConsumerGroupProtocol.IsOn(cluster),
+            (shard, step, id, reply) => shard.ConsumerGroupDescribe(step, client, id, reply),
+            static (id, error) => new() { GroupId = id, ErrorCode = error });
+        foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
+            group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;
+        return new() { Groups = described };
     }
-
-    private static DescribedGroup Refuse(string groupId, ErrorCode error) => new() { GroupId = groupId, ErrorCode = error };
 }

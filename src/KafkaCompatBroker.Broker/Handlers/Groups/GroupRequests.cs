@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
@@ -28,7 +29,7 @@ internal static class GroupRequests
         IEnumerable<TAsked> asked,
         Func<TAsked, string> groupId,
         Action<GroupShard, ShardStep, TAsked, Reply<TAnswer>> command,
-        Func<TAsked, Protocol.Messages.ErrorCode, TAnswer> refuse)
+        Func<TAsked, ErrorCode, TAnswer> refuse)
         where TAnswer : class
     {
         return Task.WhenAll(asked.Select(AskAsync));
@@ -40,6 +41,21 @@ internal static class GroupRequests
             return answer.Response ?? refuse(item, answer.Error);
         }
     }
+
+    /// <summary>Describes groups of one of the protocols with heartbeats; groups without a name come first, as in Kafka.</summary>
+    /// <param name="groups">The coordinator.</param>
+    /// <param name="groupIds">The groups.</param>
+    /// <param name="isOn">Whether the protocol is served; UNSUPPORTED_VERSION for every group otherwise.</param>
+    /// <param name="describe">Asks one shard for one group.</param>
+    /// <param name="refuse">The answer when no shard is asked.</param>
+    public static async Task<TGroup[]> DescribeAsync<TGroup>(
+        this CoordinatorRuntime<GroupShard> groups, string[] groupIds, bool isOn,
+        Action<GroupShard, ShardStep, string, Reply<TGroup>> describe, Func<string, ErrorCode, TGroup> refuse)
+        where TGroup : class => !isOn ? [.. groupIds.Select(id => refuse(id, ErrorCode.UnsupportedVersion))] :
+        [
+            .. groupIds.Where(static id => id.Length == 0).Select(id => refuse(id, ErrorCode.InvalidGroupId)),
+            .. await groups.AskEachAsync(groupIds.Where(static id => id.Length > 0), static id => id, describe, refuse),
+        ];
 
     // A method of its own: without an authorizer nothing is captured.
     private static Func<string, bool> RightsOf(RequestContext context) =>

@@ -18,30 +18,12 @@ public sealed class ShareGroupDescribeHandler(CoordinatorRuntime<GroupShard> gro
     public async ValueTask<ShareGroupDescribeResponse> HandleAsync(
         RequestContext context, ShareGroupDescribeRequest request, CancellationToken token)
     {
-        if (!ShareGroupProtocol.IsOn(cluster))
-            return new() { Groups = [.. request.GroupIds.Select(static groupId => Refuse(groupId, ErrorCode.UnsupportedVersion))] };
-
-        DescribedGroup[] described = await groups.AskEachAsync<string, DescribedGroup>(
-            request.GroupIds.Where(static groupId => groupId.Length > 0),
-            static groupId => groupId,
-            static (shard, step, groupId, reply) => shard.ShareGroupDescribe(step, groupId, reply),
-            Refuse);
-        if (request.IncludeAuthorizedOperations)
-        {
-            foreach (DescribedGroup group in described)
-            {
-                group.AuthorizedOperations = group.ErrorCode == ErrorCode.None
-                    ? AuthorizedOperations.EveryGroupOperation : AuthorizedOperations.Omitted;
-            }
-        }
-
-        return new()
-        {
-            Groups =
-                [.. request.GroupIds.Where(static groupId => groupId.Length == 0)
-                    .Select(static groupId => Refuse(groupId, ErrorCode.InvalidGroupId)), .. described],
-        };
+        DescribedGroup[] described = await groups.DescribeAsync<DescribedGroup>(
+            request.GroupIds, ShareGroupProtocol.IsOn(cluster),
+            static (shard, step, id, reply) => shard.ShareGroupDescribe(step, id, reply),
+            static (id, error) => new() { GroupId = id, ErrorCode = error });
+        foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
+            group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;
+        return new() { Groups = described };
     }
-
-    private static DescribedGroup Refuse(string groupId, ErrorCode error) => new() { GroupId = groupId, ErrorCode = error };
 }

@@ -16,33 +16,15 @@ namespace KafkaCompatBroker.Broker.Handlers.Streams;
 public sealed class StreamsGroupDescribeHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>
 {
-    /// <summary>Nobody has described the topology.</summary>
-    private const sbyte NotStored = 1;
-
     public async ValueTask<StreamsGroupDescribeResponse> HandleAsync(
         RequestContext context, StreamsGroupDescribeRequest request, CancellationToken token)
     {
-        if (!StreamsGroupProtocol.IsOn(cluster))
-            return new() { Groups = [.. request.GroupIds.Select(static groupId => Refuse(groupId, ErrorCode.UnsupportedVersion))] };
-
-        DescribedGroup[] described = await groups.AskEachAsync<string, DescribedGroup>(
-            request.GroupIds.Where(static groupId => groupId.Length > 0),
-            static groupId => groupId,
-            static (shard, step, groupId, reply) => shard.StreamsGroupDescribe(step, groupId, reply),
-            Refuse);
-        foreach (DescribedGroup group in described.Where(static group => group.ErrorCode == ErrorCode.None))
-        {
-            if (request.IncludeAuthorizedOperations) group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;
-            if (request.IncludeTopologyDescription) group.TopologyDescriptionStatus = NotStored;
-        }
-
-        return new()
-        {
-            Groups =
-                [.. request.GroupIds.Where(static groupId => groupId.Length == 0)
-                    .Select(static groupId => Refuse(groupId, ErrorCode.InvalidGroupId)), .. described],
-        };
+        DescribedGroup[] described = await groups.DescribeAsync<DescribedGroup>(
+            request.GroupIds, StreamsGroupProtocol.IsOn(cluster),
+            (shard, step, id, reply) => shard.StreamsGroupDescribe(step, id, reply, request.IncludeTopologyDescription),
+            static (id, error) => new() { GroupId = id, ErrorCode = error });
+        foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
+            group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;
+        return new() { Groups = described };
     }
-
-    private static DescribedGroup Refuse(string groupId, ErrorCode error) => new() { GroupId = groupId, ErrorCode = error };
 }

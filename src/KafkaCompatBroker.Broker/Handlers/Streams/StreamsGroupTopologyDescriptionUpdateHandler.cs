@@ -1,22 +1,33 @@
+using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Streams;
 
 /// <summary>
-/// StreamsGroupTopologyDescriptionUpdate (93), v0 (KIP-1331): a member describes its topology to a plugin of the broker
-/// (group.streams.topology.description.plugin.class). UNSUPPORTED_VERSION where there is none, and while the protocol is off.
+/// StreamsGroupTopologyDescriptionUpdate (93), v0 (KIP-1331): a member describes its topology for operators to see.
+/// UNSUPPORTED_VERSION without group.streams.topology.description.plugin.class, and while the protocol is off.
 /// </summary>
-public sealed class StreamsGroupTopologyDescriptionUpdateHandler(ClusterView cluster)
+public sealed class StreamsGroupTopologyDescriptionUpdateHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<StreamsGroupTopologyDescriptionUpdateRequest, StreamsGroupTopologyDescriptionUpdateResponse>
 {
-    public ValueTask<StreamsGroupTopologyDescriptionUpdateResponse> HandleAsync(
-        RequestContext context, StreamsGroupTopologyDescriptionUpdateRequest request, CancellationToken token) =>
-        ValueTask.FromResult(new StreamsGroupTopologyDescriptionUpdateResponse
+    public async ValueTask<StreamsGroupTopologyDescriptionUpdateResponse> HandleAsync(
+        RequestContext context, StreamsGroupTopologyDescriptionUpdateRequest request, CancellationToken token)
+    {
+        if (!StreamsGroupProtocol.IsOn(cluster)) return new() { ErrorCode = ErrorCode.UnsupportedVersion };
+        if (cluster.BrokerValues().Text("group.streams.topology.description.plugin.class") is null)
         {
-            ErrorCode = ErrorCode.UnsupportedVersion,
-            ErrorMessage = StreamsGroupProtocol.IsOn(cluster)
-                ? "The broker has no streams group topology description plugin configured." : null,
-        });
+            return new()
+            {
+                ErrorCode = ErrorCode.UnsupportedVersion,
+                ErrorMessage = "The broker has no streams group topology description plugin configured.",
+            };
+        }
+
+        var answer = await groups.AskAsync<StreamsGroupTopologyDescriptionUpdateResponse>(
+            request.GroupId, (shard, step, reply) => shard.DescribeTopology(step, request, reply));
+        return answer.Response ?? new() { ErrorCode = answer.Error };
+    }
 }

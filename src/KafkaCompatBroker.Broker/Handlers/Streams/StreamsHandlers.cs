@@ -13,5 +13,5 @@ public sealed class StreamsHandlers(CoordinatorRuntime<GroupShard> groups, Clust
     public HandlerTable AddToBroker(HandlerTable table) => table
         .Add(new StreamsGroupHeartbeatHandler(groups, cluster, creation))
         .Add(new StreamsGroupDescribeHandler(groups, cluster))
-        .Add(new StreamsGroupTopologyDescriptionUpdateHandler(cluster));
+        .Add(new StreamsGroupTopologyDescriptionUpdateHandler(groups, cluster));
 }

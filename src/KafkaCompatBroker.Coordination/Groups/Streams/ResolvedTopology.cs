@@ -12,8 +12,8 @@ internal sealed record ResolvedTopology(
 {
     public bool IsReady => Problem is null;
 
-    public static ResolvedTopology Failed(StreamsStatus status, string detail) =>
-        new(new Dictionary<string, ResolvedSubtopology>(), [], new TopologyProblem(status, detail));
+    public static ResolvedTopology Failed(StreamsStatus status, string detail, bool isForGood = false) =>
+        new(new Dictionary<string, ResolvedSubtopology>(), [], new TopologyProblem(status, detail, isForGood));
 }
 
 /// <summary>A subtopology in a cluster.</summary>
@@ -22,5 +22,5 @@ internal sealed record ResolvedTopology(
 /// <param name="InternalPartitions">Partition counts of the topics that are made for it.</param>
 internal sealed record ResolvedSubtopology(int TaskCount, bool IsStateful, IReadOnlyDictionary<string, int> InternalPartitions);
 
-/// <summary>Why an application cannot run.</summary>
-internal sealed record TopologyProblem(StreamsStatus Status, string Detail);
+/// <summary>Why an application cannot run: for good, or until topics change.</summary>
+internal sealed record TopologyProblem(StreamsStatus Status, string Detail, bool IsForGood = false);

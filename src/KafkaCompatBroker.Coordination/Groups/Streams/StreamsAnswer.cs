@@ -13,15 +13,16 @@ internal static class StreamsAnswer
     /// <param name="update">What the heartbeat came to.</param>
     /// <param name="client">Who sent it.</param>
     /// <param name="request">The heartbeat.</param>
-    /// <param name="hasAllSaid">True for a request with everything in it: its sender may not have got the last answer.</param>
+    /// <param name="owned">The tasks that it names.</param>
+    /// <param name="nowMs">The time in milliseconds.</param>
     public static StreamsHeartbeatAnswer Of(
-        StreamsUpdate update, GroupClient client, StreamsGroupHeartbeatRequest request, bool hasAllSaid)
+        StreamsUpdate update, GroupClient client, StreamsGroupHeartbeatRequest request, StreamsTasks? owned, long nowMs)
     {
         (StreamsGroups context, StreamsGroup group, StreamsMember after) = (update.Context, update.Group, update.After);
         bool hasNewTasks = after.Assigned != update.Before.Assigned;
         if (after.Endpoint != update.Before.Endpoint || (hasNewTasks && after.Endpoint is not null)) group.Talk.EndpointsEpoch++;
         bool knowsRecovery = client.ApiVersion >= FirstVersionWithRecovery;
-        bool tellsTasks = request.MemberEpoch == 0 || hasNewTasks || hasAllSaid;
+        bool tellsTasks = request.MemberEpoch == 0 || hasNewTasks || group.Talk.Reminds(after, owned, nowMs);
         if (update.Resolved.Problem is { } problem) update.Statuses.Add(problem.Status.With(problem.Detail));
         if (group.Talk.ShutdownRequester is { } requester)
         {
@@ -32,8 +33,8 @@ internal static class StreamsAnswer
         if (knowsRecovery && MissingTags(context, group.GroupId, after) is { Length: > 0 } missing)
         {
             update.Statuses.Add(StreamsStatus.MissingClientTags.With(
-                $"Missing required client tags for rack-aware standby assignment: {missing}. Configure them via 'client.tag.<tagKey>' in "
-                + "your Streams config."));
+                $"Missing required client tags for rack-aware standby assignment: [{missing}]. Configure them via 'client.tag.<tagKey>' "
+                + "in your Streams config."));
         }
 
         return new StreamsHeartbeatAnswer(
@@ -48,9 +49,11 @@ internal static class StreamsAnswer
                 ActiveTasks = tellsTasks ? Tasks(after.Assigned.Active) : null,
                 StandbyTasks = tellsTasks ? Tasks(after.Assigned.Standby) : null,
                 WarmupTasks = tellsTasks ? Tasks(after.Assigned.Warmup) : null,
+                TopologyDescriptionRequired = knowsRecovery && context.Table.Settings.StreamsKeepDescriptions
+                    && after.TopologyEpoch == update.Topology.Epoch && TopologyDescriptions.Asks(group, nowMs),
                 EndpointInformationEpoch = context.Find(group.GroupId) is null ? 0 : group.Talk.EndpointsEpoch,
                 PartitionsByUserEndpoint = request.EndpointInformationEpoch == group.Talk.EndpointsEpoch
-                    ? null : Endpoints(group, after, context.Table.Image),
+                    ? null : Endpoints(update),
             },
             update.Resolved.Missing);
     }
@@ -63,19 +66,20 @@ internal static class StreamsAnswer
         SubtopologyId = part.Subtopology, Partitions = [.. part.Tasks.Select(static task => task.Partition)],
     })];
 
-    private static EndpointToPartitions[] Endpoints(StreamsGroup group, StreamsMember after, MetadataImage image) =>
-        [.. group.Members.Values.Where(member => member.MemberId != after.MemberId).Append(after)
-            .Where(static member => member.Endpoint is not null).Select(member => new EndpointToPartitions
+    private static EndpointToPartitions[] Endpoints(StreamsUpdate update) =>
+        [.. update.Members.Where(static member => member.Endpoint is not null)
+            .Select(member => new EndpointToPartitions
             {
                 UserEndpoint = new() { Host = member.Endpoint!.Value.Host, Port = member.Endpoint.Value.Port },
-                ActivePartitions = Partitions(group, member.Assigned.Active, image),
-                StandbyPartitions = Partitions(group, member.Assigned.Standby.And(member.Assigned.Warmup.All), image),
+                ActivePartitions = Partitions(update.Topology, member.Assigned.Active, update.Context.Table.Image),
+                StandbyPartitions =
+                    Partitions(update.Topology, member.Assigned.Standby.And(member.Assigned.Warmup.All), update.Context.Table.Image),
             })];
 
     /// <summary>The partitions that tasks read; a topic may have fewer than there are tasks.</summary>
-    private static TopicPartition[] Partitions(StreamsGroup group, TaskSet tasks, MetadataImage image) =>
+    private static TopicPartition[] Partitions(StreamsGroupTopologyValue topology, TaskSet tasks, MetadataImage image) =>
         [.. tasks.BySubtopology().SelectMany(part =>
-            (Array.Find(group.Topology?.Subtopologies ?? [], known => known.SubtopologyId == part.Subtopology)?.Sources() ?? [])
+            (Array.Find(topology.Subtopologies, known => known.SubtopologyId == part.Subtopology)?.Sources() ?? [])
                 .Select(topic => new TopicPartition
                 {
                     Topic = topic,

@@ -62,6 +62,9 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
     /// <summary>What members say to each other; not in the log.</summary>
     public StreamsTalk Talk { get; } = new();
 
+    /// <summary>What the topology came to for the last heartbeat; null before there was one.</summary>
+    public ResolvedTopology? LastResolved => _resolved?.Resolved;
+
     public StreamsMember? Member(string memberId) => _members.GetValueOrDefault(memberId);
 
     public StreamsMember? StaticMember(string? instanceId) =>

@@ -7,8 +7,12 @@ namespace KafkaCompatBroker.Coordination.Groups.Streams;
 /// <summary>What StreamsGroupDescribe shows.</summary>
 internal static class StreamsGroupDescription
 {
+    private const sbyte NotAskedFor = 0;
+    private const sbyte NotStored = 1;
+    private const sbyte Available = 3;
+
     /// <returns>GROUP_ID_NOT_FOUND when there is no group of that name, or one of another kind.</returns>
-    public static DescribedGroup Of(StreamsGroups context, string groupId)
+    public static DescribedGroup Of(StreamsGroups context, string groupId, bool withNodes)
     {
         if (context.Find(groupId) is not { } group)
         {
@@ -23,12 +27,14 @@ internal static class StreamsGroupDescription
             GroupEpoch = group.Metadata.Epoch,
             AssignmentEpoch = group.TargetEpoch,
             AssignorName = context.Assignor.Name,
-            Topology = group.Topology is { } topology ? Of(topology, group.Resolve(topology)) : null,
+            Topology = group.Topology is { } topology ? Of(topology, group.LastResolved) : null,
+            TopologyDescription = withNodes ? group.Talk.Description : null,
+            TopologyDescriptionStatus = !withNodes ? NotAskedFor : group.Talk.Description is null ? NotStored : Available,
             Members = [.. group.Members.Values.Select(member => Of(group, member))],
         };
     }
 
-    private static TopologyData Of(StreamsGroupTopologyValue topology, ResolvedTopology resolved) => new()
+    private static TopologyData Of(StreamsGroupTopologyValue topology, ResolvedTopology? resolved) => new()
     {
         Epoch = topology.Epoch,
         Subtopologies = [.. topology.Subtopologies.OrderBy(static part => part.SubtopologyId, StringComparer.Ordinal)
@@ -37,8 +43,8 @@ internal static class StreamsGroupDescription
                 SubtopologyId = part.SubtopologyId,
                 SourceTopics = [.. part.SourceTopics.Order(StringComparer.Ordinal)],
                 RepartitionSinkTopics = [.. part.RepartitionSinkTopics.Order(StringComparer.Ordinal)],
-                StateChangelogTopics = Of(part.StateChangelogTopics, resolved.Parts.GetValueOrDefault(part.SubtopologyId)),
-                RepartitionSourceTopics = Of(part.RepartitionSourceTopics, resolved.Parts.GetValueOrDefault(part.SubtopologyId)),
+                StateChangelogTopics = Of(part.StateChangelogTopics, resolved?.Parts.GetValueOrDefault(part.SubtopologyId)),
+                RepartitionSourceTopics = Of(part.RepartitionSourceTopics, resolved?.Parts.GetValueOrDefault(part.SubtopologyId)),
             })],
     };
 

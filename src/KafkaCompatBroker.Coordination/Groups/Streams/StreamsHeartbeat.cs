@@ -53,7 +53,7 @@ internal static class StreamsHeartbeat
         context.RenewSession(step, group.GroupId, update.After.MemberId);
         foreach (CoordinatorRecord record in records) step.Write(record);
         if (request.ShutdownApplication) group.Talk.ShutdownRequester = update.After.MemberId;
-        answer = StreamsAnswer.Of(update, client, request, hasAllSaid: owned is not null && request.RebalanceTimeoutMs != -1);
+        answer = StreamsAnswer.Of(update, client, request, owned, step.NowMs);
         return null;
     }
 

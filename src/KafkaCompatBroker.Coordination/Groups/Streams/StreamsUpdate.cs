@@ -30,6 +30,14 @@ internal sealed class StreamsUpdate(
     /// <summary>The member as it will be.</summary>
     public StreamsMember After { get; private set; } = after;
 
+    /// <summary>All members as they will be: a static member stands in the place of the one before it.</summary>
+    public IEnumerable<StreamsMember> Members => group.Members.Values
+        .Where(member => member.MemberId != After.MemberId && (member.InstanceId is null || member.InstanceId != After.InstanceId))
+        .Append(After);
+
+    /// <summary>The group's topology, from <see cref="TryTakeTopology"/> on.</summary>
+    public StreamsGroupTopologyValue Topology => _topology!;
+
     /// <summary>What the topology comes to in the cluster of now.</summary>
     public ResolvedTopology Resolved { get; private set; } = null!;
 
@@ -43,7 +51,7 @@ internal sealed class StreamsUpdate(
     }
 
     /// <summary>The first member of a group brings its topology; the others must have the same one, or an older one.</summary>
-    /// <returns>INVALID_REQUEST for another topology; null otherwise.</returns>
+    /// <returns>INVALID_REQUEST for another topology, STREAMS_INVALID_TOPOLOGY for one that can never run; null otherwise.</returns>
     public GroupError? TryTakeTopology(StreamsGroupHeartbeatRequest.TopologyData? given)
     {
         if (_topology is null)
@@ -59,6 +67,7 @@ internal sealed class StreamsUpdate(
         }
 
         Resolved = group.Resolve(_topology);
+        if (Resolved.Problem is { IsForGood: true } problem) return new GroupError(ErrorCode.StreamsInvalidTopology, problem.Detail);
         if (After.TopologyEpoch < _topology.Epoch)
         {
             Statuses.Add(StreamsStatus.StaleTopology.With(
@@ -71,10 +80,13 @@ internal sealed class StreamsUpdate(
     /// <summary>Begins a new epoch when something changed on which assignments depend.</summary>
     public void UpdateEpoch()
     {
-        long hash = context.Hashes.OfGroup(_topology!.RequiredTopics(), context.Table.Image);
-        int validatedEpoch = Resolved.IsReady ? _topology!.Epoch : -1;
+        long hash = context.Hashes.OfGroup(Topology.RequiredTopics(), context.Table.Image);
+        int validatedEpoch = Resolved.IsReady ? Topology.Epoch : -1;
         AssignmentConfigs configs = context.ConfigsOf(group.GroupId);
-        if (!before.IsNew && After.SameWishesAs(before) && hash == group.Metadata.MetadataHash
+
+        // A static member that comes back from elsewhere is to disturb nobody.
+        bool isSame = After.InstanceId is null ? After.SameMetadataAs(before) : After.SameWishesAs(before);
+        if (!before.IsNew && isSame && hash == group.Metadata.MetadataHash
             && validatedEpoch == group.Metadata.ValidatedTopologyEpoch && configs.AreSameAs(group.Metadata.LastAssignmentConfigs))
         {
             return;
@@ -118,10 +130,7 @@ internal sealed class StreamsUpdate(
             return (group.TargetEpoch, group.TargetOf(After));
         }
 
-        string? replacedId = group.StaticMember(After.InstanceId)?.MemberId;
-        StreamsMember[] members =
-            [.. group.Members.Values.Where(member => member.MemberId != After.MemberId && member.MemberId != replacedId), After];
-        return (_epoch, StreamsTarget.Compute(context, step, group, members, Resolved, _epoch, records)[After.MemberId]);
+        return (_epoch, StreamsTarget.Compute(context, step, group, [.. Members], Resolved, _epoch, records)[After.MemberId]);
     }
 
     /// <summary>Brings the member nearer to the target, and watches that it gives up what it must.</summary>

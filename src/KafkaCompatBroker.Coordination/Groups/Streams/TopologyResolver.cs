@@ -39,12 +39,14 @@ internal sealed class TopologyResolver
             .Where(name => _image.Topic(name) is null).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
         if (missing.Length > 0)
             return ResolvedTopology.Failed(StreamsStatus.MissingSourceTopics, $"Source topics {Summary(missing)} are missing.");
-        if ((CountRepartitionTopics() ?? EqualizeJoined()) is { } problem) return Unequal(problem);
-
+        if ((CountRepartitionTopics() ?? CheckParts()) is { } fault)
+            return ResolvedTopology.Failed(StreamsStatus.IncorrectlyPartitionedTopics, fault, isForGood: true);
+        if (EqualizeJoined() is { } problem) return Unequal(problem);
         foreach (Subtopology part in _topology.Subtopologies)
         {
-            foreach (TopicInfo topic in part.StateChangelogTopics.Where(topic => !part.Sources().Contains(topic.Name)))
-                _counts[topic.Name] = TaskCount(part);
+            int tasks = TaskCount(part);
+            foreach (string changelog in part.StateChangelogTopics.Select(static topic => topic.Name).Except(part.Sources()))
+                _counts[changelog] = Math.Max(tasks, _counts.GetValueOrDefault(changelog));
         }
 
         foreach ((string name, int count) in _counts.OrderBy(static topic => topic.Key, StringComparer.Ordinal))
@@ -63,7 +65,7 @@ internal sealed class TopologyResolver
     }
 
     private ResolvedTopology Resolved(TopicInfo[] missing) => new(
-        _topology.Subtopologies.DistinctBy(static part => part.SubtopologyId).ToDictionary(
+        _topology.Subtopologies.ToDictionary(
             static part => part.SubtopologyId,
             part => new ResolvedSubtopology(
                 TaskCount(part), part.StateChangelogTopics.Length > 0,
@@ -102,34 +104,43 @@ internal sealed class TopologyResolver
             else open.Add(topic.Name);
         }
 
-        ILookup<string, Subtopology> writers = _topology.Subtopologies
-            .SelectMany(static part => part.RepartitionSinkTopics.Select(topic => (topic, part)))
-            .ToLookup(static sink => sink.topic, static sink => sink.part, StringComparer.Ordinal);
-        if (open.Any(topic => !writers.Contains(topic)))
+        if (!open.IsSubsetOf(_topology.Subtopologies.SelectMany(static part => part.RepartitionSinkTopics)))
         {
             return "Failed to compute number of partitions for all repartition topics, because a repartition source topic is never used "
                 + "as a sink topic.";
         }
 
-        while (open.Count > 0)
-        {
-            // The widest topic is known for sure only when all are; in a loop what is known must do.
-            string[] counted = [.. open.Where(topic => !Sources(topic).Any(open.Contains))];
-            if (counted.Length == 0) counted = [.. open.Where(topic => !Sources(topic).All(open.Contains))];
-            if (counted.Length == 0)
-            {
-                return "Failed to compute number of partitions for all repartition topics. There may be loops in the topology that "
-                    + "cannot be resolved.";
-            }
+        ILookup<string, Subtopology> readers = _topology.Subtopologies
+            .SelectMany(static part => part.Sources(), static (part, topic) => (topic, part))
+            .ToLookup(static read => read.topic, static read => read.part, StringComparer.Ordinal);
+        HashSet<Subtopology> seen = new(ReferenceEqualityComparer.Instance);
 
-            foreach (string topic in counted)
-                _counts[topic] = Sources(topic).Where(source => !open.Contains(source)).Max(CountOf) ?? 0;
-            open.ExceptWith(counted);
+        // The widest topic lies on top: the first number that reaches a repartition topic is its greatest.
+        Stack<string> counted = new(readers.Select(static read => read.Key).Where(topic => !open.Contains(topic)).OrderBy(CountOf));
+        while (counted.TryPop(out string? source))
+        {
+            foreach (string sink in readers[source].Where(seen.Add).SelectMany(part => part.RepartitionSinkTopics).Where(open.Remove))
+            {
+                _counts[sink] = CountOf(source) ?? 0;
+                counted.Push(sink);
+            }
+        }
+
+        return open.Count == 0 ? null
+            : "Failed to compute number of partitions for all repartition topics. There may be loops in the topology that cannot be "
+                + "resolved.";
+    }
+
+    private string? CheckParts()
+    {
+        HashSet<string> ids = [];
+        foreach (Subtopology part in _topology.Subtopologies)
+        {
+            if (!part.Sources().Any()) return $"No source topics found for subtopology {part.SubtopologyId}";
+            if (!ids.Add(part.SubtopologyId)) return $"There are two subtopologies {part.SubtopologyId}.";
         }
 
         return null;
-
-        IEnumerable<string> Sources(string topic) => writers[topic].SelectMany(static part => part.Sources());
     }
 
     /// <summary>Topics that are joined must have equally many partitions; those without a wish of their own follow the others.</summary>

@@ -1,0 +1,72 @@
+using KafkaCompatBroker.Coordination.Groups.Consumer;
+using KafkaCompatBroker.Protocol.Messages;
+using static KafkaCompatBroker.Protocol.Messages.StreamsGroupTopologyDescriptionUpdateRequest;
+
+namespace KafkaCompatBroker.Coordination.Groups.Streams;
+
+/// <summary>
+/// The sources, processors and sinks of topologies, for operators to see (KIP-1331). Kept in memory, as by the plugin that comes with
+/// Kafka; a new coordinator asks the members again.
+/// </summary>
+internal static class TopologyDescriptions
+{
+    private const sbyte Source = 1;
+    private const sbyte Processor = 2;
+    private const sbyte Sink = 3;
+    private const int AskAgainMs = 30_000;
+
+    // Tens of thousands of nodes; every group may have one.
+    private const int BytesMax = 4 * 1024 * 1024;
+
+    /// <summary>Whether the member that is answered now is to describe the topology: the first one, and later one at a time.</summary>
+    public static bool Asks(StreamsGroup group, long nowMs)
+    {
+        StreamsTalk talk = group.Talk;
+        bool asks = talk.Description is null && (group.IsEmpty || nowMs >= talk.AsksForDescriptionAtMs);
+        if (asks || talk.AsksForDescriptionAtMs is null) talk.AsksForDescriptionAtMs = nowMs + AskAgainMs;
+        return asks;
+    }
+
+    /// <returns>INVALID_REQUEST, GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID; null when it is kept.</returns>
+    public static GroupError? TryTake(StreamsGroups context, StreamsGroupTopologyDescriptionUpdateRequest request)
+    {
+        if (string.IsNullOrWhiteSpace(request.MemberId)) return Invalid("MemberId can't be empty.");
+        if (string.IsNullOrWhiteSpace(request.GroupId)) return Invalid("GroupId can't be empty.");
+        if (context.Find(request.GroupId) is not { } group) return GroupError.NotFound(context.Table, request.GroupId, StreamsGroup.Type);
+        if (group.Member(request.MemberId) is null) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
+        if (group.Topology?.Epoch is var epoch && epoch != request.TopologyEpoch)
+            return Invalid($"Topology epoch {request.TopologyEpoch} does not match the group's current topology epoch {epoch}.");
+        if (request.Size(0) > BytesMax) return Invalid($"A topology description may have {BytesMax} bytes.");
+
+        TopologyDescriptionData given = request.TopologyDescription;
+        foreach (TopologyDescriptionNode node in given.Subtopologies.SelectMany(static part => part.Nodes))
+            if (node.NodeType is < Source or > Sink) return Invalid($"Unknown topology node type: {node.NodeType}");
+        if (Array.Exists(given.GlobalStores, static store => store.Source.NodeType != Source || store.Processor.NodeType != Processor))
+            return Invalid("Global store must be composed of a source and a processor node.");
+
+        group.Talk.Description = new()
+        {
+            Subtopologies = [.. given.Subtopologies.Select(static part => new StreamsGroupDescribeResponse.TopologyDescriptionSubtopology
+            {
+                SubtopologyId = part.SubtopologyId, Nodes = [.. part.Nodes.Select(Of)],
+            })],
+            GlobalStores = [.. given.GlobalStores.Select(static store => new StreamsGroupDescribeResponse.TopologyDescriptionGlobalStore
+            {
+                Source = Of(store.Source), Processor = Of(store.Processor),
+            })],
+        };
+        return null;
+    }
+
+    private static StreamsGroupDescribeResponse.TopologyDescriptionNode Of(TopologyDescriptionNode node) => new()
+    {
+        Name = node.Name,
+        NodeType = node.NodeType,
+        SourceTopics = node.SourceTopics,
+        SinkTopic = node.SinkTopic,
+        Stores = node.Stores,
+        Successors = node.Successors,
+    };
+
+    private static GroupError Invalid(string message) => new(ErrorCode.InvalidRequest, message);
+}
