@@ -237,6 +237,9 @@ internal static partial class BrokerLog
     [LoggerMessage(217, LogLevel.Error, "Error processing append operation on partition {Partition}: {Error} {Reason}")]
     public static partial void AppendFailed(ILogger logger, TopicPartition partition, ErrorCode error, string reason);
 
+    [LoggerMessage(250, LogLevel.Error, "Records that share group {GroupId} gave up are not in its dead-letter topic {Topic}: {Reason}")]
+    public static partial void DeadLettersLost(ILogger logger, string groupId, string topic, string reason);
+
     [LoggerMessage(220, LogLevel.Information, "{Partition} moved from {From} to {To}")]
     public static partial void ReplicaMoved(ILogger logger, TopicPartition partition, string from, string to);
 

@@ -163,8 +163,7 @@ public sealed class BrokerServer : IAsyncDisposable
         administration.Creation.Logger = _logger;
         administration.AddToBroker(brokers);
         if (shell is not null) administration.AddToController(controllers, new LocalController(shell));
-        PartitionHost? host = _config.IsBroker ? AddData(directories, cluster, timers, controller, brokers) : null;
-        if (_groups is not null) new StreamsHandlers(_groups, cluster, administration.Creation).AddToBroker(brokers);
+        PartitionHost? host = _config.IsBroker ? AddData(directories, cluster, timers, controller, brokers, administration.Creation) : null;
         if (shell is not null) _observation.Watch(shell, cluster, publisher);
         _observation.Watch(
             new QuorumMetrics(metadataLog, transport.Traffic, _config.IsController, _time), new DirectoryMetrics(directories.Logs),
@@ -243,7 +242,8 @@ public sealed class BrokerServer : IAsyncDisposable
     }
 
     private PartitionHost AddData(
-        NodeDirectories directories, ClusterView cluster, TimerQueue timers, ActiveController controller, HandlerTable brokers)
+        NodeDirectories directories, ClusterView cluster, TimerQueue timers, ActiveController controller, HandlerTable brokers,
+        TopicCreation creation)
     {
         BrokerLifecycle lifecycle = new(controller, cluster, _time, _logger)
         {
@@ -280,10 +280,11 @@ public sealed class BrokerServer : IAsyncDisposable
         GroupCoordinator groups = new(cluster);
         _groups = groups.CreateRuntime(host, timers, _time, _loggers.CreateLogger<GroupCoordinator>());
         CoordinatorSite site = new(cluster, host, timers, _time, _logger);
-        _shares = new ShareServices(site, peers);
-        ShareStateInitializer initializer = new(_shares.States, _groups, _time);
+        _shares = new ShareServices(site, peers, creation);
+        ShareStateInitializer initializer = new(_shares.States, _groups);
         groups.InitializeShareState = (partition, asked) => _ = initializer.RunAsync(partition, asked);
         new ShareHandlers(_shares, _groups, cluster, host).AddToBroker(brokers);
+        new StreamsHandlers(_groups, cluster, creation).AddToBroker(brokers);
         new GroupHandlers(_groups, cluster, _shares.States).AddToBroker(brokers);
         _transactions = new TransactionServices(site, producerIds, peers, _groups.WriteMarkerAsync);
         new TransactionHandlers(_transactions, _groups, host, cluster).AddToBroker(brokers);

@@ -46,7 +46,8 @@ public static class GroupConfigRules
             if (broker.Int(standard) > broker.Int(most)) return $"{standard} must be less than or equal to {most}";
         }
 
-        return null;
+        int assignors = broker.List("group.share.assignors").Count;
+        return assignors == 1 ? null : $"group.share.assignors must contain exactly one assignor, but found {assignors}";
     }
 
     /// <summary>Checks the properties that a group would have.</summary>
@@ -82,6 +83,20 @@ public static class GroupConfigRules
         int taskOffsetMs = broker.Int("group.streams.min.task.offset.interval.ms");
         return configs.ContainsKey(TaskOffsetInterval) && group.Int(TaskOffsetInterval) < taskOffsetMs
             ? ConfigProblem.Config($"{TaskOffsetInterval} must be greater than or equal to {taskOffsetMs}")
+            : CheckNames(configs, broker);
+    }
+
+    private static ConfigProblem? CheckNames(IReadOnlyDictionary<string, string> configs, ConfigValues broker)
+    {
+        const string DeadLetters = "errors.deadletterqueue.topic.name", Tags = "streams.rack.aware.assignment.tags";
+        if (configs.GetValueOrDefault(DeadLetters, "").Trim().StartsWith("__", StringComparison.Ordinal))
+            return ConfigProblem.Config($"{DeadLetters}: DLQ topic name must not start with '__'");
+        string[] tags = configs.GetValueOrDefault(Tags, "").Split(',', StringSplitOptions.TrimEntries);
+        if (tags.Distinct().Count() < tags.Length) return ConfigProblem.Config($"{Tags} must not contain duplicate tag keys.");
+        IReadOnlyList<string> known = broker.List("group.streams.assignors");
+        return configs.TryGetValue("streams.assignor.name", out string? assignor) && !known.Contains(assignor.Trim())
+            ? ConfigProblem.Config($"streams.assignor.name '{assignor}' is not a registered task assignor. Registered assignors are: "
+                + $"[{string.Join(", ", known)}].")
             : null;
     }
 }

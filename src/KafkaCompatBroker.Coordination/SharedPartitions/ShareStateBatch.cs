@@ -1,9 +1,11 @@
+using KafkaCompatBroker.Protocol.Messages;
+
 namespace KafkaCompatBroker.Coordination.SharedPartitions;
 
 /// <summary>Records of a partition in a row about which a share group knows the same.</summary>
 /// <param name="FirstOffset">First record.</param>
 /// <param name="LastOffset">Last record.</param>
-/// <param name="DeliveryState">0 available, 2 acknowledged, 4 archived.</param>
+/// <param name="DeliveryState">0 available, 2 acknowledged, 3 on the way to the dead-letter topic, 4 archived.</param>
 /// <param name="DeliveryCount">How often the records were delivered.</param>
 public readonly record struct ShareStateBatch(long FirstOffset, long LastOffset, sbyte DeliveryState, short DeliveryCount)
 {
@@ -16,11 +18,31 @@ public readonly record struct ShareStateBatch(long FirstOffset, long LastOffset,
     /// </summary>
     public static IReadOnlyList<ShareStateBatch> Merge(IEnumerable<ShareStateBatch> batches, long startOffset)
     {
-        ShareStateBatch[] sorted = [.. batches.Where(batch => batch.IsValid && batch.LastOffset >= startOffset)
-            .Select(batch => batch with { FirstOffset = Math.Max(batch.FirstOffset, startOffset) })
-            .OrderBy(static batch => batch.FirstOffset)];
-        if (sorted.Length == 0) return [];
+        List<ShareStateBatch> sorted = [];
+        foreach (ShareStateBatch batch in batches)
+        {
+            if (batch.IsValid && batch.LastOffset >= startOffset)
+                sorted.Add(batch with { FirstOffset = Math.Max(batch.FirstOffset, startOffset) });
+        }
 
+        if (sorted.Count == 0) return [];
+        sorted.Sort(static (one, other) => one.FirstOffset.CompareTo(other.FirstOffset));
+        List<ShareStateBatch> merged = [];
+        foreach (ShareStateBatch batch in sorted)
+        {
+            if (batch.FirstOffset < NextOffset(merged)) return MergeOverlapping(sorted);
+            Append(merged, batch);
+        }
+
+        return merged;
+    }
+
+    /// <summary>As the share coordinator is told.</summary>
+    public WriteShareGroupStateRequest.StateBatch ToWrite() =>
+        new() { FirstOffset = FirstOffset, LastOffset = LastOffset, DeliveryState = DeliveryState, DeliveryCount = DeliveryCount };
+
+    private static List<ShareStateBatch> MergeOverlapping(List<ShareStateBatch> sorted)
+    {
         List<ShareStateBatch> merged = [];
         PriorityQueue<ShareStateBatch, (int, int)> open = new();
         int next = 0;
@@ -29,7 +51,7 @@ public readonly record struct ShareStateBatch(long FirstOffset, long LastOffset,
             // What is open holds from the last border up to this one.
             if (open.TryPeek(out ShareStateBatch strongest, out _))
                 Append(merged, strongest with { FirstOffset = Math.Max(strongest.FirstOffset, NextOffset(merged)), LastOffset = end - 1 });
-            for (; next < sorted.Length && sorted[next].FirstOffset == end; next++)
+            for (; next < sorted.Count && sorted[next].FirstOffset == end; next++)
                 open.Enqueue(sorted[next], (-sorted[next].DeliveryCount, -sorted[next].DeliveryState));
             while (open.TryPeek(out strongest, out _) && strongest.LastOffset < end) open.Dequeue();
         }

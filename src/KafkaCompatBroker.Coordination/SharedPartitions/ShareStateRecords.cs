@@ -7,7 +7,8 @@ namespace KafkaCompatBroker.Coordination.SharedPartitions;
 internal static class ShareStateRecords
 {
     /// <summary>Everything; older records do not matter any more.</summary>
-    public static CoordinatorRecord Snapshot(SharePartitionKey key, int snapshotEpoch, ShareState state, long nowMs) => new(
+    public static CoordinatorRecord Snapshot(
+        SharePartitionKey key, int snapshotEpoch, ShareState state, long nowMs, long? madeMs = null) => new(
         SnapshotKey(key),
         new ShareSnapshotValue
         {
@@ -16,7 +17,7 @@ internal static class ShareStateRecords
             LeaderEpoch = state.LeaderEpoch,
             StartOffset = state.StartOffset,
             DeliveryCompleteCount = state.DeliveryCompleteCount,
-            CreateTimestamp = nowMs,
+            CreateTimestamp = madeMs ?? nowMs,
             WriteTimestamp = nowMs,
             StateBatches = [.. state.Batches.Select(static batch => new ShareSnapshotValue.StateBatch
             {

@@ -10,23 +10,32 @@ namespace KafkaCompatBroker.Coordination.SharedPartitions;
 /// group, read and written by the leader of the partition that is shared.
 /// </summary>
 /// <param name="updatesPerSnapshot">So many updates may follow a snapshot before the next one is written.</param>
-public sealed class ShareStateShard(int updatesPerSnapshot) : ICoordinatorShard
+/// <param name="coldMs">A snapshot of this age is written again when it keeps the log from being pruned.</param>
+/// <param name="pruneMs">How often the log is cut off before the oldest snapshot.</param>
+public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000, int pruneMs = 300_000) : ICoordinatorShard
 {
     private readonly Dictionary<SharePartitionKey, Kept> _states = [];
     private MetadataImage _image = MetadataImage.Empty;
+    private long _endOffset;
+    private long _coldAtMs = long.MaxValue;
+    private long _pruneAtMs = long.MaxValue;
 
     /// <inheritdoc/>
-    public long DeadlineMs => long.MaxValue;
+    public long DeadlineMs => _endOffset == 0 ? long.MaxValue : Math.Min(_coldAtMs, _pruneAtMs);
+
+    private long FirstNeededOffset => _states.Values.Select(static kept => kept.Snapshot.Offset).Append(_endOffset).Min();
 
     /// <inheritdoc/>
     public void Apply(in CoordinatorRecord record, in RecordOrigin origin)
     {
+        _endOffset = origin.Offset + 1;
         switch (record.Key)
         {
             case ShareSnapshotKey key when record.Value is ShareSnapshotValue value:
                 SharePartitionKey begun = new(key.GroupId, key.TopicId, key.Partition);
                 int known = _states.GetValueOrDefault(begun)?.ReaderEpoch ?? 0;
-                _states[begun] = new(ShareState.Of(value), value.SnapshotEpoch, 0, Math.Max(known, value.LeaderEpoch));
+                LastSnapshot snapshot = new(value.SnapshotEpoch, origin.Offset, value.CreateTimestamp, value.WriteTimestamp);
+                _states[begun] = new(ShareState.Of(value), snapshot, 0, Math.Max(known, value.LeaderEpoch));
                 break;
             case ShareSnapshotKey key:
                 _states.Remove(new(key.GroupId, key.TopicId, key.Partition));
@@ -37,7 +46,11 @@ public sealed class ShareStateShard(int updatesPerSnapshot) : ICoordinatorShard
                 if (_states.TryGetValue(updated, out Kept? kept))
                 {
                     _states[updated] = new(
-                        kept.State.With(value), kept.SnapshotEpoch, kept.Updates + 1, Math.Max(kept.ReaderEpoch, value.LeaderEpoch));
+                        kept.State.With(value), kept.Snapshot, kept.Updates + 1, Math.Max(kept.ReaderEpoch, value.LeaderEpoch))
+                    {
+                        IsOnlyBegun = (kept.IsOnlyBegun || kept.State.StartOffset < 0)
+                            && value is { StateBatches: [], DeliveryCompleteCount: < 0 },
+                    };
                 }
 
                 break;
@@ -50,7 +63,8 @@ public sealed class ShareStateShard(int updatesPerSnapshot) : ICoordinatorShard
     }
 
     /// <inheritdoc/>
-    public void Loaded(ShardStep step, MetadataImage image) => _image = image;
+    public void Loaded(ShardStep step, MetadataImage image) =>
+        (_image, _coldAtMs, _pruneAtMs) = (image, step.NowMs + coldMs, step.NowMs + pruneMs);
 
     /// <inheritdoc/>
     public void MetadataChanged(ShardStep step, MetadataImage image, MetadataChanges changes)
@@ -64,12 +78,20 @@ public sealed class ShareStateShard(int updatesPerSnapshot) : ICoordinatorShard
     /// <inheritdoc/>
     public void Tick(ShardStep step)
     {
+        if (step.NowMs >= _coldAtMs)
+        {
+            _coldAtMs = step.NowMs + coldMs;
+            if (_endOffset - FirstNeededOffset > _states.Count) RenewColdSnapshots(step);
+        }
+        else if (step.NowMs >= _pruneAtMs)
+        {
+            _pruneAtMs = step.NowMs + pruneMs;
+            step.Then(new PruneShareState(FirstNeededOffset));
+        }
     }
 
     /// <inheritdoc/>
-    public void TickRefused(long againMs)
-    {
-    }
+    public void TickRefused(long againMs) => _coldAtMs = againMs;
     /// <inheritdoc/>
     public void Unload(ShardStep step)
     {
@@ -78,7 +100,7 @@ public sealed class ShareStateShard(int updatesPerSnapshot) : ICoordinatorShard
     /// <summary>Tells where a group stands in a partition; not of single records.</summary>
     public void ReadSummary(ShardStep step, SharePartitionKey key, Reply<ShareStateAnswer> reply) =>
         step.Answer(reply, CheckPartition(key)
-            ?? new ShareStateAnswer(ErrorCode.None, _states.GetValueOrDefault(key)?.State ?? ShareState.None));
+            ?? new ShareStateAnswer(ErrorCode.None, _states.GetValueOrDefault(key)?.Summary ?? ShareState.None));
 
     /// <summary>
     /// Begins to keep the state of a partition, or begins anew at another offset. Who only asks again, since the answer was lost, changes
@@ -87,7 +109,7 @@ public sealed class ShareStateShard(int updatesPerSnapshot) : ICoordinatorShard
     public void Initialize(ShardStep step, SharePartitionKey key, int stateEpoch, long startOffset, Reply<ShareStateAnswer> reply)
     {
         Kept? kept = _states.GetValueOrDefault(key);
-        ShareStateAnswer? refusal = CheckPartition(key)
+        ShareStateAnswer? refusal = CheckNumbers(("state epoch", stateEpoch)) ?? CheckPartition(key)
             ?? (kept?.State.StateEpoch > stateEpoch ? ShareStateAnswer.Refused(ErrorCode.FencedStateEpoch) : null);
         if (refusal is null && (startOffset >= 0 || kept?.State.StateEpoch != stateEpoch))
         {
@@ -97,7 +119,7 @@ public sealed class ShareStateShard(int updatesPerSnapshot) : ICoordinatorShard
                 StartOffset = startOffset,
                 DeliveryCompleteCount = startOffset >= 0 ? 0 : -1,
             };
-            step.Write(ShareStateRecords.Snapshot(key, (kept?.SnapshotEpoch ?? -1) + 1, begun, step.WallClockMs));
+            step.Write(ShareStateRecords.Snapshot(key, (kept?.Snapshot.Epoch ?? -1) + 1, begun, step.WallClockMs));
         }
 
         step.Answer(reply, refusal ?? ShareStateAnswer.Done);
@@ -109,8 +131,8 @@ public sealed class ShareStateShard(int updatesPerSnapshot) : ICoordinatorShard
     public void Read(ShardStep step, SharePartitionKey key, int leaderEpoch, Reply<ShareStateAnswer> reply)
     {
         ShareStateAnswer? refusal = CheckLeader(key, leaderEpoch, 0, "Read");
-        if (refusal is null && _states[key] is var kept && leaderEpoch > kept.ReaderEpoch)
-            step.Write(ShareStateRecords.Update(key, kept.SnapshotEpoch, kept.State with { LeaderEpoch = leaderEpoch, Batches = [] }));
+        if (refusal is null && _states[key] is var kept && leaderEpoch > kept.State.LeaderEpoch)
+            step.Write(ShareStateRecords.Update(key, kept.Snapshot.Epoch, kept.State with { LeaderEpoch = leaderEpoch, Batches = [] }));
         step.Answer(reply, refusal ?? new ShareStateAnswer(ErrorCode.None, _states[key].State));
     }
 
@@ -125,13 +147,16 @@ public sealed class ShareStateShard(int updatesPerSnapshot) : ICoordinatorShard
         if (refusal is null)
         {
             Kept kept = _states[key];
-            ShareState state = asked.StartOffset < kept.State.StartOffset ? kept.State
+            // Of two writes with one start offset the later has more that is settled, in whatever order they come.
+            bool isBehind = asked.StartOffset < kept.State.StartOffset
+                || (asked.StartOffset == kept.State.StartOffset && asked.DeliveryCompleteCount < kept.State.DeliveryCompleteCount);
+            ShareState state = isBehind ? kept.State
                 : kept.State with { StartOffset = asked.StartOffset, DeliveryCompleteCount = asked.DeliveryCompleteCount };
             bool isFull = kept.Updates >= updatesPerSnapshot;
             state = state with { Batches = ShareStateBatch.Merge(isFull ? state.Batches.Concat(batches) : batches, state.StartOffset) };
             step.Write(isFull
-                ? ShareStateRecords.Snapshot(key, kept.SnapshotEpoch + 1, state, step.WallClockMs)
-                : ShareStateRecords.Update(key, kept.SnapshotEpoch, state));
+                ? ShareStateRecords.Snapshot(key, kept.Snapshot.Epoch + 1, state, step.WallClockMs)
+                : ShareStateRecords.Update(key, kept.Snapshot.Epoch, state));
         }
 
         step.Answer(reply, refusal ?? ShareStateAnswer.Done);
@@ -152,6 +177,18 @@ public sealed class ShareStateShard(int updatesPerSnapshot) : ICoordinatorShard
         return null;
     }
 
+    private void RenewColdSnapshots(ShardStep step)
+    {
+        foreach ((SharePartitionKey key, Kept kept) in _states)
+        {
+            if (step.WallClockMs - kept.Snapshot.WrittenMs < coldMs) continue;
+
+            // A topic may have been deleted while nobody led this shard.
+            step.Write(_image.Topic(key.TopicId) is null ? ShareStateRecords.Tombstone(key)
+                : ShareStateRecords.Snapshot(key, kept.Snapshot.Epoch + 1, kept.State, step.WallClockMs, kept.Snapshot.MadeMs));
+        }
+    }
+
     private ShareStateAnswer? CheckPartition(SharePartitionKey key) => CheckNumbers(("partition id", key.Partition))
         ?? (_image.Topic(key.TopicId)?.Partition(key.Partition) is null
             ? ShareStateAnswer.Refused(ErrorCode.UnknownTopicOrPartition) : null);
@@ -168,8 +205,17 @@ public sealed class ShareStateShard(int updatesPerSnapshot) : ICoordinatorShard
         });
 
     /// <param name="State">The state.</param>
-    /// <param name="SnapshotEpoch">Number of the last snapshot.</param>
+    /// <param name="Snapshot">The last snapshot.</param>
     /// <param name="Updates">Updates since then.</param>
     /// <param name="ReaderEpoch">The last epoch of the partition's leader that has read the state.</param>
-    private sealed record Kept(ShareState State, int SnapshotEpoch, int Updates, int ReaderEpoch);
+    private sealed record Kept(ShareState State, LastSnapshot Snapshot, int Updates, int ReaderEpoch)
+    {
+        /// <summary>All that leaders have written is where the group began to read.</summary>
+        public bool IsOnlyBegun { get; init; }
+
+        /// <summary>As in Kafka, operators see a start offset once a record has come back from a member.</summary>
+        public ShareState Summary => IsOnlyBegun ? State with { StartOffset = ShareState.None.StartOffset } : State;
+    }
+
+    private sealed record LastSnapshot(int Epoch, long Offset, long MadeMs, long WrittenMs);
 }

@@ -6,11 +6,11 @@ namespace KafkaCompatBroker.Broker.Tests.Shares;
 public sealed class BatchesReadTests
 {
     [Fact]
-    public void Records_of_aborted_transactions_and_markers_are_not_for_members()
+    public void Records_of_aborted_transactions_are_not_for_members()
     {
         byte[] log = [.. Batch(0, 7), .. Batch(1, 8), .. Batch(2, 7, isMarker: true), .. Batch(3, 7)];
         BatchesRead read = BatchesRead.In(log, 0, [new() { ProducerId = 7, FirstOffset = 0 }]);
-        Assert.Equal([(0, false), (1, true), (2, false), (3, true)], read.Batches.Select(static batch => (batch.First, batch.HasRecords)));
+        Assert.Equal([(0, false), (1, true), (2, true), (3, true)], read.Batches.Select(static batch => (batch.First, batch.HasRecords)));
         Assert.Equal([.. Batch(1, 8), .. Batch(2, 7, isMarker: true)], read.Cut(log, 1, 2).ToArray());
     }
 

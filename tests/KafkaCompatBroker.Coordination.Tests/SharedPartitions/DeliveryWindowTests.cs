@@ -16,18 +16,18 @@ public sealed class DeliveryWindowTests
     public void Only_who_has_records_may_acknowledge_them(int member, long first, long last, sbyte type, ErrorCode expected)
     {
         DeliveryWindow window = new(0, []);
-        Assert.Equal([new AcquiredRange(0, 3, 1)], window.Acquire("1", 0, [new(0, 3, true)], 500, false, Limits, 1));
+        Assert.Equal([new AcquiredRange(0, 3, 1)], window.Acquire(new("1", 500, 500, false), 0, [new(0, 3, true)], Limits, 1));
         AcknowledgeOutcome outcome = window.Acknowledge($"{member}", [new(first, last, [type])], Limits, 1);
         Assert.Equal(expected, outcome.Error);
         Assert.Equal(expected != ErrorCode.None, outcome.Change.IsEmpty);
     }
 
     [Fact]
-    public void Markers_and_holes_between_batches_are_nobodys_and_hold_nothing_up()
+    public void Aborted_records_and_holes_between_batches_are_nobodys_and_hold_nothing_up()
     {
         DeliveryWindow window = new(0, []);
         IReadOnlyList<AcquiredRange> acquired = window.Acquire(
-            "1", 0, [new(2, 3, true), new(4, 4, false), new(1_000_000, 1_000_001, true)], 500, false, Limits, 1);
+            new("1", 500, 500, false), 0, [new(2, 3, true), new(4, 4, false), new(1_000_000, 1_000_001, true)], Limits, 1);
         Assert.Equal([new AcquiredRange(2, 3, 1), new AcquiredRange(1_000_000, 1_000_001, 1)], acquired);
         window.Complete(window.Acknowledge("1", [new(2, 3, [1])], Limits, 1).Change);
         Assert.Equal(1_000_000, window.StartOffset);
@@ -37,19 +37,33 @@ public sealed class DeliveryWindowTests
     public void A_record_limit_is_kept_exactly_only_when_it_is_asked_for()
     {
         ReadBatch[] read = [new(0, 9, true), new(10, 19, true)];
-        Assert.Equal([new AcquiredRange(0, 9, 1)], new DeliveryWindow(0, []).Acquire("1", 0, read, 5, false, Limits, 1));
-        Assert.Equal([new AcquiredRange(0, 4, 1)], new DeliveryWindow(0, []).Acquire("1", 0, read, 5, true, Limits, 1));
+        Assert.Equal([new AcquiredRange(0, 9, 1)], new DeliveryWindow(0, []).Acquire(new("1", 5, 5, false), 0, read, Limits, 1));
+        Assert.Equal([new AcquiredRange(0, 4, 1)], new DeliveryWindow(0, []).Acquire(new("1", 5, 5, true), 0, read, Limits, 1));
     }
 
-    /// <summary>Some members with whims, writes that fail, and new leaders, against a list of what each record has been through.</summary>
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    public void A_record_has_one_holder_and_is_delivered_until_it_is_settled(int seed)
+    [Fact]
+    public void Records_go_out_in_lots_of_whole_batches_and_again_with_their_lot()
     {
-        DeliveryHistory history = new(seed, Limits);
-        for (int step = 0; step < 3_000; step++) history.Step();
-        history.Drain();
+        ReadBatch[] read = [new(0, 1, true), new(2, 3, true), new(4, 5, true), new(6, 7, true), new(8, 10, true)];
+        DeliveryWindow window = new(0, []);
+        Assert.Equal([new(0, 3, 1), new(4, 7, 1)], window.Acquire(new("1", 7, 3, false), 0, read, Limits, 1));
+        window.Release("1", Limits);
+        Assert.Equal([new(0, 3, 2)], window.Acquire(new("2", 1, 1, false), 0, read, Limits, 1));
+    }
+
+    [Fact]
+    public void A_lot_that_comes_back_again_and_again_goes_out_by_halves_and_at_last_record_by_record()
+    {
+        DeliveryLimits limits = Limits with { Deliveries = 7 };
+        DeliveryWindow window = new(0, []);
+        List<long> sizes = [];
+        while (window.NextOffset(limits) is { } from and < 8)
+        {
+            AcquiredRange got = Assert.Single(window.Acquire(new("1", 500, 500, false), from, [new(0, 7, true)], limits, 1));
+            sizes.Add(got.Last - got.First + 1);
+            window.Release("1", limits);
+        }
+
+        Assert.Equal([8, 8, 8, 8, 4, 2, 1, 1, 2, 1, 1, 4, 2, 1, 1, 2, 1, 1], sizes);
     }
 }

@@ -112,7 +112,7 @@ public sealed class ShareStateShardTests
         Run((step, reply) => _shard.Initialize(step, Key, 1, -1, reply));
         Write(0, 4);
         Run((step, reply) => _shard.Initialize(step, Key, 1, -1, reply));
-        Assert.Equal(4, Read(Key).State.StartOffset);
+        Assert.Equal(4, ReadAll(0).State.StartOffset);
         Assert.Equal(ErrorCode.FencedStateEpoch, Run((step, reply) => _shard.Initialize(step, Key, 0, 9, reply)).Error);
         Run((step, reply) => _shard.Initialize(step, Key, 1, 2, reply));
         Assert.Equal(2, Read(Key).State.StartOffset);

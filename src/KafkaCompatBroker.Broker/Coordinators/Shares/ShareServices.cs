@@ -1,46 +1,52 @@
+using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
 /// <summary>The share coordinator of a broker and what belongs to it, composed once (KIP-932).</summary>
-public sealed class ShareServices
+public sealed class ShareServices : CoordinatorServices<ShareStateShard>
 {
-    private readonly CoordinatorRuntime<ShareStateShard> _runtime;
-    private readonly PeerConnections _peers;
-    private readonly ClusterView _cluster;
+    private readonly Attempts _attempts;
 
     /// <param name="site">What coordinators of this broker share.</param>
     /// <param name="peerListener">The listener by which brokers reach each other.</param>
-    public ShareServices(CoordinatorSite site, PeerListener peerListener)
+    /// <param name="creation">Makes the coordinator's topic and dead-letter topics.</param>
+    public ShareServices(CoordinatorSite site, PeerListener peerListener, TopicCreation creation)
+        : base(site, peerListener)
     {
-        _cluster = site.Cluster;
-        ConfigValues values = _cluster.BrokerValues();
-        TimeSpan requestTimeout = TimeSpan.FromMilliseconds(values.Int("request.timeout.ms"));
+        ClusterView cluster = site.Cluster;
+        ConfigValues values = cluster.BrokerValues();
         CoordinatorOptions options = new()
         {
             OutlivesEpochs = true,
-            BrokerId = _cluster.NodeId,
+            BrokerId = cluster.NodeId,
             Log = CoordinatorLog.Share,
             Topic = TopicName.ShareGroupState,
-            CommitTimeoutMs = () => _cluster.BrokerValues().Int("share.coordinator.write.timeout.ms"),
+            Codec = (CompressionType)values.Int("share.coordinator.state.topic.compression.codec"),
+            Effects = (partition, _, effect) => Prune(site.Partitions, partition, (PruneShareState)effect),
+            CommitTimeoutMs = () => cluster.BrokerValues().Int("share.coordinator.write.timeout.ms"),
             AppendLingerMs = values.Int("share.coordinator.append.linger.ms"),
-            KeptBufferBytesMax = () => _cluster.BrokerValues().Int("share.coordinator.cached.buffer.max.bytes"),
+            KeptBufferBytesMax = () => cluster.BrokerValues().Int("share.coordinator.cached.buffer.max.bytes"),
             LoadBufferBytes = values.Int("share.coordinator.load.buffer.size"),
             LoadsAtOnce = Math.Min(values.Int("share.coordinator.threads"), Environment.ProcessorCount),
         };
-        int updatesPerSnapshot = values.Int("share.coordinator.snapshot.update.records.per.snapshot");
-        _peers = new PeerConnections(peerListener, $"broker-{_cluster.NodeId}-shares", () => _cluster.Image);
-        _runtime = new CoordinatorRuntime<ShareStateShard>(
-            options, (_, _) => new ShareStateShard(updatesPerSnapshot), site.Partitions, site.Timers, site.Time, site.Logger);
-        EndOffsets = new EndOffsets(site.Partitions, _peers, requestTimeout);
-        States = new ShareStates(_cluster, _runtime, _peers, requestTimeout);
-        Delivery = new ShareDelivery(site.Partitions, _cluster, States, site.Timers, site.Time);
+        CoordinatorRuntime<ShareStateShard> runtime = Run(options, (_, _) => new ShareStateShard(
+            values.Int("share.coordinator.snapshot.update.records.per.snapshot"),
+            values.Int("share.coordinator.cold.partition.snapshot.interval.ms"),
+            values.Int("share.coordinator.state.topic.prune.interval.ms")));
+        _attempts = new Attempts(site.Time);
+        PeerConnections peers = Connect("shares");
+        EndOffsets = new EndOffsets(site.Partitions, peers, RequestTimeout);
+        States = new ShareStates(cluster, runtime, peers, creation, _attempts);
+        Delivery = new ShareDelivery(site, States, new DeadLetterQueue(site, Connect("dead-letters"), creation, _attempts));
     }
 
     /// <summary>Ends of partitions, on whichever broker leads them.</summary>
@@ -52,13 +58,12 @@ public sealed class ShareServices
     /// <summary>Records for the members of share groups.</summary>
     public ShareDelivery Delivery { get; }
 
-    /// <summary>Begins to coordinate; after the partitions follow the publisher.</summary>
-    public void Follow(MetadataPublisher publisher) => _runtime.Follow(publisher);
+    protected override void GiveUp() => _attempts.Stop();
 
-    /// <summary>Sends everybody who waits to the next coordinator.</summary>
-    public void Stop()
+    // Aside, since files go. What is not cut off now is the next time.
+    private static void Prune(PartitionHost host, int index, PruneShareState prune)
     {
-        _runtime.Stop();
-        _peers.Dispose();
+        host.Find(TopicName.ShareGroupState, index, out Partition? partition);
+        if (partition?.Log.LogStartOffset < prune.Offset) Task.Run(() => partition.DeleteRecordsBefore(prune.Offset, out _, out _));
     }
 }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Coordination.Coordinators;
@@ -10,9 +11,14 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
 /// <summary>Asks the share coordinator of a partition of a group, here or on another broker. Any thread.</summary>
-public sealed class ShareStates(ClusterView cluster, CoordinatorRuntime<ShareStateShard> runtime, PeerConnections peers, TimeSpan timeout)
+public sealed class ShareStates(
+    ClusterView cluster, CoordinatorRuntime<ShareStateShard> runtime, PeerConnections peers, TopicCreation creation, Attempts attempts)
 {
-    private const sbyte ShareKeys = 2;
+    private static readonly ShareStateAnswer NoCoordinator = ShareStateAnswer.Refused(ErrorCode.CoordinatorNotAvailable);
+
+    // Without a persister groups remember their records only while members read.
+    private readonly bool _keepsNothing = cluster.BrokerValues().Text("group.share.persister.class.name")
+        is "" or "org.apache.kafka.server.share.persister.NoOpStatePersister";
 
     /// <summary>Tells where a group stands in a partition.</summary>
     public Task<ShareStateAnswer> ReadAsync(SharePartitionKey key) =>
@@ -26,24 +32,17 @@ public sealed class ShareStates(ClusterView cluster, CoordinatorRuntime<ShareSta
     public Task<ShareStateAnswer> WriteAsync(SharePartitionKey key, WriteShareGroupStateRequest.PartitionData data) =>
         AskAsync(key, (shard, step, reply) => shard.Write(step, key, data, reply), leader => WriteThereAsync(leader, key, data));
 
-    /// <summary>
-    /// Has the state of a partition kept from an offset on (-1: where the first member begins); the log for it is made when there is none.
-    /// </summary>
-    public async Task<ErrorCode> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset)
-    {
-        if (cluster.Image.Topic(TopicName.ShareGroupState) is null)
-            await FindCoordinatorAsync(key).ConfigureAwait(false);
-        return (await AskAsync(
-            key, (shard, step, reply) => shard.Initialize(step, key, stateEpoch, startOffset, reply),
-            leader => InitializeThereAsync(leader, key, stateEpoch, startOffset)).ConfigureAwait(false)).Error;
-    }
+    /// <summary>Has the state of a partition kept from an offset on (-1: where the first member begins).</summary>
+    public async Task<ErrorCode> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) => (await AskAsync(
+        key, (shard, step, reply) => shard.Initialize(step, key, stateEpoch, startOffset, reply),
+        leader => InitializeThereAsync(leader, key, stateEpoch, startOffset)).ConfigureAwait(false)).Error;
 
     /// <summary>Deletes the state of a partition.</summary>
     public Task<ShareStateAnswer> DeleteAsync(SharePartitionKey key) =>
         AskAsync(key, (shard, step, reply) => shard.Delete(step, key, reply), leader => DeleteThereAsync(leader, key));
 
     /// <summary>Asks the coordinator only if it is this broker; NOT_COORDINATOR otherwise.</summary>
-    public async Task<ShareStateAnswer> AskHereAsync(
+    public async ValueTask<ShareStateAnswer> AskHereAsync(
         SharePartitionKey key, Action<ShareStateShard, ShardStep, Reply<ShareStateAnswer>> command)
     {
         ShardAnswer<ShareStateAnswer> answer = await runtime.AskAsync(key.CoordinatorKey, command).ConfigureAwait(false);
@@ -54,33 +53,25 @@ public sealed class ShareStates(ClusterView cluster, CoordinatorRuntime<ShareSta
         SharePartitionKey key, Action<ShareStateShard, ShardStep, Reply<ShareStateAnswer>> command,
         Func<int, Task<ShareStateAnswer>> askThere)
     {
-        TopicImage? topic = cluster.Image.Topic(TopicName.ShareGroupState);
-        int leader = topic?.Partition(JavaHash.CoordinatorPartition(key.CoordinatorKey, topic.Partitions.Length))?.Leader ?? -1;
-        if (leader < 0)
-            return ShareStateAnswer.Refused(ErrorCode.CoordinatorNotAvailable);
-        if (leader == cluster.NodeId)
-            return await AskHereAsync(key, command).ConfigureAwait(false);
-        try
-        {
-            return await askThere(leader).ConfigureAwait(false);
-        }
-        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
-        {
-            return ShareStateAnswer.Refused(ErrorCode.CoordinatorNotAvailable);
-        }
-    }
+        return _keepsNothing ? ShareStateAnswer.Done
+            : await attempts.RunAsync(AskOnceAsync, static answer => answer.Error, NoCoordinator).ConfigureAwait(false);
 
-    // Whoever looks for a coordinator has its topic made.
-    private async Task FindCoordinatorAsync(SharePartitionKey key)
-    {
-        try
+        async ValueTask<ShareStateAnswer> AskOnceAsync()
         {
-            await peers.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(
-                cluster.NodeId, new() { KeyType = ShareKeys, CoordinatorKeys = [key.CoordinatorKey] }, timeout).ConfigureAwait(false);
-        }
-        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
-        {
-            // The question after this one says what is missing.
+            if (cluster.Image.Topic(TopicName.ShareGroupState) is not { } topic)
+            {
+                await creation.CreateAsync([TopicName.ShareGroupState], CancellationToken.None).ConfigureAwait(false);
+                return NoCoordinator;
+            }
+
+            int leader = topic.Partitions[JavaHash.CoordinatorPartition(key.CoordinatorKey, topic.Partitions.Length)].Leader;
+            ShareStateAnswer answer = leader < 0 ? NoCoordinator
+                : leader == cluster.NodeId ? await AskHereAsync(key, command).ConfigureAwait(false)
+                : await askThere(leader).ConfigureAwait(false);
+
+            // A coordinator may hear of a new topic later than this broker.
+            return answer.Error == ErrorCode.UnknownTopicOrPartition
+                && cluster.Image.Topic(key.TopicId)?.Partition(key.Partition) is not null ? NoCoordinator : answer;
         }
     }
 
@@ -100,7 +91,7 @@ public sealed class ShareStates(ClusterView cluster, CoordinatorRuntime<ShareSta
             ],
         };
         InitializeShareGroupStateResponse response =
-            await peers.CallAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(leader, request, timeout)
+            await peers.CallAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(leader, request, Attempts.Timeout)
                 .ConfigureAwait(false);
         return ShareStateAnswer.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
@@ -114,7 +105,8 @@ public sealed class ShareStates(ClusterView cluster, CoordinatorRuntime<ShareSta
             Topics = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition, LeaderEpoch = leaderEpoch }] }],
         };
         ReadShareGroupStateResponse response =
-            await peers.CallAsync<ReadShareGroupStateRequest, ReadShareGroupStateResponse>(leader, request, timeout).ConfigureAwait(false);
+            await peers.CallAsync<ReadShareGroupStateRequest, ReadShareGroupStateResponse>(leader, request, Attempts.Timeout)
+                .ConfigureAwait(false);
         return response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { } result
             ? new(result.ErrorCode, new ShareState(result.StateEpoch, leaderEpoch, result.StartOffset, 0)
             {
@@ -133,7 +125,7 @@ public sealed class ShareStates(ClusterView cluster, CoordinatorRuntime<ShareSta
             Topics = [new() { TopicId = key.TopicId, Partitions = [data] }],
         };
         WriteShareGroupStateResponse response =
-            await peers.CallAsync<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(leader, request, timeout)
+            await peers.CallAsync<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(leader, request, Attempts.Timeout)
                 .ConfigureAwait(false);
         return ShareStateAnswer.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
@@ -147,7 +139,7 @@ public sealed class ShareStates(ClusterView cluster, CoordinatorRuntime<ShareSta
             Topics = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition, LeaderEpoch = -1 }] }],
         };
         ReadShareGroupStateSummaryResponse response =
-            await peers.CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(leader, request, timeout)
+            await peers.CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(leader, request, Attempts.Timeout)
                 .ConfigureAwait(false);
         return response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { } result
             ? new(result.ErrorCode, new ShareState(result.StateEpoch, result.LeaderEpoch, result.StartOffset, result.DeliveryCompleteCount))
@@ -162,7 +154,7 @@ public sealed class ShareStates(ClusterView cluster, CoordinatorRuntime<ShareSta
             Topics = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition }] }],
         };
         DeleteShareGroupStateResponse response =
-            await peers.CallAsync<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>(leader, request, timeout)
+            await peers.CallAsync<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>(leader, request, Attempts.Timeout)
                 .ConfigureAwait(false);
         return ShareStateAnswer.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);

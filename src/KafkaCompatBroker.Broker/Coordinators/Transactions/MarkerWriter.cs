@@ -32,14 +32,7 @@ public sealed class MarkerWriter(
         byte[] batch = ControlRecords.EndTransactionMarker(
             marker.IsCommit, marker.ProducerId, marker.ProducerEpoch, marker.CoordinatorEpoch, nowMs);
         AppendOutcome outcome = partition.AppendMarker(batch, marker.TransactionVersion, nowMs, out PartitionView after);
-        if (outcome.Error != ErrorCode.None || after.HighWatermark > outcome.LastOffset)
-            return outcome.Error;
-
-        ProduceResponse.PartitionProduceResponse answer = new();
-        WaitingProduce pending = new(timers);
-        pending.Add(partition, after.LeaderEpoch, outcome.LastOffset + 1, answer);
-        await pending.WaitAsync(commitTimeoutMs).ConfigureAwait(false);
-        return answer.ErrorCode;
+        return await OwnAppends.CommittedAsync(partition, outcome, after, timers, commitTimeoutMs).ConfigureAwait(false);
     }
 
     // Whoever sends markers looks for leaders, not for coordinators.

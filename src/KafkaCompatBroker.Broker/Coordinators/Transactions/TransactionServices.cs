@@ -12,12 +12,9 @@ namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 /// <summary>
 /// The transaction coordinator of a broker and what belongs to it, composed once: shards, markers, connections to other brokers.
 /// </summary>
-public sealed class TransactionServices
+public sealed class TransactionServices : CoordinatorServices<TransactionShard>
 {
-    private readonly CoordinatorRuntime<TransactionShard> _runtime;
     private readonly MarkerDelivery _delivery;
-    private readonly PeerConnections _markerPeers;
-    private readonly PeerConnections _verificationPeers;
     private readonly ClusterView _cluster;
 
     /// <param name="site">What coordinators of this broker share.</param>
@@ -27,10 +24,10 @@ public sealed class TransactionServices
     public TransactionServices(
         CoordinatorSite site, ProducerIds producerIds, PeerListener peerListener,
         Func<int, TransactionMarker, Task<ErrorCode>> groupMarkers)
+        : base(site, peerListener)
     {
         _cluster = site.Cluster;
         ConfigValues values = _cluster.BrokerValues();
-        TimeSpan requestTimeout = TimeSpan.FromMilliseconds(values.Int("request.timeout.ms"));
         CoordinatorOptions options = new()
         {
             BrokerId = _cluster.NodeId,
@@ -40,15 +37,12 @@ public sealed class TransactionServices
             LoadsAtOnce = Environment.ProcessorCount,
             Effects = (partition, _, effect) => CarryOut(partition, effect),
         };
+        Coordinator = new TransactionCoordinator(Run(options, (_, epoch) => new TransactionShard(epoch, Settings)), producerIds);
+        Markers = new MarkerWriter(site.Partitions, site.Timers, site.Time, groupMarkers, (int)RequestTimeout.TotalMilliseconds);
+
         // Two connections to each other broker: markers must not queue behind requests that wait for markers.
-        _markerPeers = new PeerConnections(peerListener, $"broker-{_cluster.NodeId}-markers", () => _cluster.Image);
-        _verificationPeers = new PeerConnections(peerListener, $"broker-{_cluster.NodeId}-verification", () => _cluster.Image);
-        _runtime = new CoordinatorRuntime<TransactionShard>(
-            options, (_, leaderEpoch) => new TransactionShard(leaderEpoch, Settings), site.Partitions, site.Timers, site.Time, site.Logger);
-        Coordinator = new TransactionCoordinator(_runtime, producerIds);
-        Markers = new MarkerWriter(site.Partitions, site.Timers, site.Time, groupMarkers, (int)requestTimeout.TotalMilliseconds);
-        _delivery = new MarkerDelivery(site.Partitions, Coordinator, Markers, _markerPeers, site.Time, site.Logger);
-        Verifier = new TransactionVerifier(_cluster, Coordinator, _verificationPeers, requestTimeout);
+        _delivery = new MarkerDelivery(site.Partitions, Coordinator, Markers, Connect("markers"), site.Time, site.Logger);
+        Verifier = new TransactionVerifier(_cluster, Coordinator, Connect("verification"), RequestTimeout);
     }
 
     /// <summary>Coordinates the transactions of this broker's partitions of the log.</summary>
@@ -60,17 +54,7 @@ public sealed class TransactionServices
     /// <summary>Asks coordinators about transactions, for those who write their records.</summary>
     public TransactionVerifier Verifier { get; }
 
-    /// <summary>Begins to coordinate; after the partitions follow the publisher.</summary>
-    public void Follow(MetadataPublisher publisher) => _runtime.Follow(publisher);
-
-    /// <summary>Sends everybody who waits to the next coordinator.</summary>
-    public void Stop()
-    {
-        _delivery.Stop();
-        _runtime.Stop();
-        _markerPeers.Dispose();
-        _verificationPeers.Dispose();
-    }
+    protected override void GiveUp() => _delivery.Stop();
 
     private void CarryOut(int partition, ShardEffect effect)
     {

@@ -13,6 +13,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class DeleteShareGroupStateHandler(ShareStates states)
     : IRequestHandler<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>
 {
+    public bool MayOverlap => true;
+
     public async ValueTask<DeleteShareGroupStateResponse> HandleAsync(
         RequestContext context, DeleteShareGroupStateRequest request, CancellationToken token) => new()
         {

@@ -36,8 +36,6 @@ public sealed class DescribeShareGroupOffsetsHandler(
     {
         if (!ShareGroupProtocol.IsOn(cluster))
             return Refuse(asked.GroupId, ErrorCode.UnsupportedVersion);
-        if (asked.GroupId.Length == 0)
-            return Refuse(asked.GroupId, ErrorCode.InvalidGroupId);
 
         ShardAnswer<SharePartitions> answer = await groups.AskAsync<SharePartitions>(
             asked.GroupId, (shard, step, reply) => shard.SharePartitions(step, asked.GroupId, reply)).ConfigureAwait(false);

@@ -13,6 +13,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class InitializeShareGroupStateHandler(ShareStates states)
     : IRequestHandler<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>
 {
+    public bool MayOverlap => true;
+
     public async ValueTask<InitializeShareGroupStateResponse> HandleAsync(
         RequestContext context, InitializeShareGroupStateRequest request, CancellationToken token) => new()
         {

@@ -14,6 +14,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class ReadShareGroupStateHandler(ShareStates states)
     : IRequestHandler<ReadShareGroupStateRequest, ReadShareGroupStateResponse>
 {
+    public bool MayOverlap => true;
+
     public async ValueTask<ReadShareGroupStateResponse> HandleAsync(
         RequestContext context, ReadShareGroupStateRequest request, CancellationToken token) => new()
         {

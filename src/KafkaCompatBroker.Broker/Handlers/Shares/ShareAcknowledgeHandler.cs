@@ -38,6 +38,7 @@ public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHos
         AcknowledgedPartition[] acknowledged = await Task.WhenAll(
             from topic in request.Topics
             from partition in topic.Partitions
+            where partition.AcknowledgementBatches.Length > 0
             select ShareMembers.AcknowledgeAsync(delivery, session, topic.TopicId, partition.PartitionIndex, mayRenew,
                 [.. partition.AcknowledgementBatches.Select(static batch =>
                     new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes))]));
@@ -46,7 +47,7 @@ public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHos
         HashSet<int> leaders = [];
         return new()
         {
-            AcquisitionLockTimeoutMs = delivery.LockMs(session.GroupId),
+            AcquisitionLockTimeoutMs = session.Settings.Limits.LockMs,
             Responses = [.. acknowledged.GroupBy(static one => one.TopicId).Select(topic => new ShareAcknowledgeTopicResponse
             {
                 TopicId = topic.Key, Partitions = [.. topic.Select(one => Answer(one, leaders))],

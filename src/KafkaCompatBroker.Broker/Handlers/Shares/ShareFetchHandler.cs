@@ -3,7 +3,6 @@ using KafkaCompatBroker.Broker.Handlers.Security.Rights;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
@@ -30,17 +29,11 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
         ErrorCode error = ShareMembers.Check(cluster, request.GroupId, request.MemberId);
         bool isRenewal = context.ApiVersion >= RenewalVersion && request.IsRenewAck;
         if (error == ErrorCode.None && isRenewal && (request.MaxWaitMs | request.MinBytes | request.MaxBytes | request.MaxRecords) != 0)
-        {
-            return new()
-            {
-                ErrorCode = ErrorCode.InvalidRequest,
-                ErrorMessage = "maxWaitMs, minBytes, maxBytes and maxRecords must be 0 when locks are renewed.",
-            };
-        }
-
+            error = ErrorCode.InvalidRequest;
         ShareSession? session = null;
         if (error == ErrorCode.None) error = Plan(request, context.Session.Closed, out session);
-        if (session is null) return new() { ErrorCode = error };
+        if (error == ErrorCode.None && request.ShareAcquireMode is < 0 or > StrictRecordLimit) error = ErrorCode.InvalidRequest;
+        if (session is null || error != ErrorCode.None) return new() { ErrorCode = error };
 
         Task<AcknowledgedPartition[]> acknowledging = Task.WhenAll(
             from topic in request.Topics
@@ -49,63 +42,52 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
             select ShareMembers.AcknowledgeAsync(delivery, session, topic.TopicId, partition.PartitionIndex, isRenewal,
                 [.. partition.AcknowledgementBatches.Select(static batch =>
                     new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes))]));
-        ILookup<bool, (Uuid Topic, int Partition)> asked = Rights(context, session);
+        (Uuid Topic, int Partition)[] forbidden = Forbidden(context, session);
         IReadOnlyList<SharedRead> reads = isRenewal || request.ShareSessionEpoch == LastEpoch ? [] : await delivery.FetchAsync(
-            session, [.. asked[true]], Limits(context, request), asked[false].Any() ? 0 : request.MaxWaitMs, token);
+            session, forbidden.Length == 0 ? session.Partitions : [.. session.Partitions.Except(forbidden)], Limits(context, request),
+            forbidden.Length == 0 ? request.MaxWaitMs : 0, token);
         AcknowledgedPartition[] acknowledged = await acknowledging;
         if (request.ShareSessionEpoch == LastEpoch) delivery.End(session);
-        ShareFetchResponse response = Answer(context, session, [.. reads.Where(read =>
-            request.ShareSessionEpoch == FirstEpoch || read.Error != ErrorCode.None || read.Acquired.Count > 0)], acknowledged);
-        response.Responses =
-        [
-            .. response.Responses,
-            .. asked[false].GroupBy(static one => one.Topic).Select(static topic => new ShareFetchableTopicResponse
-            {
-                TopicId = topic.Key,
-                Partitions = [.. topic.Select(static one =>
-                    new PartitionData { PartitionIndex = one.Partition, ErrorCode = ErrorCode.TopicAuthorizationFailed })],
-            }),
-        ];
+        ShareFetchResponse response = Answer(context, session, reads.Where(read =>
+            request.ShareSessionEpoch == FirstEpoch || read.Error != ErrorCode.None || read.Acquired.Count > 0), forbidden, acknowledged);
+        context.Quota?.ChargeDelivered(response.Size(context.ApiVersion));
         return response;
     }
 
-    /// <summary>The partitions of a session by whether the client may read them: it may have lost the right, or be another one.</summary>
-    private ILookup<bool, (Uuid Topic, int Partition)> Rights(RequestContext context, ShareSession session)
-    {
-        HashSet<Uuid> hidden = [.. session.Partitions.Select(static one => one.Topic).Distinct().Where(id =>
-            host.Image.Topic(id)?.Name is { } name && !context.MayTopic(AclOperation.Read, name))];
-        return session.Partitions.ToLookup(one => !hidden.Contains(one.Topic));
-    }
+    /// <summary>The partitions of a session that the client may not read: it may have lost the right, or be another one.</summary>
+    private (Uuid Topic, int Partition)[] Forbidden(RequestContext context, ShareSession session) => !context.Authorizer.IsOn ? []
+        : [.. session.Partitions.GroupBy(static one => one.Topic)
+            .Where(topic => host.Image.Topic(topic.Key)?.Name is { } name && !context.MayTopic(AclOperation.Read, name))
+            .SelectMany(static topic => topic)];
 
-    private static ShareFetchLimits Limits(RequestContext context, ShareFetchRequest request) => new(
-        request.MinBytes, Math.Min(request.MaxBytes, context.Quota?.FetchBytesMax ?? int.MaxValue), request.MaxRecords,
-        request.ShareAcquireMode == StrictRecordLimit, ReadLimit.HighWatermark);
+    private ShareFetchLimits Limits(RequestContext context, ShareFetchRequest request)
+    {
+        int bytesMax = Math.Min(
+            request.MaxBytes, Math.Min(cluster.BrokerValues().Int("fetch.max.bytes"), context.Quota?.FetchBytesMax ?? int.MaxValue));
+        return new(
+            Math.Min(request.MinBytes, bytesMax), bytesMax,
+            new(request.MemberId!, request.MaxRecords, request.BatchSize, request.ShareAcquireMode == StrictRecordLimit));
+    }
 
     private ErrorCode Plan(ShareFetchRequest request, CancellationToken connection, out ShareSession? session)
     {
         session = null;
-        IEnumerable<(Uuid, int)> named = request.Topics.SelectMany(static topic =>
-            topic.Partitions.Select(partition => (topic.TopicId, partition.PartitionIndex)));
-        if (request.ShareSessionEpoch == FirstEpoch)
-        {
-            // Nobody has records before the first fetch.
-            return request.Topics.Any(static topic => topic.Partitions.Any(static one => one.AcknowledgementBatches.Length > 0))
-                ? ErrorCode.InvalidRequest : delivery.Open(request.GroupId!, request.MemberId!, named, connection, out session);
-        }
+        int epoch = request.ShareSessionEpoch;
 
-        int? epoch = request.ShareSessionEpoch == LastEpoch ? null : request.ShareSessionEpoch;
-        ErrorCode error = delivery.Continue(request.GroupId!, request.MemberId!, epoch, out session);
-        if (session is not null && epoch is not null && request.Topics.Length + request.ForgottenTopicsData.Length > 0)
-        {
-            session.Partitions = [.. session.Partitions.Union(named).Except(request.ForgottenTopicsData.SelectMany(static topic =>
-                topic.Partitions.Select(partition => (topic.TopicId, partition))))];
-        }
-
-        return error;
+        // Nobody has records before the first fetch.
+        if (epoch == FirstEpoch && request.Topics.Any(topic => topic.Partitions.Any(one => one.AcknowledgementBatches.Length > 0)))
+            return ErrorCode.InvalidRequest;
+        ErrorCode error = epoch == FirstEpoch ? delivery.Open(request.GroupId!, request.MemberId!, connection, out session)
+            : delivery.Continue(request.GroupId!, request.MemberId!, epoch == LastEpoch ? null : epoch, out session);
+        return session is null || session.TryChange(
+            request.Topics.SelectMany(static topic => topic.Partitions, static (topic, one) => (topic.TopicId, one.PartitionIndex)),
+            request.ForgottenTopicsData.SelectMany(static topic => topic.Partitions, static (topic, one) => (topic.TopicId, one)))
+            ? error : ErrorCode.InvalidRequest;
     }
 
     private ShareFetchResponse Answer(
-        RequestContext context, ShareSession session, IReadOnlyList<SharedRead> reads, AcknowledgedPartition[] acknowledged)
+        RequestContext context, ShareSession session, IEnumerable<SharedRead> reads, (Uuid Topic, int Partition)[] forbidden,
+        AcknowledgedPartition[] acknowledged)
     {
         Dictionary<(Uuid Topic, int Partition), PartitionData> rows = [];
         HashSet<int> leaders = [];
@@ -125,6 +107,8 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
             });
         }
 
+        foreach ((Uuid Topic, int Partition) one in forbidden)
+            rows.Add(one, new() { PartitionIndex = one.Partition, ErrorCode = ErrorCode.TopicAuthorizationFailed });
         foreach (AcknowledgedPartition one in acknowledged)
         {
             if (!rows.TryGetValue((one.TopicId, one.Partition), out PartitionData? row))
@@ -138,7 +122,7 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
 
         return new()
         {
-            AcquisitionLockTimeoutMs = delivery.LockMs(session.GroupId),
+            AcquisitionLockTimeoutMs = session.Settings.Limits.LockMs,
             Responses = [.. rows.GroupBy(static row => row.Key.Topic, static row => row.Value).Select(static topic =>
                 new ShareFetchableTopicResponse { TopicId = topic.Key, Partitions = [.. topic] })],
             NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(static one =>

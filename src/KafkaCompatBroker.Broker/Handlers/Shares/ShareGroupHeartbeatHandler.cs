@@ -22,6 +22,8 @@ public sealed class ShareGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> gr
         if (!ShareGroupProtocol.IsOn(cluster))
             return new() { ErrorCode = ErrorCode.UnsupportedVersion };
 
+        if (request.MemberId.Length > ShareMembers.MemberIdLengthMax)
+            return new() { ErrorCode = ErrorCode.InvalidRequest };
         GroupClient client = context.Client();
         ShardAnswer<ShareGroupHeartbeatResponse> answer = await groups.AskAsync<ShareGroupHeartbeatResponse>(
             request.GroupId, (shard, step, reply) => shard.ShareGroupHeartbeat(step, client, request, reply));

@@ -14,10 +14,14 @@ internal readonly record struct AcknowledgedPartition(Uuid TopicId, int Partitio
 /// <summary>What ShareFetch and ShareAcknowledge have in common.</summary>
 internal static class ShareMembers
 {
+    /// <summary>As long as a UUID with its dashes.</summary>
+    public const int MemberIdLengthMax = 36;
+
     /// <summary>UNSUPPORTED_VERSION while share groups are off, INVALID_REQUEST for who does not name group and member.</summary>
     public static ErrorCode Check(ClusterView cluster, string? groupId, string? memberId) =>
         !ShareGroupProtocol.IsOn(cluster) ? ErrorCode.UnsupportedVersion
-        : string.IsNullOrEmpty(groupId) || string.IsNullOrEmpty(memberId) ? ErrorCode.InvalidRequest : ErrorCode.None;
+        : string.IsNullOrEmpty(groupId) || memberId is not { Length: > 0 and <= MemberIdLengthMax }
+            ? ErrorCode.InvalidRequest : ErrorCode.None;
 
     public static async Task<AcknowledgedPartition> AcknowledgeAsync(
         ShareDelivery delivery, ShareSession session, Uuid topicId, int partition, bool mayRenew, IReadOnlyList<Acknowledgement> all)

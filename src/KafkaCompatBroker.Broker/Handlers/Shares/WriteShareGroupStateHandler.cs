@@ -13,6 +13,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class WriteShareGroupStateHandler(ShareStates states)
     : IRequestHandler<WriteShareGroupStateRequest, WriteShareGroupStateResponse>
 {
+    public bool MayOverlap => true;
+
     public async ValueTask<WriteShareGroupStateResponse> HandleAsync(
         RequestContext context, WriteShareGroupStateRequest request, CancellationToken token) => new()
         {

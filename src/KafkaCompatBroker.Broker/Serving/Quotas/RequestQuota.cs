@@ -58,6 +58,12 @@ public sealed class RequestQuota
         return _throttleMs > 0;
     }
 
+    /// <summary>Charges records that are sent whatever the quota says, since they are locked for the client already.</summary>
+    public void ChargeDelivered(int answerBytes)
+    {
+        if (_limits[QuotaKind.Fetch] is { } limit) _throttleMs = limit.Usage.Charge(answerBytes, limit.PerSecond, _quotas.NowMs);
+    }
+
     /// <summary>What this request may do to partitions; null when that is not limited.</summary>
     /// <param name="isStrict">Whether its version knows the error that refuses.</param>
     /// <param name="nowMs">When it is decided, in milliseconds since 1970.</param>

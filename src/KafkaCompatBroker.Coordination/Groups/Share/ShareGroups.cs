@@ -102,7 +102,14 @@ internal sealed class ShareGroups
 
     private void Fence(ShardStep step, string groupId, string memberId)
     {
-        if (Find(groupId) is { } group && group.Member(memberId) is { } member) Remove(step, group, member);
-        else Timers.Cancel(groupId, memberId);
+        if (Find(groupId) is { } group && group.Member(memberId) is { } member)
+        {
+            step.Then(new MemberFailed(groupId, memberId));
+            Remove(step, group, member);
+        }
+        else
+        {
+            Timers.Cancel(groupId, memberId);
+        }
     }
 }

@@ -91,9 +91,9 @@ internal static class ShareHeartbeat
             MemberId = after.MemberId,
             MemberEpoch = after.Epoch,
             HeartbeatIntervalMs = context.HeartbeatIntervalMs(group.GroupId),
-            // Who is in an older epoch may not have got the last answer.
-            Assignment = isJoining || request.MemberEpoch != before.Epoch || !after.Assigned.Equals(before.Assigned)
-                ? Assignment(after) : null,
+            // Who says everything, or is in an older epoch, may not have got the last answer.
+            Assignment = request.SubscribedTopicNames is not null || request.MemberEpoch != before.Epoch
+                || !after.Assigned.Equals(before.Assigned) ? Assignment(after) : null,
         };
         return null;
     }

@@ -46,7 +46,8 @@ internal static class ShareInitialization
     {
         if (context.Find(groupId) is not { } group) return;
         Item[] initializing = [.. Items(group.State.InitializingTopics)];
-        Item[] done = [.. initializing.Where(item => partitions.Contains((item.TopicId, item.Partition)))];
+        HashSet<(Uuid, int)> begun = [.. partitions];
+        Item[] done = [.. initializing.Where(item => begun.Contains((item.TopicId, item.Partition)))];
         if (done.Length == 0) return;
         step.Write(ShareRecords.State(groupId, new()
         {

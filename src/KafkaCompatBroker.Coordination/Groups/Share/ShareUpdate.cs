@@ -23,7 +23,7 @@ internal static class ShareUpdate
             TopicImage[] topics = [.. members.SelectMany(static member => member.TopicNames).Distinct(StringComparer.Ordinal)
                 .Select(context.Table.Image.Topic).OfType<TopicImage>()];
             long hash = context.Hashes.OfGroup(topics.Select(static topic => topic.Name), context.Table.Image);
-            if (hasNewNames || hash != group.MetadataHash || HasUnassigned(group, topics))
+            if (hasNewNames || hash != group.MetadataHash || (group.TargetEpoch >= epoch && HasUnassigned(group, topics)))
                 step.Write(ShareRecords.Epoch(group.GroupId, ++epoch, hash));
             group.MetadataSeen(epoch);
             ShareInitialization.Begin(context, step, group, epoch, topics);

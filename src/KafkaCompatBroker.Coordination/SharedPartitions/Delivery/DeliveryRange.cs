@@ -11,6 +11,12 @@ internal sealed class DeliveryRange(long first, long last)
 
     public short DeliveryCount { get; set; }
 
+    /// <summary>The records with which these were first delivered, and are delivered again; null while nobody has read them.</summary>
+    public (long First, long Last)? Lot { get; set; }
+
+    /// <summary>Whether a member said that nobody can process them.</summary>
+    public bool IsRejected { get; set; }
+
     /// <summary>The member that has them.</summary>
     public string? Owner { get; set; }
 
@@ -24,7 +30,8 @@ internal sealed class DeliveryRange(long first, long last)
 
     public bool IsSettled => IsFinal(State);
 
-    public static bool IsFinal(DeliveryState state) => state >= DeliveryState.Acknowledged;
+    public static bool IsFinal(DeliveryState state) =>
+        state is DeliveryState.Acknowledged or DeliveryState.Archived or DeliveryState.Missing;
 
     /// <summary>Keeps what is before an offset and gives back the rest.</summary>
     public DeliveryRange CutAt(long offset)
@@ -33,6 +40,8 @@ internal sealed class DeliveryRange(long first, long last)
         {
             State = State,
             DeliveryCount = DeliveryCount,
+            Lot = Lot,
+            IsRejected = IsRejected,
             Owner = Owner,
             LockEndMs = LockEndMs,
         };
@@ -44,7 +53,8 @@ internal sealed class DeliveryRange(long first, long last)
     public bool TryJoin(DeliveryRange after)
     {
         bool isAlike = Next is null && after.Next is null && State == after.State
-            && (IsSettled || (DeliveryCount == after.DeliveryCount && Owner == after.Owner && LockEndMs == after.LockEndMs));
+            && (IsSettled || (Lot == after.Lot && DeliveryCount == after.DeliveryCount && IsRejected == after.IsRejected
+                && Owner == after.Owner && LockEndMs == after.LockEndMs));
         if (isAlike) Last = after.Last;
         return isAlike;
     }

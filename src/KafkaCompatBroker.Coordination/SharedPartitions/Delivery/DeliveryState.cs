@@ -12,6 +12,9 @@ public enum DeliveryState : sbyte
     /// <summary>Processed.</summary>
     Acknowledged = 2,
 
+    /// <summary>Given up, and on its way to the dead-letter topic (KIP-1191).</summary>
+    Archiving = 3,
+
     /// <summary>Given up.</summary>
     Archived = 4,
 

@@ -11,98 +11,91 @@ public sealed class DeliveryWindow
 {
     private const long Over = 0;
 
-    // Without holes or overlaps, from the start offset on.
-    private readonly List<DeliveryRange> _ranges = [];
+    private readonly DeliveryRanges _ranges;
 
     /// <param name="startOffset">First offset that is not settled.</param>
     /// <param name="known">What the share coordinator knows of records from there on.</param>
     public DeliveryWindow(long startOffset, IEnumerable<ShareStateBatch> known)
     {
-        StartOffset = startOffset;
+        _ranges = new(startOffset);
         foreach (ShareStateBatch batch in ShareStateBatch.Merge(known, startOffset))
         {
-            Extend(batch.FirstOffset - 1);
             _ranges.Add(new(batch.FirstOffset, batch.LastOffset)
             {
+                Lot = (batch.FirstOffset, batch.LastOffset),
                 DeliveryCount = batch.DeliveryCount,
-                State = batch.DeliveryState switch
+                State = (DeliveryState)batch.DeliveryState switch
                 {
-                    (sbyte)DeliveryState.Available or (sbyte)DeliveryState.Acquired => DeliveryState.Available,
-                    (sbyte)DeliveryState.Acknowledged => DeliveryState.Acknowledged,
+                    DeliveryState.Available or DeliveryState.Acquired => DeliveryState.Available,
+                    DeliveryState.Acknowledged => DeliveryState.Acknowledged,
+                    DeliveryState.Archiving => DeliveryState.Archiving,
                     _ => DeliveryState.Archived,
                 },
             });
         }
 
-        Tidy();
+        _ranges.Tidy();
     }
 
     /// <summary>First offset that is not settled.</summary>
-    public long StartOffset { get; private set; }
+    public long StartOffset => _ranges.StartOffset;
 
-    /// <summary>First offset that was never delivered.</summary>
-    public long EndOffset => _ranges.Count == 0 ? StartOffset : _ranges[^1].Last + 1;
+    /// <summary>First offset that was never read for a member.</summary>
+    public long EndOffset => _ranges.EndOffset;
 
     /// <summary>True while a member has a record.</summary>
-    public bool HasLocks => _ranges.Exists(static range => range.State == DeliveryState.Acquired);
+    public bool HasLocks => _ranges.Count(static range => range.State == DeliveryState.Acquired) > 0;
+
+    /// <summary>True while a record waits for the dead-letter topic.</summary>
+    public bool HasDeadLetters => _ranges.Count(static range => range.State == DeliveryState.Archiving) > 0;
 
     /// <summary>When the next member loses a record; <see cref="long.MaxValue"/> when none has one.</summary>
-    public long NextLockEndMs => _ranges.Where(static range => range.State == DeliveryState.Acquired && range.Next is null)
-        .Select(static range => range.LockEndMs).DefaultIfEmpty(long.MaxValue).Min();
+    public long NextLockEndMs
+    {
+        get
+        {
+            long endMs = long.MaxValue;
+            foreach (DeliveryRange range in _ranges.All)
+                if (range.State == DeliveryState.Acquired && range.Next is null) endMs = Math.Min(endMs, range.LockEndMs);
+            return endMs;
+        }
+    }
 
     /// <summary>Offsets from the start on that are settled, or will be when what is decided is written.</summary>
-    public int SettledCount => (int)_ranges.Where(static range => DeliveryRange.IsFinal(range.Next ?? range.State))
-        .Sum(static range => range.Length);
+    public int SettledCount => int.CreateSaturating(_ranges.Count(static range => DeliveryRange.IsFinal(range.Next ?? range.State)));
 
     /// <summary>Number of ranges: what the window costs.</summary>
-    public int RangeCount => _ranges.Count;
-
-    private long RecordCount => _ranges.Where(static range => range.State != DeliveryState.Missing).Sum(static range => range.Length);
+    public int RangeCount => _ranges.All.Length;
 
     /// <summary>Where a member finds its next records; null while as many are on their way as may be.</summary>
-    public long? NextOffset(in DeliveryLimits limits)
+    public long? NextOffset(in DeliveryLimits limits) =>
+        _ranges.NextAvailable(StartOffset)?.First ?? (Room(limits) > 0 ? EndOffset : null);
+
+    /// <summary>Up to which offset the log has to be read for a member that wants so many records.</summary>
+    public long LastOffsetFor(long records, in DeliveryLimits limits)
     {
-        foreach (DeliveryRange range in _ranges)
-            if (range.State == DeliveryState.Available) return range.First;
-        return RecordCount < limits.RecordLocks ? EndOffset : null;
+        foreach (DeliveryRange range in _ranges.All)
+        {
+            if (range.State != DeliveryState.Available) continue;
+            if (range.Length >= records) return range.Lot?.Last ?? (range.First + records - 1);
+            records -= range.Length;
+        }
+
+        return EndOffset + Math.Min(records, Room(limits)) - 1;
     }
 
     /// <summary>Gives a member what nobody has of batches that were read.</summary>
-    /// <param name="member">The member.</param>
+    /// <param name="demand">Who wants how much.</param>
     /// <param name="from">Where the reading began; between there and the last batch is nothing but the batches.</param>
     /// <param name="read">The batches in their order.</param>
-    /// <param name="most">Records after which to stop: at once if <paramref name="isStrict"/>, else at the end of the batch.</param>
-    /// <param name="isStrict">See <paramref name="most"/>.</param>
     /// <param name="limits">What the group's properties say.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
     public IReadOnlyList<AcquiredRange> Acquire(
-        string member, long from, IReadOnlyList<ReadBatch> read, int most, bool isStrict, in DeliveryLimits limits, long nowMs)
+        in RecordDemand demand, long from, IReadOnlyList<ReadBatch> read, in DeliveryLimits limits, long nowMs)
     {
-        List<AcquiredRange> acquired = [];
-        long next = Math.Max(from, StartOffset);
-        long left = most;
-        long room = Math.Max(0, limits.RecordLocks - RecordCount);
-        foreach (ReadBatch batch in read)
-        {
-            if (left <= 0) break;
-            if (batch.Last < next) continue;
-            if (batch.First > next) Skip(next, batch.First - 1);
-            long first = Math.Max(batch.First, next);
-            next = batch.Last + 1;
-            if (!batch.HasRecords)
-            {
-                Skip(first, batch.Last);
-                continue;
-            }
-
-            long last = Math.Min(batch.Last, EndOffset - 1 + room);
-            room -= Math.Max(0, last + 1 - EndOffset);
-            Extend(last);
-            left -= Take(first, last, isStrict ? left : long.MaxValue, member, nowMs + limits.LockMs, acquired);
-            if (last < batch.Last) break;
-        }
-
-        Tidy();
+        if (read.Count == 0) return [];
+        List<AcquiredRange> acquired = new Acquisition(_ranges, read, demand, limits, nowMs).Run(from, Room(limits));
+        _ranges.Tidy();
         return acquired;
     }
 
@@ -129,7 +122,7 @@ public sealed class DeliveryWindow
             }
         }
 
-        Tidy();
+        _ranges.Tidy();
         return new(ErrorCode.None, null, change);
     }
 
@@ -137,20 +130,20 @@ public sealed class DeliveryWindow
     public void Complete(DeliveryChange change)
     {
         foreach (DeliveryRange range in change.Pending) range.Free(range.Next ?? range.State);
-        Tidy();
+        _ranges.Tidy();
     }
 
     /// <summary>A change could not be written: members have again what they had.</summary>
     public void RollBack(DeliveryChange change)
     {
-        foreach (DeliveryRange range in change.Pending) range.Next = null;
-        Tidy();
+        foreach (DeliveryRange range in change.Pending) (range.Next, range.IsRejected) = (null, false);
+        _ranges.Tidy();
     }
 
     /// <summary>A member is gone, and all that it had goes to others.</summary>
     public DeliveryChange Release(string member, in DeliveryLimits limits)
     {
-        foreach (DeliveryRange range in _ranges)
+        foreach (DeliveryRange range in _ranges.All)
             if (range.Owner == member) range.LockEndMs = Over;
         return Expire(Over, limits);
     }
@@ -159,38 +152,67 @@ public sealed class DeliveryWindow
     public DeliveryChange Expire(long nowMs, in DeliveryLimits limits)
     {
         DeliveryChange change = new();
-        foreach (DeliveryRange range in _ranges)
+        foreach (DeliveryRange range in _ranges.All)
         {
             if (range.State != DeliveryState.Acquired || range.Next is not null || range.LockEndMs > nowMs) continue;
             range.Free(AfterRelease(range, limits));
             change.AddDone(range);
         }
 
-        Tidy();
+        _ranges.Tidy();
+        return change;
+    }
+
+    /// <summary>The first records that wait for the dead-letter topic; they do until <see cref="Archive"/>.</summary>
+    public List<DeadLetter> DeadLetters(int most, in DeliveryLimits limits)
+    {
+        List<DeadLetter> letters = [];
+        foreach (DeliveryRange range in _ranges.All)
+        {
+            if (range.State != DeliveryState.Archiving) continue;
+
+            // The reason is not written: a new leader tells it from the number of deliveries.
+            bool isRejected = range.IsRejected || range.DeliveryCount < limits.Deliveries;
+            for (long offset = range.First; offset <= range.Last && letters.Count < most; offset++)
+                letters.Add(new(offset, range.DeliveryCount, isRejected));
+        }
+
+        return letters;
+    }
+
+    /// <summary>Records are in the dead-letter topic, or will never be.</summary>
+    public DeliveryChange Archive(IEnumerable<DeadLetter> letters)
+    {
+        DeliveryChange change = new();
+        foreach (DeliveryRange range in letters.SelectMany(one => _ranges.CutOut(one.Offset, one.Offset, DeliveryState.Archiving)))
+        {
+            range.Free(DeliveryState.Archived);
+            change.AddDone(range);
+        }
+
+        _ranges.Tidy();
         return change;
     }
 
     /// <summary>The log begins later now.</summary>
-    public void MoveStart(long logStartOffset)
-    {
-        if (logStartOffset <= StartOffset) return;
-        _ranges.RemoveAll(range => range.Last < logStartOffset);
-        if (_ranges.Count > 0) _ranges[0].First = logStartOffset;
-        StartOffset = logStartOffset;
-        Tidy();
-    }
+    public void MoveStart(long logStartOffset) => _ranges.MoveStart(logStartOffset);
 
     private static DeliveryState AfterRelease(DeliveryRange range, in DeliveryLimits limits) =>
-        range.DeliveryCount >= limits.Deliveries ? DeliveryState.Archived : DeliveryState.Available;
+        range.DeliveryCount >= limits.Deliveries ? limits.GivenUp : DeliveryState.Available;
 
     private static AcknowledgeOutcome Refuse(ErrorCode error, string reason) => new(error, reason, new());
 
     private static AcknowledgeOutcome NotAcquired =>
         Refuse(ErrorCode.InvalidRecordState, "The offset cannot be acknowledged. The offset is not acquired.");
 
+    private long Room(in DeliveryLimits limits) =>
+        Math.Max(0, limits.RecordLocks - _ranges.Count(static range => range.State != DeliveryState.Missing));
+
     private AcknowledgeOutcome? Check(string member, in Acknowledgement one, in DeliveryLimits limits)
     {
         if (one.Last < StartOffset) return null;
+        if (RangeCount == 0)
+            return Refuse(ErrorCode.InvalidRecordState, "Batch record not found. The request batch offsets are not found in the cache.");
         if (one.Last >= EndOffset)
         {
             return Refuse(
@@ -200,9 +222,8 @@ public sealed class DeliveryWindow
 
         if (!limits.AllowsRenewal && one.Types.Contains((sbyte)AcknowledgeType.Renew))
             return Refuse(ErrorCode.InvalidRecordState, "Renewing acquisition locks is not enabled for the group.");
-        for (int index = IndexOf(one.First); index < _ranges.Count && _ranges[index].First <= one.Last; index++)
+        foreach (DeliveryRange range in _ranges.Touching(one.First, one.Last))
         {
-            DeliveryRange range = _ranges[index];
             if (range.State == DeliveryState.Missing) continue;
             if (range.State != DeliveryState.Acquired || range.Next is not null) return NotAcquired;
             if (range.Owner != member) return Refuse(ErrorCode.InvalidRecordState, "Member is not the owner of offset");
@@ -213,97 +234,23 @@ public sealed class DeliveryWindow
 
     private void Decide(long first, long last, AcknowledgeType type, in DeliveryLimits limits, long nowMs, DeliveryChange change)
     {
-        for (int index = IndexOf(first); index < _ranges.Count && _ranges[index].First <= last; index++)
+        foreach (DeliveryRange range in _ranges.CutOut(first, last, DeliveryState.Acquired))
         {
-            if (_ranges[index].State != DeliveryState.Acquired) continue;
-            DeliveryRange range = Fit(ref index, first, last);
             if (type == AcknowledgeType.Renew)
             {
                 range.LockEndMs = nowMs + limits.LockMs;
                 continue;
             }
 
+            range.IsRejected = type == AcknowledgeType.Reject;
             range.Next = type switch
             {
                 AcknowledgeType.Accept => DeliveryState.Acknowledged,
                 AcknowledgeType.Release => AfterRelease(range, limits),
+                AcknowledgeType.Reject => limits.GivenUp,
                 _ => DeliveryState.Archived,
             };
             change.Pending.Add(range);
         }
-    }
-
-    private long Take(long first, long last, long most, string member, long lockEndMs, List<AcquiredRange> acquired)
-    {
-        long taken = 0;
-        for (int index = IndexOf(first); index < _ranges.Count && _ranges[index].First <= last && taken < most; index++)
-        {
-            if (_ranges[index].State != DeliveryState.Available) continue;
-            long begin = Math.Max(first, _ranges[index].First);
-            DeliveryRange range = Fit(ref index, first, most - taken > last - begin ? last : begin + most - taken - 1);
-            range.DeliveryCount++;
-            (range.State, range.Owner, range.LockEndMs) = (DeliveryState.Acquired, member, lockEndMs);
-            taken += range.Length;
-            if (acquired.Count > 0 && acquired[^1] is var before && before.Last + 1 == range.First
-                && before.DeliveryCount == range.DeliveryCount)
-            {
-                acquired[^1] = before with { Last = range.Last };
-            }
-            else
-            {
-                acquired.Add(new(range.First, range.Last, range.DeliveryCount));
-            }
-        }
-
-        return taken;
-    }
-
-    private void Skip(long first, long last)
-    {
-        Extend(last);
-        for (int index = IndexOf(first); index < _ranges.Count && _ranges[index].First <= last; index++)
-            if (_ranges[index].State == DeliveryState.Available) Fit(ref index, first, last).Free(DeliveryState.Missing);
-    }
-
-    private void Extend(long last)
-    {
-        if (last >= EndOffset) _ranges.Add(new(EndOffset, last));
-    }
-
-    /// <summary>The range that contains an offset, or the first one behind it.</summary>
-    private int IndexOf(long offset)
-    {
-        int from = 0;
-        for (int to = _ranges.Count; from < to;)
-        {
-            int middle = (from + to) / 2;
-            if (_ranges[middle].Last < offset) from = middle + 1;
-            else to = middle;
-        }
-
-        return from;
-    }
-
-    /// <summary>Cuts off what of a range is outside of some offsets; the index goes with what is inside.</summary>
-    private DeliveryRange Fit(ref int index, long first, long last)
-    {
-        if (_ranges[index].First < first) _ranges.Insert(++index, _ranges[index - 1].CutAt(first));
-        if (_ranges[index].Last > last) _ranges.Insert(index + 1, _ranges[index].CutAt(last + 1));
-        return _ranges[index];
-    }
-
-    /// <summary>Joins neighbours, and lets go of what is settled at the start and was never delivered at the end.</summary>
-    private void Tidy()
-    {
-        int kept = 0;
-        for (int index = 0; index < _ranges.Count; index++)
-        {
-            DeliveryRange range = _ranges[index];
-            if (kept == 0 && range.IsSettled) StartOffset = range.Last + 1;
-            else if (kept == 0 || !_ranges[kept - 1].TryJoin(range)) _ranges[kept++] = range;
-        }
-
-        _ranges.RemoveRange(kept, _ranges.Count - kept);
-        if (kept > 0 && _ranges[^1] is { State: DeliveryState.Available, DeliveryCount: 0 }) _ranges.RemoveAt(kept - 1);
     }
 }

@@ -3,5 +3,5 @@ namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 /// <summary>A batch that was read from the log.</summary>
 /// <param name="First">First offset.</param>
 /// <param name="Last">Last offset.</param>
-/// <param name="HasRecords">False when it has nothing for consumers: markers, or records of an aborted transaction.</param>
+/// <param name="HasRecords">False for the records of an aborted transaction.</param>
 public readonly record struct ReadBatch(long First, long Last, bool HasRecords);

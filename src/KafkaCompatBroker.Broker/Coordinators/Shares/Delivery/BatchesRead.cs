@@ -25,20 +25,21 @@ internal sealed class BatchesRead
         {
             while (nextAborted < aborted?.Length && aborted[nextAborted].FirstOffset <= batch.LastOffset)
                 abortedProducers.Add(aborted[nextAborted++].ProducerId);
-            // A marker ends the producer's transaction, whichever way.
+            // A marker ends the producer's transaction, whichever way. Members get markers and say that they are no records.
             if (batch.IsControl) abortedProducers.Remove(batch.ProducerId);
             bool isAborted = batch.IsTransactional && abortedProducers.Contains(batch.ProducerId);
             position += batch.SizeInBytes;
             // An old compressed message set has the offset of its last message only.
-            read._batches.Add(new(
-                batch.Magic < 2 ? Math.Min(from, batch.BaseOffset) : batch.BaseOffset, batch.LastOffset,
-                !batch.IsControl && !isAborted && batch.RecordCount != 0));
+            read._batches.Add(new(batch.Magic < 2 ? Math.Min(from, batch.BaseOffset) : batch.BaseOffset, batch.LastOffset, !isAborted));
             read._ends.Add(position);
             from = batch.NextOffset;
         }
 
         return read;
     }
+
+    /// <summary>How many of the bytes it takes to have an offset; null when they end before it.</summary>
+    public int? BytesUpTo(long offset) => _batches.FindIndex(batch => batch.Last >= offset) is >= 0 and var index ? _ends[index] : null;
 
     /// <summary>Those of the bytes that hold some offsets.</summary>
     public ReadOnlyMemory<byte> Cut(ReadOnlyMemory<byte> records, long first, long last)

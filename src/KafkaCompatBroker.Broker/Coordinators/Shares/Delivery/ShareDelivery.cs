@@ -1,6 +1,4 @@
-using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
@@ -12,7 +10,7 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 /// Gives records of the partitions that this broker leads to the members of share groups (KIP-932): their sessions, and a window for each
 /// group and partition as long as the group has a session here. Any thread.
 /// </summary>
-public sealed class ShareDelivery(PartitionHost host, ClusterView cluster, ShareStates states, TimerQueue timers, TimeProvider time)
+public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, DeadLetterQueue deadLetters)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, SharedGroup> _groups = new(StringComparer.Ordinal);
@@ -21,34 +19,29 @@ public sealed class ShareDelivery(PartitionHost host, ClusterView cluster, Share
     /// <summary>Number of open sessions.</summary>
     public int SessionCount => Volatile.Read(ref _sessionCount);
 
-    internal ShareGroupSettings Settings { get; } = new(cluster);
+    internal CoordinatorSite Site => site;
 
     internal ShareStates States => states;
 
-    internal TimerQueue Timers => timers;
-
-    internal long WallClockMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    internal DeadLetterQueue DeadLetters => deadLetters;
 
     /// <summary>
     /// Begins a session, or begins it anew: then the member keeps what it has. SHARE_SESSION_LIMIT_REACHED when there are too many.
     /// </summary>
     /// <param name="groupId">The group.</param>
     /// <param name="memberId">The member.</param>
-    /// <param name="partitions">What it reads.</param>
     /// <param name="connection">Cancelled when the member's connection ends, and its session with it.</param>
     /// <param name="session">The session; null with an error.</param>
-    public ErrorCode Open(
-        string groupId, string memberId, IEnumerable<(Uuid Topic, int Partition)> partitions, CancellationToken connection,
-        out ShareSession? session)
+    internal ErrorCode Open(string groupId, string memberId, CancellationToken connection, out ShareSession? session)
     {
         session = null;
-        ShareSession opened = new(groupId, memberId) { Partitions = [.. partitions.Distinct()] };
+        ShareSession opened = new(groupId, memberId, new ShareGroupSettings(site.Cluster, groupId));
         lock (_lock)
         {
             ShareSession? before = _groups.GetValueOrDefault(groupId)?.Sessions.GetValueOrDefault(memberId);
             if (before is null)
             {
-                if (_sessionCount >= cluster.BrokerValues().Int("group.share.max.share.sessions"))
+                if (_sessionCount >= site.Cluster.BrokerValues().Int("group.share.max.share.sessions"))
                     return ErrorCode.ShareSessionLimitReached;
                 _sessionCount++;
             }
@@ -69,7 +62,7 @@ public sealed class ShareDelivery(PartitionHost host, ClusterView cluster, Share
     /// <param name="epoch">The epoch that the request carries; null for the last one of a session.</param>
     /// <param name="session">The session; null with an error.</param>
     /// <returns>SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH, or None.</returns>
-    public ErrorCode Continue(string groupId, string memberId, int? epoch, out ShareSession? session)
+    internal ErrorCode Continue(string groupId, string memberId, int? epoch, out ShareSession? session)
     {
         lock (_lock)
         {
@@ -88,7 +81,7 @@ public sealed class ShareDelivery(PartitionHost host, ClusterView cluster, Share
     }
 
     /// <summary>Ends a session: others get what the member has.</summary>
-    public void End(ShareSession session)
+    internal void End(ShareSession session)
     {
         SharedPartition[] partitions;
         lock (_lock)
@@ -115,29 +108,23 @@ public sealed class ShareDelivery(PartitionHost host, ClusterView cluster, Share
     }
 
     /// <summary>Takes what a member says of the records of a partition that it has; answered when that is written.</summary>
-    public async Task<(ErrorCode Error, string? Reason)> AcknowledgeAsync(
+    internal async ValueTask<(ErrorCode Error, string? Reason)> AcknowledgeAsync(
         ShareSession session, Uuid topicId, int partition, IReadOnlyList<Acknowledgement> all, bool mayRenew)
     {
         if (!Acknowledgement.AreValid(all, mayRenew)) return (ErrorCode.InvalidRequest, null);
-        ErrorCode error = host.Find(topicId, partition, out _);
-        if (error != ErrorCode.None) return (error, null);
-        SharedPartition? shared;
-        lock (_lock)
-            shared = _groups.GetValueOrDefault(session.GroupId)?.Partitions.GetValueOrDefault((topicId, partition));
-        return shared is null
+        ErrorCode error = site.Partitions.Find(topicId, partition, out Partition? replica);
+        if (replica is not { IsLeader: true }) return (replica is null ? error : ErrorCode.NotLeaderOrFollower, null);
+        return Find(new(session.GroupId, topicId, partition)) is not { } shared
             ? (ErrorCode.UnknownTopicOrPartition, null) : await shared.AcknowledgeAsync(session.MemberId, all).ConfigureAwait(false);
     }
 
-    /// <summary>How long members of a group may keep records.</summary>
-    public int LockMs(string groupId) => Settings.LimitsOf(groupId).LockMs;
-
     /// <summary>Gives a member records; completes when there are some, or after some milliseconds.</summary>
-    internal async Task<IReadOnlyList<SharedRead>> FetchAsync(
+    internal async ValueTask<IReadOnlyList<SharedRead>> FetchAsync(
         ShareSession session, IReadOnlyList<(Uuid Topic, int Partition)> partitions, ShareFetchLimits asked, int waitMs,
         CancellationToken closed)
     {
-        ShareFetchOperation fetch = new(this, session, partitions, asked with { Limit = Settings.ReadLimitOf(session.GroupId) });
-        await fetch.RunAsync(waitMs, timers, closed).ConfigureAwait(false);
+        ShareFetchOperation fetch = new(this, session, partitions, asked);
+        await fetch.RunAsync(waitMs, site.Timers, closed).ConfigureAwait(false);
         return fetch.Reads;
     }
 
@@ -145,16 +132,18 @@ public sealed class ShareDelivery(PartitionHost host, ClusterView cluster, Share
     internal void Locate(ShareSession session, SharedRead read, ShareFetchOperation fetch)
     {
         read.Clear();
-        ErrorCode error = host.Find(read.TopicId, read.Partition, out Partition? replica);
+        SharePartitionKey key = new(session.GroupId, read.TopicId, read.Partition);
+        ErrorCode error = site.Partitions.Find(read.TopicId, read.Partition, out Partition? replica);
         SharedPartition? shared = null;
         if (replica is not null)
         {
             PartitionView view = replica.View(-1, mustLead: true, read.Limit);
             error = view.Error;
-            read.ReadableBytes = view.ReadableBytes;
-            if (error == ErrorCode.None) shared = Window(new(session.GroupId, read.TopicId, read.Partition), replica, view.LeaderEpoch);
+            (read.ReadableBytes, read.EndOffset) = (view.ReadableBytes, view.EndOffset);
+            if (error == ErrorCode.None) shared = Window(key, replica, view.LeaderEpoch, session.Settings);
         }
 
+        if (shared is null && Find(key) is { } stale) Forget(stale);
         if (!ReferenceEquals(read.Replica, replica)) read.Replica?.Unpark(read);
         if (!ReferenceEquals(read.Shared, shared))
         {
@@ -182,14 +171,21 @@ public sealed class ShareDelivery(PartitionHost host, ClusterView cluster, Share
         }
     }
 
-    private SharedPartition Window(SharePartitionKey key, Partition replica, int leaderEpoch)
+    private SharedPartition? Find(SharePartitionKey key)
+    {
+        lock (_lock)
+            return _groups.GetValueOrDefault(key.GroupId)?.Partitions.GetValueOrDefault((key.TopicId, key.Partition));
+    }
+
+    private SharedPartition Window(SharePartitionKey key, Partition replica, int leaderEpoch, ShareGroupSettings settings)
     {
         SharedPartition? shared;
         lock (_lock)
         {
             if (!_groups.TryGetValue(key.GroupId, out SharedGroup? group)) _groups.Add(key.GroupId, group = new SharedGroup());
             if (group.Partitions.TryGetValue((key.TopicId, key.Partition), out shared) && shared.IsOf(replica, leaderEpoch)) return shared;
-            shared = new SharedPartition(key, replica, leaderEpoch, this);
+            shared?.Close(ErrorCode.NotLeaderOrFollower);
+            shared = new SharedPartition(key, new SharedLog(replica, leaderEpoch, settings), this);
             group.Partitions[(key.TopicId, key.Partition)] = shared;
         }
 
@@ -199,6 +195,7 @@ public sealed class ShareDelivery(PartitionHost host, ClusterView cluster, Share
 
     private void Remove(SharedPartition partition)
     {
+        partition.Close(ErrorCode.NotLeaderOrFollower);
         (Uuid, int) name = (partition.Key.TopicId, partition.Key.Partition);
         if (!_groups.TryGetValue(partition.Key.GroupId, out SharedGroup? group)
             || !ReferenceEquals(group.Partitions.GetValueOrDefault(name), partition))

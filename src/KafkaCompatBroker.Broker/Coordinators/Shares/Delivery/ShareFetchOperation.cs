@@ -10,9 +10,6 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 /// </summary>
 internal sealed class ShareFetchOperation : TimerEntry
 {
-    // A partition with much to read must not keep the others waiting, nor fill the memory.
-    private const int PartitionBytesMax = 1024 * 1024;
-
     private readonly ShareDelivery _delivery;
     private readonly ShareSession _session;
     private readonly ShareFetchLimits _asked;
@@ -29,8 +26,8 @@ internal sealed class ShareFetchOperation : TimerEntry
         _reads = new SharedRead[count];
         for (int index = 0; index < count; index++)
         {
-            (Uuid topic, int partition) = partitions[(int)((index + (uint)session.NextEpoch) % count)];
-            _reads[index] = new SharedRead(this, topic, partition) { Limit = asked.Limit };
+            (Uuid topic, int partition) = partitions[(int)((index + (uint)session.NextEpoch - 1) % count)];
+            _reads[index] = new SharedRead(this, topic, partition) { Limit = session.Settings.ReadLimit };
         }
     }
 
@@ -39,7 +36,8 @@ internal sealed class ShareFetchOperation : TimerEntry
     /// <summary>Completes when there is something to answer, at the latest after some milliseconds.</summary>
     public async ValueTask RunAsync(int waitMs, TimerQueue timers, CancellationToken closed)
     {
-        if (!TryRead() && waitMs > 0 && _reads.Length > 0)
+        _isDue = waitMs <= 0;
+        if (!TryRead() && !_isDue && _reads.Length > 0)
         {
             using CancellationTokenRegistration closing = closed.UnsafeRegister(static one => ((ShareFetchOperation)one!).OnDue(), this);
             timers.Add(this, waitMs);
@@ -47,9 +45,10 @@ internal sealed class ShareFetchOperation : TimerEntry
             do
             {
                 if (TryRest()) await _woken.Task.ConfigureAwait(false);
-                isLast = _isDue;
+
                 // What wakes from here on is seen by the reading, or makes the next one.
-                Volatile.Write(ref _woken, NewSignal());
+                Interlocked.Exchange(ref _woken, NewSignal());
+                isLast = _isDue;
             }
             while (!closed.IsCancellationRequested && !TryRead() && !isLast);
             timers.Cancel(this);
@@ -57,6 +56,7 @@ internal sealed class ShareFetchOperation : TimerEntry
 
         foreach (SharedRead read in _reads)
         {
+            read.Replica?.Counts.Fetched(read.Records.Length);
             read.Replica?.Unpark(read);
             read.Shared?.Leave(this);
         }
@@ -65,6 +65,7 @@ internal sealed class ShareFetchOperation : TimerEntry
     protected internal override void OnDue()
     {
         _isDue = true;
+        Interlocked.MemoryBarrier();
         Wake();
     }
 
@@ -76,22 +77,22 @@ internal sealed class ShareFetchOperation : TimerEntry
     /// <summary>Takes what there is for the member; false when there is nothing to answer.</summary>
     private bool TryRead()
     {
+        if (_session.IsEnded) return true;
         foreach (SharedRead read in _reads) _delivery.Locate(_session, read, this);
         if (_asked.BytesMin > 1 && !_isDue && !Array.Exists(_reads, static read => read.Error != ErrorCode.None)
-            && _reads.Sum(read => (long)(read.Shared?.SizeOfNext(_asked) ?? 0)) < _asked.BytesMin)
+            && _reads.Sum(read => (long)(read.Shared?.SizeOfNext(read.EndOffset, _asked.BytesMin) ?? 0)) < _asked.BytesMin)
         {
             return false;
         }
 
         bool hasAnswer = false;
         int bytesLeft = _asked.BytesMax;
-        int recordsLeft = _asked.RecordsMax;
+        int recordsLeft = _asked.Demand.RecordsMax;
         foreach (SharedRead read in _reads)
         {
             if (read.Shared is { } shared && recordsLeft > 0 && bytesLeft > 0)
             {
-                shared.Read(
-                    read, _session.MemberId, _asked with { BytesMax = Math.Min(bytesLeft, PartitionBytesMax), RecordsMax = recordsLeft });
+                shared.Read(read, _asked with { BytesMax = bytesLeft, Demand = _asked.Demand with { RecordsMax = recordsLeft } });
                 // Whoever ended the session took back what the member had until then.
                 if (_session.IsEnded && read.Acquired.Count > 0)
                 {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Xml;
 using KafkaCompatBroker.Broker.Image;
@@ -9,40 +8,39 @@ using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
-/// <summary>The properties by which a share group reads, as they are now.</summary>
-internal sealed class ShareGroupSettings(ClusterView cluster)
+/// <summary>The properties by which a share group reads, as they are now. Any thread.</summary>
+internal sealed class ShareGroupSettings(ClusterView cluster, string groupId)
 {
     /// <summary>As in ListOffsets.</summary>
     public const long End = -1;
 
-    private const long Start = -2;
-    private const string ByDuration = "by_duration:";
+    /// <summary>As in ListOffsets.</summary>
+    public const long Start = -2;
 
-    public DeliveryLimits LimitsOf(string groupId)
-    {
-        ImmutableSortedDictionary<string, string> group = Of(groupId);
-        ConfigValues broker = cluster.BrokerValues();
-        return new(
-            Bounded(group, "share.partition.max.record.locks", broker.Int("group.share.partition.max.record.locks"),
-                broker.Int("group.share.min.partition.max.record.locks"), broker.Int("group.share.max.partition.max.record.locks")),
-            Bounded(group, "share.delivery.count.limit", broker.Int("group.share.delivery.count.limit"),
-                broker.Int("group.share.min.delivery.count.limit"), broker.Int("group.share.max.delivery.count.limit")),
-            Bounded(group, "share.record.lock.duration.ms", broker.Int("group.share.record.lock.duration.ms"),
-                broker.Int("group.share.min.record.lock.duration.ms"), broker.Int("group.share.max.record.lock.duration.ms")),
-            !string.Equals(group.GetValueOrDefault("share.renew.acknowledge.enable"), "false", StringComparison.OrdinalIgnoreCase));
-    }
+    private const string ByDuration = "by_duration:";
+    private const int FirstVersionWithDeadLetters = 2;
+
+    private volatile Known? _known;
+
+    public DeliveryLimits Limits => Current.Limits;
 
     /// <summary>How far members may see.</summary>
-    public ReadLimit ReadLimitOf(string groupId) =>
-        string.Equals(Of(groupId).GetValueOrDefault("share.isolation.level"), "read_committed", StringComparison.OrdinalIgnoreCase)
-            ? ReadLimit.LastStableOffset : ReadLimit.HighWatermark;
+    public ReadLimit ReadLimit => Current.ReadLimit;
+
+    /// <summary>Where records go that the group gives up; empty for nowhere.</summary>
+    public string DeadLetterTopic => Text("errors.deadletterqueue.topic.name");
+
+    /// <summary>Whether dead letters have the key and value of their records.</summary>
+    public bool CopiesDeadLetters => Is("errors.deadletterqueue.copy.record.enable", "true");
+
+    private Known Current => _known is { } known && ReferenceEquals(known.Image, cluster.Image) ? known : _known = Read(cluster.Image);
 
     /// <summary>
-    /// Where a group begins that has read nothing: <see cref="End"/>, the start (-2), or a time in milliseconds since 1970.
+    /// Where a group begins that has read nothing: <see cref="End"/>, <see cref="Start"/>, or a time in milliseconds since 1970.
     /// </summary>
-    public long BeginningOf(string groupId, long nowMs)
+    public long Beginning(long nowMs)
     {
-        string reset = Of(groupId).GetValueOrDefault("share.auto.offset.reset", "latest");
+        string reset = Text("share.auto.offset.reset");
         if (!reset.StartsWith(ByDuration, StringComparison.Ordinal)) return reset == "earliest" ? Start : End;
         try
         {
@@ -55,10 +53,34 @@ internal sealed class ShareGroupSettings(ClusterView cluster)
         }
     }
 
-    private static int Bounded(ImmutableSortedDictionary<string, string> group, string name, int broker, int least, int most) =>
-        int.TryParse(group.GetValueOrDefault(name), NumberStyles.Integer, CultureInfo.InvariantCulture, out int value)
+    private Known Read(MetadataImage image)
+    {
+        ConfigValues broker = cluster.BrokerValues();
+        DeliveryLimits limits = new(
+            Bounded("share.partition.max.record.locks", broker.Int("group.share.partition.max.record.locks"),
+                broker.Int("group.share.min.partition.max.record.locks"), broker.Int("group.share.max.partition.max.record.locks")),
+            Bounded("share.delivery.count.limit", broker.Int("group.share.delivery.count.limit"),
+                broker.Int("group.share.min.delivery.count.limit"), broker.Int("group.share.max.delivery.count.limit")),
+            Bounded("share.record.lock.duration.ms", broker.Int("group.share.record.lock.duration.ms"),
+                broker.Int("group.share.min.record.lock.duration.ms"), broker.Int("group.share.max.record.lock.duration.ms")),
+            !Is("share.renew.acknowledge.enable", "false"))
+        {
+            HasDeadLetters = DeadLetterTopic.Length > 0
+                && image.Features.GetValueOrDefault(FeatureNames.Share) >= FirstVersionWithDeadLetters
+                && broker.Text("group.share.dlq.manager.class.name")
+                    is not ("" or "org.apache.kafka.server.share.dlq.NoOpShareGroupDLQManager"),
+        };
+        return new(image, limits, Is("share.isolation.level", "read_committed") ? ReadLimit.LastStableOffset : ReadLimit.HighWatermark);
+    }
+
+    private int Bounded(string name, int broker, int least, int most) =>
+        int.TryParse(Text(name), NumberStyles.Integer, CultureInfo.InvariantCulture, out int value)
             ? int.Clamp(value, least, int.Max(least, most)) : broker;
 
-    private ImmutableSortedDictionary<string, string> Of(string groupId) =>
-        cluster.Image.ConfigsOf(new ConfigResource(ConfigResourceType.Group, groupId));
+    private bool Is(string name, string value) => string.Equals(Text(name), value, StringComparison.OrdinalIgnoreCase);
+
+    private string Text(string name) =>
+        cluster.Image.ConfigsOf(new ConfigResource(ConfigResourceType.Group, groupId)).GetValueOrDefault(name, "").Trim();
+
+    private sealed record Known(MetadataImage Image, DeliveryLimits Limits, ReadLimit ReadLimit);
 }

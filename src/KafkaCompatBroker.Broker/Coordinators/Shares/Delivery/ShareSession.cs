@@ -3,29 +3,45 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
 /// <summary>A member of a share group that reads from this broker. Its end takes its records away.</summary>
-public sealed class ShareSession(string groupId, string memberId)
+internal sealed class ShareSession(string groupId, string memberId, ShareGroupSettings settings)
 {
+    // More than a broker leads; a client can make up partitions without end.
+    private const int PartitionsMax = 100_000;
+
+    private HashSet<(Uuid Topic, int Partition)> _known = [];
     private volatile bool _isEnded;
 
     public string GroupId { get; } = groupId;
 
     public string MemberId { get; } = memberId;
 
+    public ShareGroupSettings Settings { get; } = settings;
+
     /// <summary>The epoch that the next request must carry.</summary>
-    internal int NextEpoch { get; private set; } = 1;
+    public int NextEpoch { get; private set; } = 1;
 
     /// <summary>The partitions that the member reads, each once, in the order in which it named them.</summary>
-    internal IReadOnlyList<(Uuid Topic, int Partition)> Partitions { get; set; } = [];
+    public IReadOnlyList<(Uuid Topic, int Partition)> Partitions { get; private set; } = [];
 
-    internal bool IsEnded
+    public bool IsEnded
     {
         get => _isEnded;
         set => _isEnded = value;
     }
 
     /// <summary>Ends the session together with its connection.</summary>
-    internal CancellationTokenRegistration Connection { get; set; }
+    public CancellationTokenRegistration Connection { get; set; }
 
     /// <summary>Moves to the next epoch, which wraps to 1: 0 and -1 have meanings of their own.</summary>
-    internal void Advance() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
+    public void Advance() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
+
+    /// <summary>The member reads some partitions, too, and others no more; false when they would be too many.</summary>
+    public bool TryChange(IEnumerable<(Uuid, int)> named, IEnumerable<(Uuid, int)> forgotten)
+    {
+        if (_known.IsSupersetOf(named) && !_known.Overlaps(forgotten)) return true;
+        (Uuid, int)[] partitions = [.. Partitions.Concat(named).Except(forgotten).Take(PartitionsMax + 1)];
+        if (partitions.Length > PartitionsMax) return false;
+        (Partitions, _known) = (partitions, [.. partitions]);
+        return true;
+    }
 }

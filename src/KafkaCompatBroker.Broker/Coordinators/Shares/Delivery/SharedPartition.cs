@@ -1,28 +1,28 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
 /// <summary>
 /// A partition as one share group reads it while this broker leads it in one epoch: the pure <see cref="DeliveryWindow"/> and the lock that
-/// guards it. Nobody is awaited or woken inside the lock; reading the log inside of it keeps members from reading the same records.
+/// guards it. Nobody is awaited inside the lock; reading the log inside of it keeps members from reading the same records.
 /// </summary>
-internal sealed class SharedPartition(SharePartitionKey key, Partition replica, int leaderEpoch, ShareDelivery delivery) : TimerEntry
+internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, ShareDelivery delivery) : TimerEntry
 {
+    private const int DeadLettersAtOnce = 1_000;
+
     private readonly Lock _lock = new();
     private readonly HashSet<ShareFetchOperation> _waiting = [];
-    private List<(DeliveryChange Change, TaskCompletionSource<ErrorCode>? Answer)> _unwritten = [];
+    private List<Unwritten> _unwritten = [];
     private DeliveryWindow? _window;
     private ErrorCode _error;
     private int _stateEpoch;
     private bool _isWriting;
+    private bool _isArchiving;
     private long _wakesAtMs = long.MaxValue;
 
     public SharePartitionKey Key => key;
@@ -33,83 +33,103 @@ internal sealed class SharedPartition(SharePartitionKey key, Partition replica, 
         get
         {
             lock (_lock)
-                return !_isWriting && (_window is null ? _error != ErrorCode.None : !_window.HasLocks);
+            {
+                return _error != ErrorCode.None
+                    || (!_isWriting && _unwritten.Count == 0 && _window is { HasLocks: false, HasDeadLetters: false });
+            }
         }
     }
 
+    private DeliveryLimits Limits => log.Settings.Limits;
+
+    private TimerQueue Timers => delivery.Site.Timers;
+
     /// <summary>Whether it belongs to the replica as it leads now.</summary>
-    public bool IsOf(Partition other, int epoch) => ReferenceEquals(replica, other) && leaderEpoch == epoch;
+    public bool IsOf(Partition replica, int epoch) => ReferenceEquals(log.Replica, replica) && log.LeaderEpoch == epoch;
 
     /// <summary>Asks the share coordinator what is known. Until then there is nothing to read.</summary>
     public async Task LoadAsync()
     {
-        ShareStateAnswer answer = await delivery.States.LoadAsync(key, leaderEpoch).ConfigureAwait(false);
-        ErrorCode error = answer.Error;
-        long startOffset = answer.State.StartOffset;
-        bool isNew = startOffset < 0;
-        if (error == ErrorCode.None && isNew) error = FindBeginning(out startOffset);
+        (ErrorCode error, ShareState state) = await delivery.States.LoadAsync(key, log.LeaderEpoch).ConfigureAwait(false);
+        _stateEpoch = state.StateEpoch;
+        long startOffset = state.StartOffset;
+        if (error == ErrorCode.None && startOffset < 0)
+        {
+            long beginning = log.Settings.Beginning(delivery.Site.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            error = log.FindBeginning(beginning, out startOffset);
+
+            // The next leader would begin later, and leave out what came in between.
+            if (error == ErrorCode.None && beginning != ShareGroupSettings.Start)
+                error = (await delivery.States.WriteAsync(key, ToWrite(startOffset, -1, [])).ConfigureAwait(false)).Error;
+        }
+
         if (error != ErrorCode.None)
         {
-            // A coordinator that is not there yet is asked again with the next fetch; any other reason is told first.
-            if (ShareErrors.ForMember(error) is var told && told != ErrorCode.CoordinatorNotAvailable) Fail(told);
-            else delivery.Forget(this);
+            Close(ShareErrors.ForMember(error));
             delivery.CameToRest(this);
             return;
         }
 
+        // What is known of offsets behind the end of the log is not about the records that will get them.
+        long last = log.Replica.Log.LogEndOffset - 1;
         lock (_lock)
         {
-            _stateEpoch = answer.State.StateEpoch;
-            _window = new DeliveryWindow(startOffset, answer.State.Batches);
-            // Where a group began must not depend on who leads next.
-            if (isNew) _unwritten.Add((new(), null));
+            if (_error == ErrorCode.None)
+                _window = new(startOffset, state.Batches.Select(batch => batch with { LastOffset = Math.Min(batch.LastOffset, last) }));
         }
 
-        if (isNew) BeginWriting();
-        else delivery.CameToRest(this);
-        WakeAll();
+        GoOn();
     }
 
     /// <summary>Gives a member records that nobody has.</summary>
-    public void Read(SharedRead read, string memberId, in ShareFetchLimits asked)
+    public void Read(SharedRead read, in ShareFetchLimits asked)
     {
-        LockedRead(read, memberId, asked, delivery.Settings.LimitsOf(key.GroupId));
-        // Whoever comes next tries again.
-        if (read.Error != ErrorCode.None) delivery.Forget(this);
+        ErrorCode error;
+        lock (_lock)
+        {
+            error = _error;
+            if (_window is not null) LockedRead(_window, read, asked);
+        }
+
+        if (error == ErrorCode.None) return;
+
+        // Whoever comes next tries again. Clients do not expect to hear of a coordinator here.
+        delivery.Forget(this);
+        if (error != ErrorCode.CoordinatorNotAvailable) read.Error = error;
     }
 
-    /// <summary>About how many bytes a member would get now.</summary>
-    public int SizeOfNext(in ShareFetchLimits asked)
+    /// <summary>About how many bytes there are for a member; counted no further than to those that are enough.</summary>
+    public int SizeOfNext(long endOffset, int enough)
     {
         lock (_lock)
         {
-            if (_window is null || Find(asked, delivery.Settings.LimitsOf(key.GroupId), out FetchRead found) is null) return 0;
+            if (NextOffset(endOffset) is not { } next) return 0;
+            BatchesRead batches = log.Read(next, endOffset - 1, enough, out FetchRead found);
             found.Lease?.Dispose();
-            return found.Records.Length;
+            return batches.BytesUpTo(endOffset - 1) ?? enough;
         }
     }
 
     /// <summary>Takes what a member says of its records; answered when the share coordinator has written it.</summary>
-    public async Task<(ErrorCode Error, string? Reason)> AcknowledgeAsync(string memberId, IReadOnlyList<Acknowledgement> all)
+    public async ValueTask<(ErrorCode Error, string? Reason)> AcknowledgeAsync(string memberId, IReadOnlyList<Acknowledgement> all)
     {
         TaskCompletionSource<ErrorCode> written = new(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock)
         {
             if (_window is null) return (ErrorCode.InvalidRecordState, ErrorCode.InvalidRecordState.Message());
-            AcknowledgeOutcome outcome = _window.Acknowledge(
-                memberId, all, delivery.Settings.LimitsOf(key.GroupId), delivery.Timers.NowMs);
-            Schedule();
+            AcknowledgeOutcome outcome = _window.Acknowledge(memberId, all, Limits, Timers.NowMs);
+            Schedule(_window);
             if (outcome.Error != ErrorCode.None || outcome.Change.IsEmpty) return (outcome.Error, outcome.Reason);
-            _unwritten.Add((outcome.Change, written));
+            _unwritten.Add(new(outcome.Change, written));
         }
 
-        BeginWriting();
-        ErrorCode error = ShareErrors.ForMember(await written.Task.ConfigureAwait(false));
+        _ = WriteAllAsync();
+        ErrorCode error = await written.Task.ConfigureAwait(false);
         return (error, error == ErrorCode.None ? null : error.Message());
     }
 
     /// <summary>Takes back what a member has.</summary>
-    public void Release(string memberId) => Free((window, limits) => window.Release(memberId, limits));
+    public void Release(string memberId) => Change(window => window.Release(memberId, Limits));
 
     /// <summary>Wakes a fetch when there may be records for it.</summary>
     public void Join(ShareFetchOperation fetch)
@@ -124,111 +144,111 @@ internal sealed class SharedPartition(SharePartitionKey key, Partition replica, 
             _waiting.Remove(fetch);
     }
 
+    /// <summary>Gives and writes nothing more: another window may tell the truth from now on.</summary>
+    public void Close(ErrorCode error)
+    {
+        lock (_lock)
+        {
+            if (_error != ErrorCode.None) return;
+            (_window, _error) = (null, error);
+            Timers.Cancel(this);
+            foreach (Unwritten one in _unwritten) one.Answer?.SetResult(error);
+            _unwritten.Clear();
+            foreach (ShareFetchOperation fetch in _waiting) fetch.Wake();
+        }
+    }
+
     protected internal override void OnDue() => ThreadPool.UnsafeQueueUserWorkItem(
-        static partition => partition.Free((window, limits) =>
+        static partition => partition.Change(window =>
         {
             partition._wakesAtMs = long.MaxValue;
-            return window.Expire(partition.Timers.NowMs, limits);
+            return window.Expire(partition.Timers.NowMs, partition.Limits);
         }), this, preferLocal: false);
 
-    private TimerQueue Timers => delivery.Timers;
+    private void LockedRead(DeliveryWindow window, SharedRead read, in ShareFetchLimits asked)
+    {
+        DeliveryLimits limits = Limits;
+        for (long before = -1; NextOffset(read.EndOffset) is { } next && next != before; before = next)
+        {
+            long last = Math.Min(window.LastOffsetFor(asked.Demand.RecordsMax, limits), read.EndOffset - 1);
+            BatchesRead batches = log.Read(next, last, asked.BytesMax, out FetchRead found);
+            if (found.Error != ErrorCode.OffsetOutOfRange) read.Error = found.Error;
+            read.Acquired = window.Acquire(asked.Demand, next, batches.Batches, limits, Timers.NowMs);
+            if (read.Acquired.Count > 0)
+            {
+                read.Records = batches.Cut(found.Records, read.Acquired[0].First, read.Acquired[^1].Last);
+                read.Lease = found.Lease;
+                Schedule(window);
+                return;
+            }
 
-    private void LockedRead(SharedRead read, string memberId, in ShareFetchLimits asked, in DeliveryLimits limits)
+            // Only what was aborted: behind it there may be records.
+            found.Lease?.Dispose();
+        }
+    }
+
+    /// <summary>The first record for a member before an offset; under the lock.</summary>
+    private long? NextOffset(long endOffset)
+    {
+        _window?.MoveStart(log.Replica.Log.LogStartOffset);
+        return _window?.NextOffset(Limits) is { } next && next < endOffset ? next : null;
+    }
+
+    /// <summary>Changes the window at once and has that written: if it is not, the next leader only does something again.</summary>
+    private void Change(Func<DeliveryWindow, DeliveryChange> change)
     {
         lock (_lock)
         {
-            read.Error = _error;
-            if (_window is null) return;
-            long? before = null;
-            while (Find(asked, limits, out FetchRead found) is { } next && next != before)
-            {
-                before = next;
-                BatchesRead batches = BatchesRead.In(found.Records.Span, next, found.AbortedTransactions);
-                read.Acquired = _window.Acquire(
-                    memberId, next, batches.Batches, asked.RecordsMax, asked.IsStrict, limits, delivery.Timers.NowMs);
-                if (read.Acquired.Count > 0)
-                {
-                    read.Records = batches.Cut(found.Records, read.Acquired[0].First, read.Acquired[^1].Last);
-                    read.Lease = found.Lease;
-                    Schedule();
-                    return;
-                }
+            if (_window is not null && change(_window) is { IsEmpty: false } changed) _unwritten.Add(new(changed, null));
+        }
 
-                // Only markers and the like: what comes behind them may be records.
-                found.Lease?.Dispose();
+        _ = WriteAllAsync();
+        GoOn();
+    }
+
+    /// <summary>Does what follows from a change of the window.</summary>
+    private void GoOn()
+    {
+        lock (_lock)
+        {
+            if (_window is null) return;
+            Schedule(_window);
+            if (_waiting.Count > 0 && NextOffset(log.Replica.HighWatermark) is not null)
+            {
+                foreach (ShareFetchOperation fetch in _waiting) fetch.Wake();
+            }
+
+            if (!_isArchiving && _window.HasDeadLetters)
+            {
+                _isArchiving = true;
+                List<DeadLetter> letters = _window.DeadLetters(DeadLettersAtOnce, Limits);
+                _ = Task.Run(() => ArchiveAsync(letters));
             }
         }
+
+        delivery.CameToRest(this);
     }
 
-    /// <summary>Reads from the window's next offset on; null when there is nothing.</summary>
-    private long? Find(in ShareFetchLimits asked, in DeliveryLimits limits, out FetchRead found)
+    private async Task ArchiveAsync(List<DeadLetter> letters)
     {
-        found = default;
-        _window!.MoveStart(replica.Log.LogStartOffset);
-        if (_window.NextOffset(limits) is not { } next) return null;
-        FetchedPartitionKey name = new(key.TopicId, "", key.Partition);
-        found = new FetchRead { Asked = new FetchedPartition(name) { FetchOffset = next, BytesMax = asked.BytesMax }, Partition = replica };
-        FetchParameters parameters = new(-1, asked.Limit, MustLead: true, 1, asked.BytesMax, 0) { LooksInside = true };
-        PartitionReader.Read(ref found, parameters, asked.BytesMax, needsBatch: true, notesProgress: false);
-        return found.Records.IsEmpty ? null : next;
-    }
-
-    private ErrorCode FindBeginning(out long offset)
-    {
-        PartitionView view = replica.View(leaderEpoch, mustLead: true, delivery.Settings.ReadLimitOf(key.GroupId));
-        offset = view.EndOffset;
-        long beginning = delivery.Settings.BeginningOf(key.GroupId, delivery.WallClockMs);
-        if (view.Error != ErrorCode.None || beginning == ShareGroupSettings.End) return view.Error;
-        try
+        int done = await delivery.DeadLetters.SendAsync(key.GroupId, log, letters).ConfigureAwait(false);
+        if (done == 0) delivery.Forget(this);
+        Change(window =>
         {
-            offset = beginning < 0 ? view.LogStartOffset
-                : Math.Min(replica.Log.FindByTimestamp(beginning)?.Offset ?? view.EndOffset, view.EndOffset);
-            return ErrorCode.None;
-        }
-        catch (StorageException)
-        {
-            return ErrorCode.KafkaStorageError;
-        }
-        catch (RecordFormatException)
-        {
-            return ErrorCode.CorruptMessage;
-        }
-    }
-
-    /// <summary>Frees records and has that written: if it is not, only delivery counts are forgotten with this leader.</summary>
-    private void Free(Func<DeliveryWindow, DeliveryLimits, DeliveryChange> free)
-    {
-        lock (_lock)
-        {
-            if (_window is null) return;
-            DeliveryChange change = free(_window, delivery.Settings.LimitsOf(key.GroupId));
-            Schedule();
-            if (!change.IsEmpty) _unwritten.Add((change, null));
-        }
-
-        BeginWriting();
-        WakeAll();
+            _isArchiving = false;
+            return window.Archive(letters.Take(done));
+        });
     }
 
     /// <summary>Comes back when the next member loses a record; under the lock.</summary>
-    private void Schedule()
+    private void Schedule(DeliveryWindow window)
     {
-        long endMs = _window!.NextLockEndMs;
+        long endMs = window.NextLockEndMs;
+
         // When it cannot be cancelled it runs just now, and schedules itself.
         if (endMs >= _wakesAtMs || (_wakesAtMs != long.MaxValue && !Timers.Cancel(this))) return;
         _wakesAtMs = endMs;
         Timers.Add(this, endMs - Timers.NowMs);
-    }
-
-    private void BeginWriting()
-    {
-        lock (_lock)
-        {
-            if (_isWriting || _unwritten.Count == 0) return;
-            _isWriting = true;
-        }
-
-        _ = WriteAllAsync();
     }
 
     /// <summary>One write at a time; what is decided meanwhile goes together with the next.</summary>
@@ -236,71 +256,44 @@ internal sealed class SharedPartition(SharePartitionKey key, Partition replica, 
     {
         while (TakeUnwritten() is var (taken, data))
         {
-            ErrorCode error = (await delivery.States.WriteAsync(key, data).ConfigureAwait(false)).Error;
+            ErrorCode error = ShareErrors.ForMember((await delivery.States.WriteAsync(key, data).ConfigureAwait(false)).Error);
             lock (_lock)
             {
+                _isWriting = false;
                 foreach ((DeliveryChange change, _) in taken)
                 {
-                    if (error == ErrorCode.None) _window!.Complete(change);
-                    else _window!.RollBack(change);
+                    if (error == ErrorCode.None) _window?.Complete(change);
+                    else _window?.RollBack(change);
                 }
-
-                Schedule();
             }
 
             // The state belongs to another leader, or to a later use of the partition.
-            if (error != ErrorCode.None && ShareErrors.ForMember(error) != ErrorCode.CoordinatorNotAvailable) delivery.Forget(this);
-            foreach ((_, TaskCompletionSource<ErrorCode>? answer) in taken) answer?.SetResult(error);
-            WakeAll();
+            if (error is not (ErrorCode.None or ErrorCode.CoordinatorNotAvailable)) delivery.Forget(this);
+            foreach (Unwritten one in taken) one.Answer?.SetResult(error);
+            GoOn();
         }
-
-        delivery.CameToRest(this);
     }
 
-    private (List<(DeliveryChange Change, TaskCompletionSource<ErrorCode>? Answer)> Taken, WriteShareGroupStateRequest.PartitionData Data)?
-        TakeUnwritten()
+    private (List<Unwritten> Taken, WriteShareGroupStateRequest.PartitionData Data)? TakeUnwritten()
     {
         lock (_lock)
         {
-            if (_unwritten.Count == 0)
-            {
-                _isWriting = false;
-                return null;
-            }
-
-            var taken = _unwritten;
-            _unwritten = [];
-            return (taken, new()
-            {
-                Partition = key.Partition,
-                StateEpoch = _stateEpoch,
-                LeaderEpoch = leaderEpoch,
-                StartOffset = _window!.StartOffset,
-                DeliveryCompleteCount = _window.SettledCount,
-                StateBatches = [.. taken.SelectMany(static one => one.Change.Batches).Select(static batch =>
-                    new WriteShareGroupStateRequest.StateBatch
-                    {
-                        FirstOffset = batch.FirstOffset,
-                        LastOffset = batch.LastOffset,
-                        DeliveryState = batch.DeliveryState,
-                        DeliveryCount = batch.DeliveryCount,
-                    })],
-            });
+            if (_isWriting || _window is null || _unwritten.Count == 0) return null;
+            List<Unwritten> taken = _unwritten;
+            (_unwritten, _isWriting) = ([], true);
+            return (taken, ToWrite(_window.StartOffset, _window.SettledCount, taken.SelectMany(static one => one.Change.Batches)));
         }
     }
 
-    private void Fail(ErrorCode error)
+    private WriteShareGroupStateRequest.PartitionData ToWrite(long startOffset, int settled, IEnumerable<ShareStateBatch> batches) => new()
     {
-        lock (_lock)
-            _error = error;
-        WakeAll();
-    }
+        Partition = key.Partition,
+        StateEpoch = _stateEpoch,
+        LeaderEpoch = log.LeaderEpoch,
+        StartOffset = startOffset,
+        DeliveryCompleteCount = settled,
+        StateBatches = [.. batches.Select(static batch => batch.ToWrite())],
+    };
 
-    private void WakeAll()
-    {
-        ShareFetchOperation[] waiting;
-        lock (_lock)
-            waiting = [.. _waiting];
-        foreach (ShareFetchOperation fetch in waiting) fetch.Wake();
-    }
+    private readonly record struct Unwritten(DeliveryChange Change, TaskCompletionSource<ErrorCode>? Answer);
 }

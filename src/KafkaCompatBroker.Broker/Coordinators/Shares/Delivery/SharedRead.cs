@@ -27,6 +27,9 @@ internal sealed class SharedRead(ShareFetchOperation owner, Uuid topicId, int pa
 
     public IDisposable? Lease { get; set; }
 
+    /// <summary>The first offset that the group may not see yet.</summary>
+    public long EndOffset { get; set; }
+
     /// <summary>Running total of readable bytes at the reading, for parking.</summary>
     public long ReadableBytes { get; set; }
 

@@ -1,0 +1,101 @@
+using KafkaCompatBroker.Broker.Controller;
+using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage;
+
+namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
+
+/// <summary>
+/// Brings the records that share groups gave up to their dead-letter topics (KIP-1191), each at least once. As in Kafka, a topic that does
+/// not take them does not hold up the group: operators are told instead. Any thread.
+/// </summary>
+public sealed class DeadLetterQueue(CoordinatorSite site, PeerConnections peers, TopicCreation creation, Attempts attempts)
+{
+    private const string TakesDeadLetters = "errors.deadletterqueue.group.enable";
+    private const short AllReplicas = -1;
+
+    private readonly RepeatedFailures _failures = new(site.Time);
+
+    private static int TimeoutMs => (int)Attempts.Timeout.TotalMilliseconds;
+
+    private long NowMs => site.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <returns>How many of the first letters are dealt with; 0 when that is left to the next leader.</returns>
+    internal async Task<int> SendAsync(string groupId, SharedLog log, IReadOnlyList<DeadLetter> letters)
+    {
+        string topic = log.Settings.DeadLetterTopic;
+        if (!log.Settings.Limits.HasDeadLetters) return letters.Count;
+        Outcome outcome = await attempts.RunAsync(
+            () => TrySendAsync(groupId, topic, log, letters), static one => one.Error, new(ErrorCode.LeaderNotAvailable))
+            .ConfigureAwait(false);
+        if (outcome.Error == ErrorCode.None) return outcome.Count;
+        if (attempts.IsStopped || log.View().Error != ErrorCode.None) return 0;
+        string reason = outcome.Reason ?? outcome.Error.Message();
+        if (_failures.IsNews(groupId, reason)) BrokerLog.DeadLettersLost(site.Logger, groupId, topic, reason);
+        return outcome.Count > 0 ? outcome.Count : letters.Count;
+    }
+
+    private async ValueTask<Outcome> TrySendAsync(string groupId, string name, SharedLog log, IReadOnlyList<DeadLetter> letters)
+    {
+        MetadataImage image = site.Cluster.Image;
+        string prefix = site.Cluster.BrokerValues().Text("errors.deadletterqueue.topic.name.prefix") ?? "";
+        if (!name.StartsWith(prefix, StringComparison.Ordinal) || name.StartsWith("__", StringComparison.Ordinal))
+            return new(ErrorCode.InvalidConfig, $"its name has to begin with '{prefix}', and not with '__'");
+        if (image.Topic(name) is not { } topic) return await CreateAsync(name).ConfigureAwait(false);
+        ConfigValues values = site.Cluster.Configs.TopicValues(
+            image.ConfigsOf(new(ConfigResourceType.Topic, name)), image.DynamicConfigsOf(site.Cluster.NodeId));
+        if (!values.Boolean(TakesDeadLetters)) return new(ErrorCode.InvalidConfig, $"it does not have {TakesDeadLetters}=true");
+
+        RecordBatchBuilder batch = new DeadLetterBatch(groupId, log.Replica, values.Int("max.message.bytes"))
+            .Build(letters, log.Settings.CopiesDeadLetters, NowMs);
+        int count = batch.RecordCount, index = log.Replica.Name.Partition % topic.Partitions.Length;
+        ErrorCode error = topic.Partitions[index].Leader == site.Cluster.NodeId
+            ? await AppendAsync(topic, index, batch.BuildInPlace()).ConfigureAwait(false)
+            : await ProduceAsync(topic, index, batch.BuildInPlace()).ConfigureAwait(false);
+        return new(error, Count: count);
+    }
+
+    private async Task<Outcome> CreateAsync(string name)
+    {
+        if (!site.Cluster.BrokerValues().Boolean("errors.deadletterqueue.auto.create.topics.enable"))
+            return new(ErrorCode.InvalidConfig, "it does not exist, and errors.deadletterqueue.auto.create.topics.enable is false");
+        CreateTopicsRequest.CreatableTopic topic = new()
+        {
+            Name = name,
+            NumPartitions = -1,
+            ReplicationFactor = -1,
+            Configs = [new() { Name = TakesDeadLetters, Value = "true" }, new() { Name = "message.timestamp.type", Value = "CreateTime" }],
+        };
+        await Task.WhenAll(creation.Begin([topic], client: null)).ConfigureAwait(false);
+        return creation.RefusalOf(name) is { } refusal ? new(ErrorCode.InvalidConfig, refusal) : new(ErrorCode.LeaderNotAvailable);
+    }
+
+    private async Task<ErrorCode> AppendAsync(TopicImage topic, int index, ReadOnlyMemory<byte> batch)
+    {
+        site.Partitions.Find(topic.Id, index, out Partition? partition);
+        if (partition is null) return ErrorCode.NotLeaderOrFollower;
+        AppendOutcome outcome = partition.Append(batch, AllReplicas, NowMs, allowsZstd: true, out PartitionView after);
+        return await OwnAppends.CommittedAsync(partition, outcome, after, site.Timers, TimeoutMs).ConfigureAwait(false);
+    }
+
+    private async Task<ErrorCode> ProduceAsync(TopicImage topic, int index, ReadOnlyMemory<byte> batch)
+    {
+        ProduceRequest request = new()
+        {
+            Acks = AllReplicas,
+            TimeoutMs = TimeoutMs,
+            TopicData = [new() { Name = topic.Name, TopicId = topic.Id, PartitionData = [new() { Index = index, Records = batch }] }],
+        };
+        ProduceResponse response = await peers.CallAsync<ProduceRequest, ProduceResponse>(
+            topic.Partitions[index].Leader, request, Attempts.Timeout).ConfigureAwait(false);
+        return response.Responses is [{ PartitionResponses: [var answer] }] ? answer.ErrorCode : ErrorCode.UnknownServerError;
+    }
+
+    private sealed record Outcome(ErrorCode Error, string? Reason = null, int Count = 0);
+}

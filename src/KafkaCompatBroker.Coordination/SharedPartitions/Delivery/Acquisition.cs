@@ -1,0 +1,104 @@
+namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
+
+/// <summary>
+/// Gives one member records of batches that were read. Records go out in lots and are delivered again with their lot. A lot that came back
+/// often goes out by halves, and the last time record by record: so one record on which members fail does not take the others with it.
+/// </summary>
+internal sealed class Acquisition(
+    DeliveryRanges ranges, IReadOnlyList<ReadBatch> read, RecordDemand demand, DeliveryLimits limits, long nowMs)
+{
+    private readonly List<AcquiredRange> _acquired = [];
+    private long _left;
+    private int _batch;
+
+    /// <param name="from">Where the reading began; between there and the last batch is nothing but the batches.</param>
+    /// <param name="room">How many more records may be on their way.</param>
+    public List<AcquiredRange> Run(long from, long room)
+    {
+        long last = room > 0 ? read[^1].Last : Math.Min(read[^1].Last, ranges.EndOffset - 1);
+        _left = room > 0 ? Math.Min(demand.RecordsMax, room) : demand.RecordsMax;
+        for (long next = from; _left > 0;)
+        {
+            DeliveryRange? range = ranges.NextAvailable(next);
+            long first = Math.Max(next, range?.First ?? ranges.EndOffset);
+            if (first > last) break;
+            while (read[_batch].Last < first) _batch++;
+            if (read[_batch].First > first || !read[_batch].HasRecords)
+            {
+                next = read[_batch].First > first ? read[_batch].First : read[_batch].Last + 1;
+                ranges.Extend(next - 1);
+                foreach (DeliveryRange none in ranges.CutOut(first, next - 1, DeliveryState.Available)) none.Free(DeliveryState.Missing);
+                continue;
+            }
+
+            (long First, long Last) lot = range?.Lot ?? FormLot(first, Math.Min(last, range?.Last ?? last));
+            next = Math.Min(lot.Last, EndOfRun(lot.Last)) + 1;
+            TakeOfLot(first, next - 1, lot.Last - lot.First + 1);
+        }
+
+        return _acquired;
+    }
+
+    /// <summary>The end of the batch that has an offset, or where the records in a row end before it.</summary>
+    private long EndOfRun(long wanted)
+    {
+        int index = _batch;
+        while (read[index].Last < wanted && index + 1 < read.Count && read[index + 1].HasRecords
+            && read[index + 1].First == read[index].Last + 1)
+        {
+            index++;
+        }
+
+        return read[index].Last;
+    }
+
+    private (long First, long Last) FormLot(long first, long lastMax)
+    {
+        long last = Math.Min(lastMax, EndOfRun(first + (demand.IsStrict ? _left : Math.Min(_left, demand.LotRecords)) - 1));
+        ranges.Extend(last);
+        foreach (DeliveryRange range in ranges.CutOut(first, last, DeliveryState.Available)) range.Lot = (first, last);
+        return (first, last);
+    }
+
+    private void TakeOfLot(long first, long last, long lotLength)
+    {
+        bool isSuspect = false;
+        foreach (DeliveryRange range in ranges.Touching(first, last))
+            isSuspect |= range.State == DeliveryState.Available && range.DeliveryCount >= limits.SuspectAfter;
+
+        // What is suspect travels with nothing else.
+        long most = isSuspect && _acquired.Count > 0 ? 0 : demand.IsStrict ? _left : long.MaxValue;
+        long taken = 0, share = long.MaxValue;
+        while (ranges.NextAvailable(first) is { } range && range.First <= last)
+        {
+            // The first suspect record says how many go out.
+            if (share == long.MaxValue || range.DeliveryCount >= limits.Deliveries - 1) share = ShareOf(lotLength, range.DeliveryCount);
+            most = Math.Min(most, share);
+            if (taken >= most) break;
+            first = Math.Max(first, range.First);
+            if (first > last) break;
+            long count = Math.Min(most - taken, Math.Min(last, range.Last) - first + 1);
+            Take(ranges.CutOut(first, first + count - 1, DeliveryState.Available).First(), mayJoin: taken > 0);
+            taken += count;
+            first += count;
+        }
+
+        _left = isSuspect ? 0 : _left - taken;
+    }
+
+    /// <summary>How many records of a lot go out together after so many deliveries.</summary>
+    private long ShareOf(long lotLength, int deliveries) =>
+        deliveries < limits.SuspectAfter ? long.MaxValue
+        : deliveries >= limits.Deliveries - 1 ? 1
+        : Math.Max(1, lotLength >> (deliveries - limits.SuspectAfter + 1));
+
+    private void Take(DeliveryRange range, bool mayJoin)
+    {
+        range.DeliveryCount++;
+        (range.State, range.Owner, range.LockEndMs) = (DeliveryState.Acquired, demand.Member, nowMs + limits.LockMs);
+        if (mayJoin && _acquired[^1] is var before && before.Last + 1 == range.First && before.DeliveryCount == range.DeliveryCount)
+            _acquired[^1] = before with { Last = range.Last };
+        else
+            _acquired.Add(new(range.First, range.Last, range.DeliveryCount));
+    }
+}

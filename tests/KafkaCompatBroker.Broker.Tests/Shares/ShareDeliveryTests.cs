@@ -1,0 +1,186 @@
+using System.Text;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Testing;
+using static KafkaCompatBroker.Coordination.SharedPartitions.Delivery.AcknowledgeType;
+
+namespace KafkaCompatBroker.Broker.Tests.Shares;
+
+/// <summary>The share group "g" reads the topic "t" on broker 1; broker 2 keeps its state.</summary>
+public sealed class ShareDeliveryTests : IAsyncLifetime
+{
+    private const sbyte GroupResource = 32;
+
+    private TestCluster _cluster = null!;
+    private Uuid _topic;
+
+    public async Task InitializeAsync()
+    {
+        _cluster = await TestCluster.StartAsync(brokers: 2, new()
+        {
+            ["share.coordinator.cold.partition.snapshot.interval.ms"] = "50",
+            ["share.coordinator.state.topic.prune.interval.ms"] = "50",
+            ["share.coordinator.state.topic.compression.codec"] = "1",
+        });
+        await CreateAsync(TopicName.ShareGroupState, broker: 2);
+        _topic = await CreateAsync("t", broker: 1);
+        await UntilAsync(
+            () => CallAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(
+                2, new() { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 0),
+            static answer => answer.Results[0].Partitions[0].ErrorCode == ErrorCode.None);
+    }
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task What_is_acknowledged_outlives_the_coordinator_the_leader_and_the_pruning_of_the_log()
+    {
+        await ProduceAsync("a", "b", "c");
+        using ShareMember first = await MemberAsync("first");
+        Assert.Equal("0-2x1", await first.FetchAsync());
+
+        await _cluster.Brokers[1].Server.StopAsync();
+        Task<ErrorCode> acknowledged = first.AcknowledgeAsync((0, 0, Release), (1, 1, Accept), (2, 2, Release));
+        await _cluster.Brokers[1].RunAsync();
+        Assert.Equal(ErrorCode.None, await acknowledged);
+        await UntilAsync(() => FetchAsync(2, TopicName.ShareGroupState), static read => read.ErrorCode == ErrorCode.OffsetOutOfRange);
+        foreach (TestBroker broker in _cluster.Brokers) await broker.RestartAsync();
+
+        using ShareMember second = await MemberAsync("second");
+        Assert.Equal("0-0x2 2-2x2", await UntilAsync(() => second.FetchAsync(), static got => got.Length > 0));
+    }
+
+    [Fact]
+    public async Task Acknowledgements_that_cannot_be_change_nothing_and_a_closed_connection_frees_its_records()
+    {
+        await ProduceAsync("a", new string('b', 100_000));
+        await ProduceAsync(new string('c', 100_000));
+        using ShareMember holder = await MemberAsync("holder"), other = await MemberAsync("other");
+        Assert.Equal("0-2x1", await holder.FetchAsync());
+        Assert.Equal("", await other.FetchAsync(waitMs: 0));
+
+        Assert.Equal(ErrorCode.InvalidRecordState, await other.AcknowledgeAsync((0, 0, Accept)));
+        Assert.Equal(ErrorCode.InvalidRequest, await holder.AcknowledgeAsync((2, 1, Accept)));
+        Assert.Equal(ErrorCode.InvalidRequest, await holder.AcknowledgeAsync((0, 2, Accept), (1, 2, Reject)));
+        Assert.Equal(ErrorCode.InvalidRequest, await holder.AcknowledgeAsync((0, 0, Accept), (1, long.MaxValue - 1, Accept)));
+        Assert.Equal(ErrorCode.InvalidRequest, await holder.AcknowledgeAsync((long.MinValue, long.MaxValue, Accept)));
+
+        Task<string> waiting = other.FetchAsync();
+        holder.Dispose();
+        Assert.Equal("0-2x2", await waiting);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Records_that_are_given_up_go_to_the_dead_letter_topic_with_their_values_where_those_fit(int broker)
+    {
+        await ConfigureAsync("dlq.t");
+        await CreateAsync("dlq.t", broker, ("errors.deadletterqueue.group.enable", "true"), ("max.message.bytes", "500"));
+        await ProduceAsync("a", new string('b', 1_000), "c", "d");
+        using ShareMember member = await MemberAsync("m");
+        await member.FetchAsync();
+        await member.AcknowledgeAsync((0, 1, Reject), (2, 2, Accept), (3, 3, Release));
+        Assert.Equal("3-3x2", await member.FetchAsync());
+        await member.AcknowledgeAsync((3, 3, Release));
+
+        FetchResponse.PartitionData read = await UntilAsync(() => FetchAsync(broker, "dlq.t"), static read => read.HighWatermark == 3);
+
+        Assert.Equal(
+            [
+                "a t 0 0 g 1 Offset rejected by client.",
+                " t 0 1 g 1 Offset rejected by client.",
+                "d t 0 3 g 2 Offset delivery count exceeded the threshold.",
+            ],
+            ValuesAndHeaders(read.Records!.Value.Span));
+    }
+
+    [Theory]
+    [InlineData("dlq.t", "false")]
+    [InlineData("orders", "true")]
+    public async Task A_topic_that_is_not_meant_for_dead_letters_gets_none_and_holds_nothing_up(string name, string isMeant)
+    {
+        await ConfigureAsync(name);
+        await CreateAsync(name, 1, ("errors.deadletterqueue.group.enable", isMeant));
+        await ProduceAsync("a");
+        using ShareMember member = await MemberAsync("m");
+        await member.FetchAsync();
+        await member.AcknowledgeAsync((0, 0, Reject));
+
+        await UntilAsync(
+            () => CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(
+                2, new() { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 1),
+            static answer => answer.Results[0].Partitions[0].StartOffset == 1);
+        Assert.Equal(0, (await FetchAsync(1, name)).HighWatermark);
+    }
+
+    private static List<string> ValuesAndHeaders(ReadOnlySpan<byte> bytes)
+    {
+        List<string> records = [];
+        for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok; bytes = bytes[batch.SizeInBytes..])
+        {
+            using RecordReader reader = new(batch);
+            while (reader.MoveNext())
+            {
+                records.Add(Encoding.UTF8.GetString(reader.Current.Value));
+                foreach (var header in reader.Current.Headers) records[^1] += " " + Encoding.UTF8.GetString(header.Value);
+            }
+        }
+
+        return records;
+    }
+
+    private async Task<ShareMember> MemberAsync(string id) => new(await _cluster.Brokers[0].ConnectAsync(), id, _topic);
+
+    private Task<IncrementalAlterConfigsResponse> ConfigureAsync(string deadLetters) =>
+        CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(1, new()
+        {
+            Resources =
+            [
+                new()
+                {
+                    ResourceType = GroupResource,
+                    ResourceName = "g",
+                    Configs =
+                    [
+                        new() { Name = "errors.deadletterqueue.topic.name", Value = deadLetters },
+                        new() { Name = "errors.deadletterqueue.copy.record.enable", Value = "true" },
+                        new() { Name = "share.delivery.count.limit", Value = "2" },
+                    ],
+                },
+            ],
+        }, 1);
+
+    /// <summary>Then broker 1 knows of it, and of all that was changed before.</summary>
+    private async Task<Uuid> CreateAsync(string name, int broker, params (string Name, string Value)[] configs)
+    {
+        CreateTopicsRequest.CreatableTopic topic = new()
+        {
+            Name = name,
+            NumPartitions = -1,
+            ReplicationFactor = -1,
+            Assignments = [new() { BrokerIds = [broker] }],
+            Configs = [.. configs.Select(one => new CreateTopicsRequest.CreatableTopicConfig { Name = one.Name, Value = one.Value })],
+        };
+        CreateTopicsResponse created = await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(1, new() { Topics = [topic] }, 7);
+        await UntilAsync(() => FetchAsync(1, name), read => read.ErrorCode == (broker == 1 ? 0 : ErrorCode.NotLeaderOrFollower));
+        return created.Topics[0].TopicId;
+    }
+
+    private Task<ProduceResponse> ProduceAsync(params string[] values) => CallAsync<ProduceRequest, ProduceResponse>(
+        1, new() { Acks = 1, TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Of(values) }] }] }, 9);
+
+    private async Task<FetchResponse.PartitionData> FetchAsync(int broker, string topic) => (await CallAsync<FetchRequest, FetchResponse>(
+        broker, new() { Topics = [new() { Topic = topic, Partitions = [new() { PartitionMaxBytes = 100_000 }] }] }, 12))
+        .Responses[0].Partitions[0];
+
+    private async Task<TResponse> CallAsync<TRequest, TResponse>(int broker, TRequest request, short version)
+        where TRequest : IRequest<TRequest>
+        where TResponse : IMessage<TResponse>
+    {
+        using TestClient client = await _cluster.Brokers[broker - 1].ConnectAsync();
+        return await client.CallAsync<TRequest, TResponse>(request, version);
+    }
+}

@@ -1,0 +1,49 @@
+using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Shares;
+
+/// <summary>A member of the share group "g" with a session for partition 0 of a topic.</summary>
+internal sealed class ShareMember(TestClient client, string memberId, Uuid topic) : IDisposable
+{
+    private int _epoch;
+
+    /// <summary>What it gets, as FIRST-LASTxDELIVERIES.</summary>
+    public async Task<string> FetchAsync(int recordsMax = 500, int waitMs = 20_000)
+    {
+        ShareFetchResponse response = await client.CallAsync<ShareFetchRequest, ShareFetchResponse>(new()
+        {
+            GroupId = "g",
+            MemberId = memberId,
+            ShareSessionEpoch = _epoch++,
+            MaxWaitMs = waitMs,
+            MaxRecords = recordsMax,
+            BatchSize = recordsMax,
+            Topics = [new() { TopicId = topic, Partitions = [new()] }],
+        }, 2);
+        Assert.Equal(ErrorCode.None, response.ErrorCode);
+        return string.Join(' ', response.Responses.SelectMany(static one => one.Partitions).SelectMany(static one => one.AcquiredRecords)
+            .Select(static range => $"{range.FirstOffset}-{range.LastOffset}x{range.DeliveryCount}"));
+    }
+
+    public async Task<ErrorCode> AcknowledgeAsync(params (long First, long Last, AcknowledgeType Type)[] ranges)
+    {
+        ShareAcknowledgeRequest.AcknowledgementBatch[] batches = [.. ranges.Select(static range =>
+            new ShareAcknowledgeRequest.AcknowledgementBatch
+            {
+                FirstOffset = range.First, LastOffset = range.Last, AcknowledgeTypes = [(sbyte)range.Type],
+            })];
+        ShareAcknowledgeResponse response = await client.CallAsync<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(new()
+        {
+            GroupId = "g",
+            MemberId = memberId,
+            ShareSessionEpoch = _epoch++,
+            Topics = [new() { TopicId = topic, Partitions = [new() { AcknowledgementBatches = batches }] }],
+        }, 2);
+        return response.Responses is [{ Partitions: [var partition] }] ? partition.ErrorCode : response.ErrorCode;
+    }
+
+    public void Dispose() => client.Dispose();
+}
