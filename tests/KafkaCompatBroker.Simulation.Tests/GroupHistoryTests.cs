@@ -26,6 +26,8 @@ public sealed class GroupHistoryTests
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]
     [InlineData(GroupProtocol.Mixed)]
+    [InlineData(GroupProtocol.Share)]
+    [InlineData(GroupProtocol.Streams)]
     public void One_seed_gives_one_history(GroupProtocol protocol)
     {
         HashSet<string> histories = [];

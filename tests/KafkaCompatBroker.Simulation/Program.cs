@@ -2,7 +2,7 @@ using KafkaCompatBroker.Simulation.Console;
 
 const string Usage = """
     usage: [quorum] --seeds A-B [--long] [--fault NAME] [--verbose]      metadata quorums
-           groups --seeds A-B [--protocol classic|consumer|mixed] [--verbose]      group coordinators
+           groups --seeds A-B [--protocol classic|consumer|mixed|share|streams] [--verbose]      group coordinators
            transactions --seeds A-B [--bug NAME]      transaction coordinators
            logs --seeds A-B [--verbose]      logs of partitions
     """;

@@ -11,4 +11,10 @@ public enum GroupProtocol
 
     /// <summary>Both, so that the group changes between the two.</summary>
     Mixed,
+
+    /// <summary>ShareGroupHeartbeat, and records that are acquired and acknowledged (KIP-932).</summary>
+    Share,
+
+    /// <summary>StreamsGroupHeartbeat (KIP-1071).</summary>
+    Streams,
 }

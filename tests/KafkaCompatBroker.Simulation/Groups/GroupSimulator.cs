@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Simulation.Groups;
 public static class GroupSimulator
 {
     /// <summary>The protocol of a seed for which none is demanded: all of them in turn.</summary>
-    public static GroupProtocol ProtocolOf(ulong seed) => (GroupProtocol)(seed % 3);
+    public static GroupProtocol ProtocolOf(ulong seed) => (GroupProtocol)(seed % 5);
 
     /// <summary>Runs the history of one seed; <paramref name="tell"/> gets every event in words.</summary>
     public static GroupResult Run(ulong seed, GroupProtocol protocol, Action<string>? tell = null)
@@ -14,6 +14,8 @@ public static class GroupSimulator
         {
             GroupProtocol.Classic => new ClassicHistory(random) { Tell = tell },
             GroupProtocol.Consumer => new ConsumerHistory(random) { Tell = tell },
+            GroupProtocol.Share => new ShareHistory(random) { Tell = tell },
+            GroupProtocol.Streams => new StreamsHistory(random) { Tell = tell },
             _ => new MixedHistory(random) { Tell = tell },
         };
         long startMs = history.Shell.NowMs;

@@ -1,0 +1,112 @@
+using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordination.Groups.Streams;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Simulation.Groups;
+using static KafkaCompatBroker.Protocol.Messages.StreamsGroupHeartbeatRequest;
+
+namespace KafkaCompatBroker.Coordination.Tests.Groups;
+
+public sealed class StreamsHeartbeatTests
+{
+    private readonly ConsumerRun _run = new(new GroupSettings
+    {
+        StreamsAssignmentIntervalMs = 0,
+        StreamsInitialRebalanceDelayMs = 0,
+        StreamsStandbyReplicas = 1,
+        StreamsRackTags = ["zone"],
+        StreamsKeepDescriptions = true,
+    });
+
+    public StreamsHeartbeatTests() => _run.SetTopic("in", 4);
+
+    [Fact]
+    public void Tasks_come_when_the_internal_topics_are_as_wide_as_what_fills_them()
+    {
+        _run.SetTopic("narrow", 2);
+        StreamsThread thread = new(_run, "m", "p")
+        {
+            Topology = [Part("0", "narrow", sink: "a"), Part("1", "in", sink: "b"), Part("2", from: "b", sink: "a"), Part("3", from: "a")],
+        };
+
+        Assert.Equal((sbyte)StreamsStatus.MissingInternalTopics, Assert.Single(thread.Beat().Status!).StatusCode);
+        Assert.Equal([2, 4, 4, 4], thread.Beat().ActiveTasks!.Select(static part => part.Partitions.Length));
+        Assert.Null(thread.Beat().ActiveTasks);
+    }
+
+    [Theory]
+    [InlineData("1", null, null, null)]
+    [InlineData("1", "in", "unfilled", null)]
+    [InlineData("1", null, "loop", "loop")]
+    [InlineData("0", "in", null, null)]
+    public void A_topology_that_can_never_run_makes_no_group(string id, string? source, string? from, string? sink)
+    {
+        StreamsThread thread = new(_run, "m", "p") { Topology = [Part("0", "in"), Part(id, source, from, sink)] };
+
+        Assert.Equal(ErrorCode.StreamsInvalidTopology, thread.Beat().ErrorCode);
+        Assert.Empty(_run.Shell.List());
+    }
+
+    [Fact]
+    public void State_is_kept_in_another_zone_and_who_keeps_it_takes_over()
+    {
+        StreamsThread[] threads = [.. "xxyy".Select((zone, at) => new StreamsThread(_run, $"m{at}", $"p{at}") { Zone = $"{zone}" })];
+        Rest(threads);
+        Assert.All(threads.GroupBy(static thread => thread.Zone), static zone => Assert.Equal(
+            [0, 1, 2, 3], zone.SelectMany(one => one.Active.Concat(one.Standby)).Where(task => task.Part == "1")
+                .Select(task => task.Partition).Order()));
+
+        (string, int) orphan = threads[0].Active.Single(static task => task.Part == "1");
+        StreamsThread keeper = threads.Single(thread => thread.Standby.Contains(orphan));
+        threads[0].Leave();
+        Rest(threads[1..]);
+        Assert.Contains(orphan, keeper.Active);
+    }
+
+    [Fact]
+    public void A_member_describes_the_topology_once_for_each_coordinator()
+    {
+        StreamsThread thread = new(_run, "m", "p");
+        Assert.True(thread.Beat().TopologyDescriptionRequired);
+        Assert.Equal(ErrorCode.UnknownMemberId, Describe("stranger", nodeType: 1));
+        Assert.Equal(ErrorCode.InvalidRequest, Describe("m", nodeType: 9));
+        Assert.Equal(ErrorCode.None, Describe("m", nodeType: 1));
+        Assert.Equal("source", _run.Ask<StreamsGroupDescribeResponse.DescribedGroup>((step, reply) =>
+            _run.Shard.StreamsGroupDescribe(step, "g", reply, withNodes: true))!.TopologyDescription!.Subtopologies[0].Nodes[0].Name);
+
+        Assert.False(IsAskedLater());
+        _run.Reload();
+        Assert.True(IsAskedLater());
+
+        bool IsAskedLater()
+        {
+            thread.Beat();
+            _run.Advance(30_000);
+            return thread.Beat().TopologyDescriptionRequired;
+        }
+    }
+
+    private static Subtopology Part(string id, string? source = null, string? from = null, string? sink = null) => new()
+    {
+        SubtopologyId = id,
+        SourceTopics = source is null ? [] : [source],
+        RepartitionSourceTopics = from is null ? [] : [new() { Name = from }],
+        RepartitionSinkTopics = sink is null ? [] : [sink],
+    };
+
+    private static void Rest(StreamsThread[] threads)
+    {
+        foreach (StreamsThread thread in Enumerable.Repeat(threads, 6).SelectMany(static round => round))
+        {
+            thread.Beat();
+            thread.Reconcile();
+        }
+    }
+
+    private ErrorCode Describe(string memberId, sbyte nodeType) => _run.Ask<StreamsGroupTopologyDescriptionUpdateResponse>((step, reply) =>
+        _run.Shard.DescribeTopology(step, new()
+        {
+            GroupId = "g",
+            MemberId = memberId,
+            TopologyDescription = new() { Subtopologies = [new() { Nodes = [new() { Name = "source", NodeType = nodeType }] }] },
+        }, reply))!.ErrorCode;
+}
