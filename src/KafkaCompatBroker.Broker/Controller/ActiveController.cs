@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -25,6 +26,14 @@ public sealed class ActiveController(
         (ControllerChannel channel, TimeSpan timeout) = call.TooLate is null ? (lifecycle, heartbeatTimeout) : (requests, requestTimeout);
         try
         {
+            if (call.Client is { } client)
+            {
+                using WireBuffer body = new();
+                request.Write(body, client.ApiVersion);
+                return (TResponse)await channel.PassOnAsync<TResponse>(
+                    client, body.ToArray(), local is null ? null : async () => await call.Here(local), timeout).ConfigureAwait(false);
+            }
+
             return await channel.CallAsync(() => request, local is null ? null : () => call.Here(local), call.ErrorOf, timeout, token)
                 .ConfigureAwait(false);
         }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Controller;
@@ -8,9 +9,13 @@ namespace KafkaCompatBroker.Broker.Controller;
 /// <param name="TooLate">The answer when no controller gave one in time. Null for what the node's life in the cluster depends on, which
 /// has a connection of its own and ends in a <see cref="TimeoutException"/>.</param>
 public readonly record struct ControllerCall<TResponse>(
-    Func<ControllerShell, Task<TResponse>> Here, Func<TResponse, ErrorCode> ErrorOf, Func<TResponse>? TooLate = null);
+    Func<ControllerShell, Task<TResponse>> Here, Func<TResponse, ErrorCode> ErrorOf, Func<TResponse>? TooLate = null)
+{
+    /// <summary>Whose request it is, where another node is to judge it by his rights and not by those of this one.</summary>
+    public RequestContext? Client { get; init; }
+}
 
-/// <summary>What a node asks of the active controller in its own name.</summary>
+/// <summary>What a node asks of the active controller.</summary>
 public static class ControllerCalls
 {
     private const ErrorCode TimedOut = ErrorCode.RequestTimedOut;
@@ -67,9 +72,12 @@ public static class ControllerCalls
             () => WholeRequestErrors.To(request, TimedOut, TimedOut.Message())), token);
 
     public static Task<IncrementalAlterConfigsResponse> IncrementalAlterConfigsAsync(
-        this IActiveController controller, IncrementalAlterConfigsRequest request, CancellationToken token) =>
+        this IActiveController controller, IncrementalAlterConfigsRequest request, RequestContext client, CancellationToken token) =>
         controller.AskAsync(request, new ControllerCall<IncrementalAlterConfigsResponse>(
             shell => shell.ExecuteAsync((active, _) => active.IncrementalAlterConfigs(request), token),
             static answer => answer.Responses.FirstOrDefault()?.ErrorCode ?? ErrorCode.None,
-            () => WholeRequestErrors.To(request, TimedOut, TimedOut.Message())), token);
+            () => WholeRequestErrors.To(request, TimedOut, TimedOut.Message()))
+        {
+            Client = client.Authorizer.IsOn ? client : null,
+        }, token);
 }

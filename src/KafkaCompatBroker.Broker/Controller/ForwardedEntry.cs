@@ -23,37 +23,26 @@ internal sealed class ForwardedEntry<TResponse>(ApiKey key, ControllerChannel co
 
     private async Task<IMessage?> ForwardAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
-        IMessage? answeredHere = null;
-        EnvelopeResponse answer;
         try
         {
-            answer = await controller.CallAsync<EnvelopeRequest, EnvelopeResponse>(
-                () => ForwardedRequest.Seal(context, body), here is null ? null : HereAsync, static envelope => envelope.ErrorCode, timeout,
-                context.Session.Closed).ConfigureAwait(false);
+            return await controller.PassOnAsync<TResponse>(context, body, here is null ? null : HereAsync, timeout).ConfigureAwait(false);
         }
         catch (TimeoutException cause)
         {
             throw new CloseConnectionException(cause.Message);
         }
 
-        if (answeredHere is not null) return answeredHere;
-        if (answer.ErrorCode != ErrorCode.None || answer.ResponseData is not { } response)
-            throw new CloseConnectionException($"the controller answers {answer.ErrorCode}");
-        return ForwardedRequest.Decode<TResponse>(response, context);
-
-        async Task<EnvelopeResponse> HereAsync()
+        async Task<IMessage?> HereAsync()
         {
             try
             {
-                answeredHere = await here!.CallAsync(context, body).ConfigureAwait(false);
+                return await here!.CallAsync(context, body).ConfigureAwait(false);
             }
             catch (WireFormatException malformed)
             {
                 // The client's fault: to try again would read the same bytes.
                 throw new CloseConnectionException(malformed.Message);
             }
-
-            return new EnvelopeResponse();
         }
     }
 }

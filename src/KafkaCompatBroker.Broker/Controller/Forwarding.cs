@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>Registers what a broker passes on to the active controller.</summary>
+/// <summary>What a broker passes on to the active controller.</summary>
 public static class Forwarding
 {
     /// <summary>Passes an API on to the active controller.</summary>
@@ -20,4 +20,27 @@ public static class Forwarding
         where TRequest : class, IRequest<TRequest>
         where TResponse : class, IMessage<TResponse> =>
         table.Add(new ForwardedEntry<TResponse>(TRequest.ApiKey, controller, here?.Find(TRequest.ApiKey), timeout) { Refuse = refuse });
+
+    /// <summary>Has the active controller answer a client's request in his name: this node's own, or another by an Envelope.</summary>
+    /// <exception cref="TimeoutException">None has answered in time.</exception>
+    /// <exception cref="CloseConnectionException">It does not open the envelope.</exception>
+    internal static async Task<IMessage> PassOnAsync<TResponse>(
+        this ControllerChannel controller, RequestContext client, ReadOnlyMemory<byte> body, Func<Task<IMessage?>>? here, TimeSpan timeout)
+        where TResponse : IMessage<TResponse>
+    {
+        IMessage? answeredHere = null;
+        EnvelopeResponse answer = await controller.CallAsync<EnvelopeRequest, EnvelopeResponse>(
+            () => ForwardedRequest.Seal(client, body), here is null ? null : HereAsync, static envelope => envelope.ErrorCode, timeout,
+            client.Session.Closed).ConfigureAwait(false);
+        if (answeredHere is not null) return answeredHere;
+        if (answer.ErrorCode != ErrorCode.None || answer.ResponseData is not { } response)
+            throw new CloseConnectionException($"the controller answers {answer.ErrorCode}");
+        return ForwardedRequest.Decode<TResponse>(response, client);
+
+        async Task<EnvelopeResponse> HereAsync()
+        {
+            answeredHere = await here!().ConfigureAwait(false);
+            return new EnvelopeResponse();
+        }
+    }
 }

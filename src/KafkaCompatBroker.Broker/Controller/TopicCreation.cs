@@ -29,7 +29,7 @@ public sealed class TopicCreation(IActiveController controller, ClusterView clus
     /// <summary>Where it is said why a topic cannot be created: those who need it only see that it is not there.</summary>
     public ILogger Logger { private get; set; } = NullLogger.Instance;
 
-    /// <summary>The broker's handlers: a client with quotas creates topics as if it had asked for that itself (KIP-599).</summary>
+    /// <summary>The broker's handlers: a client with quotas or rights creates topics as if it had asked itself (KIP-599).</summary>
     public HandlerTable? Handlers { private get; set; }
 
     /// <summary>
@@ -84,7 +84,7 @@ public sealed class TopicCreation(IActiveController controller, ClusterView clus
         try
         {
             var request = new CreateTopicsRequest { Topics = topics };
-            IMessage? answer = client is { Quota: not null } && Handlers is { } handlers
+            IMessage? answer = client is { Quota: not null } or { Authorizer.IsOn: true } && Handlers is { } handlers
                 ? await handlers.CallForAsync(client, request).ConfigureAwait(false)
                 : await controller.CreateTopicsAsync(request, CancellationToken.None).ConfigureAwait(false);
             foreach (CreateTopicsResponse.CreatableTopicResult topic in (answer as CreateTopicsResponse)?.Topics ?? [])

@@ -20,7 +20,6 @@ internal static class TokenCommand
     {
         if (context.Settings.TokenSecret is not { } secret) return Refuse(ErrorCode.DelegationTokenAuthDisabled);
         if (context.Image.MetadataVersion < FirstVersionWithTokens) return Refuse(ErrorCode.UnsupportedVersion);
-        if (request.Renewers.Any(static renewer => renewer.PrincipalType != "User")) return Refuse(ErrorCode.InvalidPrincipalType);
         ConfigValues values = context.Resolver.BrokerValues(DynamicBrokerConfigs.None);
         long lifetimeMs = values.Long("delegation.token.max.lifetime.ms");
         if (request.MaxLifetimeMs > 0) lifetimeMs = Math.Min(lifetimeMs, request.MaxLifetimeMs);
@@ -44,7 +43,7 @@ internal static class TokenCommand
         });
 
         static Decision<CreateDelegationTokenResponse> Refuse(ErrorCode code) => Decision<CreateDelegationTokenResponse>.Answer(
-            new CreateDelegationTokenResponse { ErrorCode = code, IssueTimestampMs = -1, ExpiryTimestampMs = -1, MaxTimestampMs = -1 });
+            new CreateDelegationTokenResponse { ErrorCode = code });
     }
 
     public static Decision<RenewDelegationTokenResponse> Renew(

@@ -14,7 +14,11 @@ internal static class SecuredBroker
         "org.apache.kafka.common.security.plain.PlainLoginModule required user_ann=\"secret\" user_bob=\"secret\" user_root=\"secret\";";
 
     /// <param name="properties">What differs; these win.</param>
-    public static Task<TestBroker> StartAsync(params (string Name, string Value)[] properties)
+    public static Task<TestBroker> StartAsync(params (string Name, string Value)[] properties) =>
+        TestBroker.StartAsync(Properties(properties));
+
+    /// <inheritdoc cref="StartAsync"/>
+    public static Dictionary<string, string> Properties(params (string Name, string Value)[] properties)
     {
         Dictionary<string, string> all = new()
         {
@@ -28,7 +32,7 @@ internal static class SecuredBroker
             ["super.users"] = "User:ANONYMOUS;User:root",
         };
         foreach ((string name, string value) in properties) all[name] = value;
-        return TestBroker.StartAsync(all);
+        return all;
     }
 
     /// <summary>Connects to the listener where clients log in.</summary>

@@ -23,7 +23,7 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
         for (int index = 0; index < answeredHere.Length; index++)
             answeredHere[index] = await AnswerHereAsync(context, request.Resources[index], request.ValidateOnly).ConfigureAwait(false);
         if (Array.TrueForAll(answeredHere, static one => one is null))
-            return await controller.IncrementalAlterConfigsAsync(request, token).ConfigureAwait(false);
+            return await controller.IncrementalAlterConfigsAsync(request, context, token).ConfigureAwait(false);
         var others =
             new IncrementalAlterConfigsRequest
             {
@@ -31,7 +31,7 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
                 ValidateOnly = request.ValidateOnly,
             };
         IncrementalAlterConfigsResponse response = others.Resources.Length == 0
-            ? new() : await controller.IncrementalAlterConfigsAsync(others, token).ConfigureAwait(false);
+            ? new() : await controller.IncrementalAlterConfigsAsync(others, context, token).ConfigureAwait(false);
         var rest = new Queue<AlterConfigsResourceResponse>(response.Responses);
         response.Responses = [.. answeredHere.Select(one => one ?? rest.Dequeue())];
         return response;

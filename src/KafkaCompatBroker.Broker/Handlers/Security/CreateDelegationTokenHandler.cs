@@ -18,7 +18,7 @@ public sealed class CreateDelegationTokenHandler(ControllerShell controller)
     public async ValueTask<CreateDelegationTokenResponse> HandleAsync(
         RequestContext context, CreateDelegationTokenRequest request, CancellationToken token)
     {
-        if (context.Principal.IsByToken) return Refuse(context, ErrorCode.DelegationTokenRequestNotAllowed);
+        if (!TokenRequests.MayAsk(context)) return Refuse(context, ErrorCode.DelegationTokenRequestNotAllowed);
         Principal owner = context.ApiVersion >= FirstVersionWithOwner && !string.IsNullOrEmpty(request.OwnerPrincipalName)
             ? new Principal(request.OwnerPrincipalType ?? Principal.UserType, request.OwnerPrincipalName) : context.Principal;
         if (owner.Text != context.Principal.Text
@@ -27,6 +27,8 @@ public sealed class CreateDelegationTokenHandler(ControllerShell controller)
             return Refuse(context, ErrorCode.DelegationTokenAuthorizationFailed, owner);
         }
 
+        if (request.Renewers.Any(static renewer => renewer.PrincipalType != Principal.UserType))
+            return Refuse(context, ErrorCode.InvalidPrincipalType, owner);
         string requester = context.Principal.Text;
         CreateDelegationTokenResponse response = await controller.ExecuteAsync(
             (active, nowMs) => active.CreateDelegationToken(request, owner.Text, requester, nowMs), token).ConfigureAwait(false);

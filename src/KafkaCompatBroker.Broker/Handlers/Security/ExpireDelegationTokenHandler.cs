@@ -12,7 +12,7 @@ public sealed class ExpireDelegationTokenHandler(ControllerShell controller)
     : IRequestHandler<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>
 {
     public async ValueTask<ExpireDelegationTokenResponse> HandleAsync(
-        RequestContext context, ExpireDelegationTokenRequest request, CancellationToken token) => context.Principal.IsByToken
+        RequestContext context, ExpireDelegationTokenRequest request, CancellationToken token) => !TokenRequests.MayAsk(context)
         ? new ExpireDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed, ExpiryTimestampMs = -1 }
         : await controller.ExecuteAsync(
             (active, nowMs) => active.ExpireDelegationToken(request, context.Principal.Text, nowMs), token).ConfigureAwait(false);

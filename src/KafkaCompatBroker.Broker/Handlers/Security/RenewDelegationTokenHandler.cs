@@ -12,7 +12,7 @@ public sealed class RenewDelegationTokenHandler(ControllerShell controller)
     : IRequestHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse>
 {
     public async ValueTask<RenewDelegationTokenResponse> HandleAsync(
-        RequestContext context, RenewDelegationTokenRequest request, CancellationToken token) => context.Principal.IsByToken
+        RequestContext context, RenewDelegationTokenRequest request, CancellationToken token) => !TokenRequests.MayAsk(context)
         ? new RenewDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed, ExpiryTimestampMs = -1 }
         : await controller.ExecuteAsync(
             (active, nowMs) => active.RenewDelegationToken(request, context.Principal.Text, nowMs), token).ConfigureAwait(false);

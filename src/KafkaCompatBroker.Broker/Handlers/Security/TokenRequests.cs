@@ -6,10 +6,7 @@ namespace KafkaCompatBroker.Broker.Handlers.Security;
 /// <summary>Who may deal with delegation tokens at all: who has logged in, and not by a token.</summary>
 internal static class TokenRequests
 {
-    private const string Plaintext = "PLAINTEXT";
-
-    public static bool MayAsk(RequestContext context) =>
-        context.Listener.SecurityProtocol != Plaintext && !context.Principal.IsByToken && context.Principal != Principal.Anonymous;
+    public static bool MayAsk(RequestContext context) => !context.Principal.IsByToken && context.Principal != Principal.Anonymous;
 
     /// <summary>A principal from its text in a token.</summary>
     public static (string Type, string Name) Parse(string principal)

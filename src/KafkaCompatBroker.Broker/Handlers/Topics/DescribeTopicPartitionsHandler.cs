@@ -12,7 +12,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Topics;
 /// <summary>
 /// DescribeTopicPartitions (75): topics with eligible leader replicas, in pages (KIP-966). Topics come in order of names; at most
 /// the client's limit of partitions and max.request.partition.size.limit, at least one. The cursor names the first partition that
-/// was left out. A cursor below 0, or on a topic that was not asked for, is INVALID_REQUEST for every topic.
+/// was left out. A cursor below 0, or on a topic that was not asked for, is INVALID_REQUEST for every topic. Topics without DESCRIBE
+/// are refused behind the others, or left out where all are asked for.
 /// </summary>
 public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
     : IRequestHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>
@@ -22,30 +23,28 @@ public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
     {
         MetadataImage image = cluster.Image;
         bool isAll = request.Topics.Length == 0;
-        IEnumerable<string> asked = isAll
-            ? image.TopicsByName.Keys.Where(name => context.MayTopic(AclOperation.Describe, name))
-            : request.Topics.Select(static topic => topic.Name);
+        IEnumerable<string> asked = isAll ? image.TopicsByName.Keys : request.Topics.Select(static topic => topic.Name);
         string[] names = [.. asked.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
-        int first = 0;
         if (request.Cursor is { } cursor)
         {
             if (cursor.PartitionIndex < 0 || (!isAll && !names.Contains(cursor.TopicName, StringComparer.Ordinal)))
-                return ValueTask.FromResult(Refuse(names));
+                return new(new DescribeTopicPartitionsResponse { Topics = [.. Refuse(names, ErrorCode.InvalidRequest)] });
             names = [.. names.SkipWhile(name => string.CompareOrdinal(name, cursor.TopicName) < 0)];
-            if (names.Length > 0 && names[0] == cursor.TopicName) first = cursor.PartitionIndex;
         }
 
+        (names, string[] hidden) = Asking.Part(names, name => context.MayTopic(AclOperation.Describe, name));
+        int first = request.Cursor is { } begun && begun.TopicName == names.FirstOrDefault() ? begun.PartitionIndex : 0;
         int most = cluster.BrokerValues().Int("max.request.partition.size.limit");
-        return ValueTask.FromResult(
-            Describe(image, context.ListenerName, names, first, Math.Max(1, Math.Min(request.ResponsePartitionLimit, most))));
+        DescribeTopicPartitionsResponse response =
+            Describe(image, context.ListenerName, names, first, Math.Max(1, Math.Min(request.ResponsePartitionLimit, most)));
+        foreach (DescribeTopicPartitionsResponseTopic topic in response.Topics)
+            topic.TopicAuthorizedOperations = context.OperationsOnTopic(topic.Name!);
+        if (!isAll) response.Topics = [.. response.Topics, .. Refuse(hidden, ErrorCode.TopicAuthorizationFailed)];
+        return new(response);
     }
 
-    private static DescribeTopicPartitionsResponse Refuse(string[] names) => new()
-    {
-        Topics =
-            [.. names.Select(static name =>
-                new DescribeTopicPartitionsResponseTopic { Name = name, ErrorCode = ErrorCode.InvalidRequest })],
-    };
+    private static IEnumerable<DescribeTopicPartitionsResponseTopic> Refuse(string[] names, ErrorCode code) =>
+        names.Select(name => new DescribeTopicPartitionsResponseTopic { Name = name, ErrorCode = code });
 
     private static DescribeTopicPartitionsResponse Describe(MetadataImage image, string listener, string[] names, int first, int limit)
     {
@@ -79,7 +78,6 @@ public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
         Name = name,
         ErrorCode = TopicName.IsValid(name) ? ErrorCode.UnknownTopicOrPartition : ErrorCode.InvalidTopicException,
         IsInternal = TopicName.IsInternal(name),
-        TopicAuthorizedOperations = AuthorizedOperations.EveryTopicOperation,
     };
 
     private static DescribeTopicPartitionsResponseTopic Describe(
@@ -88,7 +86,6 @@ public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
             Name = topic.Name,
             TopicId = topic.Id,
             IsInternal = TopicName.IsInternal(topic.Name),
-            TopicAuthorizedOperations = AuthorizedOperations.EveryTopicOperation,
             Partitions = [.. Enumerable.Range(first, count).Select(index => Describe(image, listener, topic.Partitions[index], index))],
         };
 

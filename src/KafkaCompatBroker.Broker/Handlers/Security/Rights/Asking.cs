@@ -25,6 +25,9 @@ internal static class Asking
     public static bool MayCluster(this RequestContext context, AclOperation operation) =>
         context.Authorizer.Allows(context, operation, AclResourceType.Cluster, AclNames.Cluster);
 
+    public static bool MayDescribeAll(this RequestContext context, IEnumerable<string> topics) =>
+        topics.Distinct(StringComparer.Ordinal).All(topic => context.MayTopic(AclOperation.Describe, topic));
+
     /// <summary>As the others, where a refusal only means that there may be another way, or that something is left out.</summary>
     public static bool MayQuietly(
         this RequestContext context, AclOperation operation, AclResourceType type, string name = AclNames.Cluster) =>
@@ -50,6 +53,13 @@ internal static class Asking
         return Array.IndexOf(passes, false) < 0 ? (all, [])
             : ([.. all.Where((_, at) => passes[at])], [.. all.Where((_, at) => !passes[at])]);
     }
+
+    /// <summary>
+    /// What a request names more than once. Kafka refuses that before it asks for rights; here it is the reason that a guard gives, and
+    /// never one to let something pass unasked.
+    /// </summary>
+    public static HashSet<T> Twice<T>(IEnumerable<T> named)
+        where T : notnull => [.. named.CountBy(static one => one).Where(static one => one.Value > 1).Select(static one => one.Key)];
 
     private static int Bits(RequestContext context, AclResourceType type, string name, AclOperation[] operations)
     {

@@ -10,80 +10,79 @@ namespace KafkaCompatBroker.Broker.Handlers.Security.Rights;
 /// <summary>The rights to properties, resource by resource: those of brokers, loggers and subscriptions belong to the cluster.</summary>
 internal static class ConfigGuards
 {
+    private const sbyte Node = (sbyte)ConfigResourceType.Broker;
+    private const sbyte Logger = (sbyte)ConfigResourceType.BrokerLogger;
+
     public static Passage<DescribeConfigsResponse> Describe(RequestContext context, DescribeConfigsRequest request)
     {
+        // One unknown type spoils the whole request.
+        bool isSpoilt = request.Resources.Any(static resource => !IsKnown(resource.ResourceType));
         (request.Resources, DescribeConfigsRequest.DescribeConfigsResource[] refused) = Part(request.Resources, resource =>
-            Check(context, AclOperation.DescribeConfigs, resource.ResourceType, resource.ResourceName) == ErrorCode.None);
+            !isSpoilt && May(context, AclOperation.DescribeConfigs, resource.ResourceType, resource.ResourceName));
         if (refused.Length == 0) return default;
         return new Action<DescribeConfigsResponse>(response => response.Results =
         [
             .. response.Results,
-            .. refused.Select(static resource => new DescribeConfigsResponse.DescribeConfigsResult
-            {
-                ErrorCode = RefusalOf(resource.ResourceType),
-                ErrorMessage = RefusalOf(resource.ResourceType).Message(),
-                ResourceType = resource.ResourceType,
-                ResourceName = resource.ResourceName,
-            }),
+            .. from resource in refused
+               let code = isSpoilt ? ErrorCode.InvalidRequest : RefusalOf(resource.ResourceType)
+               select new DescribeConfigsResponse.DescribeConfigsResult
+               {
+                   ErrorCode = code,
+                   ErrorMessage = code.Message(),
+                   ResourceType = resource.ResourceType,
+                   ResourceName = resource.ResourceName,
+               },
         ]);
     }
 
     public static Passage<AlterConfigsResponse> Alter(RequestContext context, AlterConfigsRequest request)
     {
-        HashSet<(sbyte, string)> twice = Twice(request.Resources.Select(static one => (one.ResourceType, one.ResourceName)));
-        (request.Resources, AlterConfigsRequest.AlterConfigsResource[] refused) = Part(request.Resources, resource =>
-            twice.Contains((resource.ResourceType, resource.ResourceName))
-            || Check(context, AclOperation.AlterConfigs, resource.ResourceType, resource.ResourceName) == ErrorCode.None);
-        if (refused.Length == 0) return default;
+        (request.Resources, Refusal[] refused) = Sift(context, request.Resources, static one => (one.ResourceType, one.ResourceName));
         return new Action<AlterConfigsResponse>(response => response.Responses =
         [
             .. response.Responses,
-            .. refused.Select(static resource => new AlterConfigsResponse.AlterConfigsResourceResponse
+            .. refused.Select(static one => new AlterConfigsResponse.AlterConfigsResourceResponse
             {
-                ErrorCode = RefusalOf(resource.ResourceType),
-                ErrorMessage = RefusalOf(resource.ResourceType).Message(),
-                ResourceType = resource.ResourceType,
-                ResourceName = resource.ResourceName,
+                ErrorCode = one.Code, ErrorMessage = one.Text, ResourceType = one.Type, ResourceName = one.Name,
             }),
         ]);
     }
 
     public static Passage<IncrementalAlterConfigsResponse> AlterSome(RequestContext context, IncrementalAlterConfigsRequest request)
     {
-        HashSet<(sbyte, string)> twice = Twice(request.Resources.Select(static one => (one.ResourceType, one.ResourceName)));
-        (request.Resources, IncrementalAlterConfigsRequest.AlterConfigsResource[] refused) = Part(request.Resources, resource =>
-            twice.Contains((resource.ResourceType, resource.ResourceName))
-            || Check(context, AclOperation.AlterConfigs, resource.ResourceType, resource.ResourceName) == ErrorCode.None);
-        if (refused.Length == 0) return default;
+        (request.Resources, Refusal[] refused) = Sift(context, request.Resources, static one => (one.ResourceType, one.ResourceName));
         return new Action<IncrementalAlterConfigsResponse>(response => response.Responses =
         [
             .. response.Responses,
-            .. refused.Select(static resource => new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
+            .. refused.Select(static one => new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
             {
-                ErrorCode = RefusalOf(resource.ResourceType),
-                ErrorMessage = RefusalOf(resource.ResourceType).Message(),
-                ResourceType = resource.ResourceType,
-                ResourceName = resource.ResourceName,
+                ErrorCode = one.Code, ErrorMessage = one.Text, ResourceType = one.Type, ResourceName = one.Name,
             }),
         ]);
     }
 
-    // What is named twice is refused before anybody asks for rights.
-    private static HashSet<(sbyte Type, string Name)> Twice(IEnumerable<(sbyte Type, string Name)> resources) =>
-        [.. resources.GroupBy(static one => one).Where(static same => same.Count() > 1).Select(static same => same.Key)];
-
-    private static ErrorCode Check(RequestContext context, AclOperation operation, sbyte type, string name)
+    private static (T[] Allowed, Refusal[] Refused) Sift<T>(RequestContext context, T[] resources, Func<T, (sbyte Type, string Name)> keyOf)
     {
-        bool isAllowed = (ConfigResourceType)type switch
-        {
-            ConfigResourceType.Topic => context.MayTopic(operation, name),
-            ConfigResourceType.Group => context.MayGroup(operation, name),
-            ConfigResourceType.Broker or ConfigResourceType.BrokerLogger or ConfigResourceType.ClientMetrics =>
-                context.MayCluster(operation),
-            _ => true,
-        };
-        return isAllowed ? ErrorCode.None : RefusalOf(type);
+        bool isAtBroker = context.Listener.Kind == ApiListeners.Broker;
+        (T[] allowed, T[] refused) = Part(resources, resource => keyOf(resource) is var (type, name)
+            && May(context, type == Logger && !isAtBroker ? AclOperation.ClusterAction : AclOperation.AlterConfigs, type, name));
+        HashSet<(sbyte, string)> twice = Twice(refused.Select(keyOf));
+        return (allowed, [.. refused.Select(keyOf).Select(one => Refuse(one.Type, one.Name))]);
+
+        Refusal Refuse(sbyte type, string name) =>
+            twice.Contains((type, name)) || !IsKnown(type) || (type == Logger && context.ApiKey == ApiKey.AlterConfigs)
+                ? new(type, name, ErrorCode.InvalidRequest, "The resource is named twice, or is of a type that this request cannot change.")
+                : new(type, name, RefusalOf(type), isAtBroker && type is Logger or Node ? null : RefusalOf(type).Message());
     }
+
+    private static bool IsKnown(sbyte type) => type > 0 && Enum.IsDefined((ConfigResourceType)type);
+
+    private static bool May(RequestContext context, AclOperation operation, sbyte type, string name) => (ConfigResourceType)type switch
+    {
+        ConfigResourceType.Topic => context.MayTopic(operation, name),
+        ConfigResourceType.Group => context.MayGroup(operation, name),
+        _ => context.MayCluster(operation),
+    };
 
     private static ErrorCode RefusalOf(sbyte type) => (ConfigResourceType)type switch
     {
@@ -91,4 +90,6 @@ internal static class ConfigGuards
         ConfigResourceType.Group => ErrorCode.GroupAuthorizationFailed,
         _ => ErrorCode.ClusterAuthorizationFailed,
     };
+
+    private sealed record Refusal(sbyte Type, string Name, ErrorCode Code, string? Text);
 }

@@ -17,8 +17,7 @@ internal sealed class DataGuards(ClusterView cluster)
     /// <summary>WRITE on the transactional id for transactional records, then on each topic.</summary>
     public Passage<ProduceResponse?> Produce(RequestContext context, ProduceRequest request)
     {
-        // Without an id the handler refuses them.
-        if (request.TransactionalId is { Length: > 0 } id && !context.MayTransact(AclOperation.Write, id) && HasTransactional(request))
+        if (HasTransactional(request) && (request.TransactionalId is not { } id || !context.MayTransact(AclOperation.Write, id)))
         {
             return Answer(request, new ProduceResponse
             {

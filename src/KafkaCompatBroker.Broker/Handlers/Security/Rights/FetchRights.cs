@@ -15,6 +15,7 @@ internal sealed class FetchRights(RequestContext context, bool isFollower, Fetch
     private readonly bool _isOpen = !context.Authorizer.IsOn;
     private readonly bool _mayFollow = isFollower && context.Authorizer.IsOn && context.MayCluster(AclOperation.ClusterAction);
     private Dictionary<string, bool>? _byTopic;
+    private Dictionary<(string, Uuid), int>? _references;
 
     public bool Allow(FetchedPartitionKey key)
     {
@@ -23,7 +24,7 @@ internal sealed class FetchRights(RequestContext context, bool isFollower, Fetch
         if ((nameOf is null ? key.Topic : nameOf(key.TopicId)) is not { } name) return true;
         _byTopic ??= new(StringComparer.Ordinal);
         if (_byTopic.TryGetValue(name, out bool isAllowed)) return isAllowed;
-        int references = partitions.Count(other => other.Key.Topic == key.Topic && other.Key.TopicId == key.TopicId);
-        return _byTopic[name] = context.MayTopic(AclOperation.Read, name, references);
+        _references ??= partitions.CountBy(static one => (one.Key.Topic, one.Key.TopicId)).ToDictionary();
+        return _byTopic[name] = context.MayTopic(AclOperation.Read, name, _references.GetValueOrDefault((key.Topic, key.TopicId)));
     }
 }

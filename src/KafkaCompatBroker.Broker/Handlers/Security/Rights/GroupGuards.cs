@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Handlers.Groups;
+using KafkaCompatBroker.Broker.Handlers.Shares;
 using KafkaCompatBroker.Broker.Handlers.Streams;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
@@ -15,17 +16,16 @@ internal sealed class GroupGuards(ClusterView cluster)
     private const short FirstVersionWithNullProtocol = 7;
     private const short FirstVersionWithProtocol = 5;
     private const short FirstVersionWithManyKeys = 4;
+    private const short FirstVersionWithShareKeys = 6;
     private const sbyte GroupKey = 0;
     private const sbyte TransactionKey = 1;
     private const sbyte ShareKey = 2;
-
-    private const string HiddenTopic = "The group has described topic(s) that the client is not authorized to describe.";
 
     public static Passage<FindCoordinatorResponse> FindCoordinator(RequestContext context, FindCoordinatorRequest request)
     {
         bool isOne = context.ApiVersion < FirstVersionWithManyKeys;
         string[] keys = isOne ? [request.Key] : request.CoordinatorKeys;
-        if (request.KeyType == ShareKey)
+        if (request.KeyType == ShareKey && context.ApiVersion >= FirstVersionWithShareKeys)
         {
             return context.MayCluster(AclOperation.ClusterAction) ? default : Answer(
                 [.. keys.Select(static key => Refuse(key, ErrorCode.ClusterAuthorizationFailed, RefusalText))], isOne);
@@ -67,24 +67,6 @@ internal sealed class GroupGuards(ClusterView cluster)
         context.MayGroup(AclOperation.Read, request.GroupId)
             ? default : new LeaveGroupResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
 
-    public static Passage<DescribeGroupsResponse> DescribeGroups(RequestContext context, DescribeGroupsRequest request)
-    {
-        (request.Groups, string[] refused) = Part(request.Groups, group => context.MayGroup(AclOperation.Describe, group));
-        return new Action<DescribeGroupsResponse>(response =>
-        {
-            foreach (DescribeGroupsResponse.DescribedGroup group in response.Groups)
-                group.AuthorizedOperations = Operations(context, group.GroupId, group.AuthorizedOperations);
-            response.Groups =
-            [
-                .. response.Groups,
-                .. refused.Select(static group => new DescribeGroupsResponse.DescribedGroup
-                {
-                    GroupId = group, ErrorCode = ErrorCode.GroupAuthorizationFailed,
-                }),
-            ];
-        });
-    }
-
     /// <summary>DESCRIBE on the cluster shows every group, else only those with DESCRIBE are shown.</summary>
     public static Passage<ListGroupsResponse> ListGroups(RequestContext context, ListGroupsRequest request) =>
         context.MayQuietly(AclOperation.Describe, AclResourceType.Cluster) ? default : new Action<ListGroupsResponse>(
@@ -113,9 +95,11 @@ internal sealed class GroupGuards(ClusterView cluster)
         return code == ErrorCode.None ? default : new ConsumerGroupHeartbeatResponse { ErrorCode = code };
     }
 
-    public static Passage<ShareGroupHeartbeatResponse> ShareGroupHeartbeat(RequestContext context, ShareGroupHeartbeatRequest request)
+    public Passage<ShareGroupHeartbeatResponse> ShareGroupHeartbeat(RequestContext context, ShareGroupHeartbeatRequest request)
     {
+        if (!ShareGroupProtocol.IsOn(cluster)) return default;
         ErrorCode code = MemberError(context, request.GroupId, request.SubscribedTopicNames ?? []);
+        if (code == ErrorCode.TopicAuthorizationFailed && request.MemberId.Length == 0) code = ErrorCode.InvalidRequest;
         return code == ErrorCode.None ? default : new ShareGroupHeartbeatResponse { ErrorCode = code };
     }
 
@@ -129,97 +113,6 @@ internal sealed class GroupGuards(ClusterView cluster)
         return code == ErrorCode.None ? default : new StreamsGroupHeartbeatResponse { ErrorCode = code };
     }
 
-    /// <summary>DESCRIBE on the group and on every topic that its members have; one hidden topic hides the members.</summary>
-    public Passage<ConsumerGroupDescribeResponse> ConsumerGroupDescribe(RequestContext context, ConsumerGroupDescribeRequest request)
-    {
-        if (!ConsumerGroupProtocol.IsOn(cluster)) return default;
-        (request.GroupIds, string[] refused) = Part(request.GroupIds, group => context.MayGroup(AclOperation.Describe, group));
-        return new Action<ConsumerGroupDescribeResponse>(response =>
-        {
-            foreach (ConsumerGroupDescribeResponse.DescribedGroup group in response.Groups)
-            {
-                group.AuthorizedOperations = Operations(context, group.GroupId, group.AuthorizedOperations);
-                if (MayDescribeAll(context, group.Members.SelectMany(static member =>
-                    member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions).Select(static one => one.TopicName))))
-                {
-                    continue;
-                }
-
-                (group.ErrorCode, group.ErrorMessage, group.Members) = (ErrorCode.TopicAuthorizationFailed, HiddenTopic, []);
-                group.AuthorizedOperations = AuthorizedOperations.Omitted;
-            }
-
-            response.Groups =
-            [
-                .. response.Groups,
-                .. refused.Select(static group => new ConsumerGroupDescribeResponse.DescribedGroup
-                {
-                    GroupId = group, ErrorCode = ErrorCode.GroupAuthorizationFailed,
-                }),
-            ];
-        });
-    }
-
-    public static Passage<ShareGroupDescribeResponse> ShareGroupDescribe(RequestContext context, ShareGroupDescribeRequest request)
-    {
-        (request.GroupIds, string[] refused) = Part(request.GroupIds, group => context.MayGroup(AclOperation.Describe, group));
-        return new Action<ShareGroupDescribeResponse>(response =>
-        {
-            foreach (ShareGroupDescribeResponse.DescribedGroup group in response.Groups)
-            {
-                group.AuthorizedOperations = Operations(context, group.GroupId, group.AuthorizedOperations);
-                if (MayDescribeAll(context, group.Members.SelectMany(static member =>
-                    member.Assignment.TopicPartitions.Select(static one => one.TopicName))))
-                {
-                    continue;
-                }
-
-                (group.ErrorCode, group.ErrorMessage, group.Members) = (ErrorCode.TopicAuthorizationFailed, HiddenTopic, []);
-                group.AuthorizedOperations = AuthorizedOperations.Omitted;
-            }
-
-            response.Groups =
-            [
-                .. response.Groups,
-                .. refused.Select(static group => new ShareGroupDescribeResponse.DescribedGroup
-                {
-                    GroupId = group, ErrorCode = ErrorCode.GroupAuthorizationFailed,
-                }),
-            ];
-        });
-    }
-
-    public Passage<StreamsGroupDescribeResponse> StreamsGroupDescribe(RequestContext context, StreamsGroupDescribeRequest request)
-    {
-        if (!StreamsGroupProtocol.IsOn(cluster)) return default;
-        (request.GroupIds, string[] refused) = Part(request.GroupIds, group => context.MayGroup(AclOperation.Describe, group));
-        return new Action<StreamsGroupDescribeResponse>(response =>
-        {
-            foreach (StreamsGroupDescribeResponse.DescribedGroup group in response.Groups)
-            {
-                group.AuthorizedOperations = Operations(context, group.GroupId, group.AuthorizedOperations);
-                if (MayDescribeAll(context, (group.Topology?.Subtopologies ?? []).SelectMany(static part =>
-                    part.SourceTopics.Concat(part.RepartitionSinkTopics).Concat(part.RepartitionSourceTopics.Select(static one => one.Name))
-                        .Concat(part.StateChangelogTopics.Select(static one => one.Name)))))
-                {
-                    continue;
-                }
-
-                (group.ErrorCode, group.ErrorMessage, group.Members) = (ErrorCode.TopicAuthorizationFailed, HiddenTopic, []);
-                (group.Topology, group.AuthorizedOperations) = (null, AuthorizedOperations.Omitted);
-            }
-
-            response.Groups =
-            [
-                .. response.Groups,
-                .. refused.Select(static group => new StreamsGroupDescribeResponse.DescribedGroup
-                {
-                    GroupId = group, ErrorCode = ErrorCode.GroupAuthorizationFailed,
-                }),
-            ];
-        });
-    }
-
     public static Passage<StreamsGroupTopologyDescriptionUpdateResponse> StreamsGroupTopologyDescriptionUpdate(
         RequestContext context, StreamsGroupTopologyDescriptionUpdateRequest request) =>
         context.MayGroup(AclOperation.Read, request.GroupId)
@@ -227,14 +120,8 @@ internal sealed class GroupGuards(ClusterView cluster)
 
     private static ErrorCode MemberError(RequestContext context, string group, IEnumerable<string> topics) =>
         !context.MayGroup(AclOperation.Read, group) ? ErrorCode.GroupAuthorizationFailed
-        : !MayDescribeAll(context, topics) ? ErrorCode.TopicAuthorizationFailed
+        : !context.MayDescribeAll(topics) ? ErrorCode.TopicAuthorizationFailed
         : ErrorCode.None;
-
-    private static bool MayDescribeAll(RequestContext context, IEnumerable<string> topics) =>
-        topics.Distinct(StringComparer.Ordinal).All(topic => context.MayTopic(AclOperation.Describe, topic));
-
-    private static int Operations(RequestContext context, string group, int every) =>
-        every == AuthorizedOperations.Omitted ? every : context.OperationsOnGroup(group);
 
     private static FindCoordinatorResponse.Coordinator Refuse(string key, ErrorCode code, string text) =>
         new() { Key = key, NodeId = -1, Host = "", Port = -1, ErrorCode = code, ErrorMessage = text };

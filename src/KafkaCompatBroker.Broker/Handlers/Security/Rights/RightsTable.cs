@@ -1,10 +1,12 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using static KafkaCompatBroker.Broker.Handlers.Security.Rights.Asking;
+using static KafkaCompatBroker.Protocol.Messages.DescribeUserScramCredentialsResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security.Rights;
 
@@ -19,13 +21,14 @@ public static class RightsTable
         DataGuards data = new(cluster);
         TopicGuards topics = new(cluster);
         GroupGuards groups = new(cluster);
+        GroupDescribeGuards described = new(cluster);
         OffsetGuards offsets = new(cluster);
         TransactionGuards transactions = new(cluster);
         RequestRights rights = new RequestRights(authorizer)
             .AddOpen(
                 ApiKey.ApiVersions, ApiKey.SaslHandshake, ApiKey.SaslAuthenticate, ApiKey.GetTelemetrySubscriptions, ApiKey.PushTelemetry)
-            // The handler asks, partition by partition, since a session remembers them.
-            .AddOpen(ApiKey.Fetch)
+            // The handlers ask: a session remembers partitions, and a page has room for so many that may be seen.
+            .AddOpen(ApiKey.Fetch, ApiKey.DescribeTopicPartitions)
             .Add<ProduceRequest, ProduceResponse?>(data.Produce)
             .Add<ListOffsetsRequest, ListOffsetsResponse>(DataGuards.ListOffsets)
             .Add<DeleteRecordsRequest, DeleteRecordsResponse>(DataGuards.DeleteRecords)
@@ -35,22 +38,23 @@ public static class RightsTable
             .Cluster<DescribeLogDirsRequest, DescribeLogDirsResponse>(
                 AclOperation.Describe, static (_, code, _) => new() { ErrorCode = code })
             .Add<MetadataRequest, MetadataResponse>(topics.Metadata)
-            .Add<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>(TopicGuards.DescribeTopicPartitions)
             .Add<FindCoordinatorRequest, FindCoordinatorResponse>(GroupGuards.FindCoordinator)
             .Add<JoinGroupRequest, JoinGroupResponse>(GroupGuards.JoinGroup)
             .Add<SyncGroupRequest, SyncGroupResponse>(GroupGuards.SyncGroup)
             .Add<HeartbeatRequest, HeartbeatResponse>(GroupGuards.Heartbeat)
             .Add<LeaveGroupRequest, LeaveGroupResponse>(GroupGuards.LeaveGroup)
-            .Add<DescribeGroupsRequest, DescribeGroupsResponse>(GroupGuards.DescribeGroups)
+            .Add<DescribeGroupsRequest, DescribeGroupsResponse>(GroupDescribeGuards.Classic)
             .Add<ListGroupsRequest, ListGroupsResponse>(GroupGuards.ListGroups)
             .Add<DeleteGroupsRequest, DeleteGroupsResponse>(GroupGuards.DeleteGroups)
             .Add<OffsetCommitRequest, OffsetCommitResponse>(offsets.OffsetCommit)
             .Add<OffsetFetchRequest, OffsetFetchResponse>(offsets.OffsetFetch)
             .Add<OffsetDeleteRequest, OffsetDeleteResponse>(OffsetGuards.OffsetDelete)
             .Add<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(groups.ConsumerGroupHeartbeat)
-            .Add<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(groups.ConsumerGroupDescribe)
+            .Add<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(described.Consumer)
+            .Add<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(groups.ShareGroupHeartbeat)
+            .Add<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(described.Share)
             .Add<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(groups.StreamsGroupHeartbeat)
-            .Add<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(groups.StreamsGroupDescribe)
+            .Add<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(described.Streams)
             .Add<StreamsGroupTopologyDescriptionUpdateRequest, StreamsGroupTopologyDescriptionUpdateResponse>(
                 GroupGuards.StreamsGroupTopologyDescriptionUpdate)
             .Add<InitProducerIdRequest, InitProducerIdResponse>(TransactionGuards.InitProducerId)
@@ -65,11 +69,7 @@ public static class RightsTable
                 AclOperation.DescribeConfigs, static (_, code, _) => new() { ErrorCode = code })
             .Cluster<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(
                 AclOperation.DescribeConfigs, static (_, code, _) => new() { ErrorCode = code, ErrorMessage = null, Entries = null })
-            .Add<DescribeClusterRequest, DescribeClusterResponse>(static (context, _) => new Action<DescribeClusterResponse>(response =>
-            {
-                if (response.ClusterAuthorizedOperations != AuthorizedOperations.Omitted)
-                    response.ClusterAuthorizedOperations = context.OperationsOnCluster();
-            }));
+            .Add<DescribeClusterRequest, DescribeClusterResponse>(DescribeCluster);
         return AddCommon(ShareGuards.AddTo(rights, cluster));
     }
 
@@ -88,7 +88,7 @@ public static class RightsTable
             .Cluster<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(AclOperation.Alter, WholeRequestErrors.To)
             .Cluster<CreateAclsRequest, CreateAclsResponse>(AclOperation.Alter, WholeRequestErrors.To)
             .Cluster<DeleteAclsRequest, DeleteAclsResponse>(AclOperation.Alter, WholeRequestErrors.To)
-            .Cluster<ElectLeadersRequest, ElectLeadersResponse>(AclOperation.Alter, WholeRequestErrors.To)
+            .Add<ElectLeadersRequest, ElectLeadersResponse>(ElectLeaders)
             .Cluster<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(AclOperation.Alter, WholeRequestErrors.To)
             .Cluster<UpdateFeaturesRequest, UpdateFeaturesResponse>(AclOperation.Alter, WholeRequestErrors.To)
             .Cluster<UnregisterBrokerRequest, UnregisterBrokerResponse>(AclOperation.Alter, WholeRequestErrors.To)
@@ -97,24 +97,43 @@ public static class RightsTable
                 AclOperation.Alter, static (_, code, text) => new() { ErrorCode = code, ErrorMessage = text })
             .Cluster<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(
                 AclOperation.Alter, static (_, code, text) => new() { ErrorCode = code, ErrorMessage = text })
-            .Cluster<DescribeClusterRequest, DescribeClusterResponse>(
-                AclOperation.Alter, static (_, code, text) => new() { ErrorCode = code, ErrorMessage = text })
-            .Cluster<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(
-                AclOperation.Describe, static (_, code, text) => new() { ErrorCode = code, ErrorMessage = text })
+            .Add<DescribeClusterRequest, DescribeClusterResponse>(static (context, request) => context.MayCluster(AclOperation.Alter)
+                ? DescribeCluster(context, request)
+                : new DescribeClusterResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = RefusalText })
+            .Cluster<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(AclOperation.Describe, TopicGuards.Refuse)
             .Cluster<DescribeQuorumRequest, DescribeQuorumResponse>(
                 AclOperation.Describe, static (_, code, text) => new() { ErrorCode = code, ErrorMessage = text });
         return AddCommon(AddNodes(rights));
+    }
+
+    private static Passage<DescribeClusterResponse> DescribeCluster(RequestContext context, DescribeClusterRequest request) =>
+        new Action<DescribeClusterResponse>(response =>
+        {
+            if (response.ClusterAuthorizedOperations != AuthorizedOperations.Omitted)
+                response.ClusterAuthorizedOperations = context.OperationsOnCluster();
+        });
+
+    private static Passage<ElectLeadersResponse> ElectLeaders(RequestContext context, ElectLeadersRequest request)
+    {
+        if (context.MayCluster(AclOperation.Alter)) return default;
+        ElectLeadersResponse refusal = WholeRequestErrors.To(request, ErrorCode.ClusterAuthorizationFailed, RefusalText);
+        // The first version has errors of partitions only.
+        if (context.ApiVersion == 0) refusal.ErrorCode = ErrorCode.None;
+        return refusal;
     }
 
     private static RequestRights AddCommon(RequestRights rights) => rights
         .Add<DescribeConfigsRequest, DescribeConfigsResponse>(ConfigGuards.Describe)
         .Add<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(ConfigGuards.AlterSome)
         .Cluster<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
-            AclOperation.Describe, static (_, code, _) => new()
+            AclOperation.Describe, static (request, code, _) => new()
             {
                 ErrorCode = code,
                 ErrorMessage = null,
-                Results = [new() { User = "", ErrorCode = code, ErrorMessage = null }],
+                Results = [.. (request.Users ?? []).Select(_ => new DescribeUserScramCredentialsResult
+                {
+                    ErrorCode = code, ErrorMessage = null,
+                })],
             })
         .Cluster<DescribeAclsRequest, DescribeAclsResponse>(
             AclOperation.Describe, static (_, code, text) => new() { ErrorCode = code, ErrorMessage = text })

@@ -12,17 +12,16 @@ namespace KafkaCompatBroker.Broker.Handlers.Security.Rights;
 /// <summary>The rights to share groups: members read, operators move offsets, only brokers touch the state.</summary>
 internal sealed class ShareGuards(ClusterView cluster)
 {
+    private const ErrorCode GroupRefused = ErrorCode.GroupAuthorizationFailed;
+
     public static RequestRights AddTo(RequestRights rights, ClusterView cluster)
     {
         ShareGuards shares = new(cluster);
         return rights
-            .Add<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(GroupGuards.ShareGroupHeartbeat)
-            .Add<ShareGroupDescribeRequest, ShareGroupDescribeResponse>((context, request) =>
-                ShareGroupProtocol.IsOn(cluster) ? GroupGuards.ShareGroupDescribe(context, request) : default)
             .Add<ShareFetchRequest, ShareFetchResponse>(shares.Fetch)
             .Add<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(shares.Acknowledge)
             .Add<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(shares.DescribeOffsets)
-            .Add<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(AlterOffsets)
+            .Add<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(shares.AlterOffsets)
             .Add<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(DeleteOffsets)
             .Cluster<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(
                 AclOperation.ClusterAction, static (request, code, text) => new()
@@ -89,35 +88,47 @@ internal sealed class ShareGuards(ClusterView cluster)
     private Passage<ShareFetchResponse> Fetch(RequestContext context, ShareFetchRequest request)
     {
         if (request.GroupId is not { } group) return default;
-        if (!context.MayGroup(AclOperation.Read, group)) return new ShareFetchResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
-        (request.Topics, ShareFetchRequest.FetchTopic[] refused) = Part(request.Topics, topic => MayRead(context, topic.TopicId));
-        if (refused.Length == 0) return default;
-        return new Action<ShareFetchResponse>(response => response.Responses =
-        [
-            .. response.Responses,
-            .. refused.Select(static topic => new ShareFetchResponse.ShareFetchableTopicResponse
-            {
-                TopicId = topic.TopicId,
-                Partitions = [.. topic.Partitions.Select(static partition => new ShareFetchResponse.PartitionData
-                {
-                    PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                    AcknowledgeErrorCode =
-                        partition.AcknowledgementBatches.Length > 0 ? ErrorCode.TopicAuthorizationFailed : ErrorCode.None,
-                })],
-            }),
-        ]);
+        if (!context.MayGroup(AclOperation.Read, group)) return new ShareFetchResponse { ErrorCode = GroupRefused };
+        // The handler refuses to read, partition by partition: they stay in the session, and are served once the right is given.
+        List<(Uuid Topic, int Partition)> refused = [];
+        foreach (ShareFetchRequest.FetchTopic topic in request.Topics)
+        {
+            ShareFetchRequest.FetchPartition[] acknowledged =
+                [.. topic.Partitions.Where(static one => one.AcknowledgementBatches is not [])];
+            if (acknowledged.Length == 0 || MayRead(context, topic.TopicId)) continue;
+            if (request.ShareSessionEpoch == 0) return new ShareFetchResponse { ErrorCode = ErrorCode.InvalidRequest };
+            refused.AddRange(acknowledged.Select(one => (topic.TopicId, one.PartitionIndex)));
+            foreach (ShareFetchRequest.FetchPartition partition in acknowledged) partition.AcknowledgementBatches = [];
+        }
+
+        return refused.Count == 0 ? default : new Action<ShareFetchResponse>(response => RefuseAcknowledgements(response, refused));
+    }
+
+    private static void RefuseAcknowledgements(ShareFetchResponse response, List<(Uuid Topic, int Partition)> refused)
+    {
+        if (response.ErrorCode != ErrorCode.None) return;
+        Dictionary<(Uuid Topic, int Partition), ShareFetchResponse.PartitionData> rows = [];
+        foreach (ShareFetchResponse.ShareFetchableTopicResponse topic in response.Responses)
+            foreach (ShareFetchResponse.PartitionData row in topic.Partitions) rows[(topic.TopicId, row.PartitionIndex)] = row;
+        foreach ((Uuid Topic, int Partition) key in refused)
+        {
+            rows.TryAdd(key, new() { PartitionIndex = key.Partition });
+            rows[key].AcknowledgeErrorCode = ErrorCode.TopicAuthorizationFailed;
+        }
+
+        response.Responses = [.. rows.GroupBy(static row => row.Key.Topic, static row => row.Value).Select(static topic =>
+            new ShareFetchResponse.ShareFetchableTopicResponse { TopicId = topic.Key, Partitions = [.. topic] })];
     }
 
     private Passage<ShareAcknowledgeResponse> Acknowledge(RequestContext context, ShareAcknowledgeRequest request)
     {
         if (request.GroupId is not { } group) return default;
         if (!context.MayGroup(AclOperation.Read, group))
-            return new ShareAcknowledgeResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+            return new ShareAcknowledgeResponse { ErrorCode = GroupRefused };
         (request.Topics, ShareAcknowledgeRequest.AcknowledgeTopic[] refused) = Part(
             request.Topics, topic => MayRead(context, topic.TopicId));
         if (refused.Length == 0) return default;
-        return new Action<ShareAcknowledgeResponse>(response => response.Responses =
+        return new Action<ShareAcknowledgeResponse>(response => response.Responses = response.ErrorCode != ErrorCode.None ? [] :
         [
             .. response.Responses,
             .. refused.Select(static topic => new ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse
@@ -162,8 +173,7 @@ internal sealed class ShareGuards(ClusterView cluster)
                 .. refused.Select(static group => new DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup
                 {
                     GroupId = group.GroupId,
-                    ErrorCode = ErrorCode.GroupAuthorizationFailed,
-                    ErrorMessage = ErrorCode.GroupAuthorizationFailed.Message(),
+                    ErrorCode = GroupRefused,
                 }),
             ];
         });
@@ -177,23 +187,25 @@ internal sealed class ShareGuards(ClusterView cluster)
                 new DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition
                 {
                     PartitionIndex = index,
+                    StartOffset = -1,
                     ErrorCode = ErrorCode.TopicAuthorizationFailed,
                     ErrorMessage = ErrorCode.TopicAuthorizationFailed.Message(),
                 })],
         };
 
-    private static Passage<AlterShareGroupOffsetsResponse> AlterOffsets(RequestContext context, AlterShareGroupOffsetsRequest request)
+    private Passage<AlterShareGroupOffsetsResponse> AlterOffsets(RequestContext context, AlterShareGroupOffsetsRequest request)
     {
         if (!context.MayGroup(AclOperation.Read, request.GroupId))
-            return new AlterShareGroupOffsetsResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+            return new AlterShareGroupOffsetsResponse { ErrorCode = GroupRefused, ErrorMessage = GroupRefused.Message() };
         (request.Topics, AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic[] refused) = Part(
             request.Topics, topic => context.MayTopic(AclOperation.Read, topic.TopicName));
         if (refused.Length == 0) return default;
-        return new Action<AlterShareGroupOffsetsResponse>(response => response.Responses =
+        return new Action<AlterShareGroupOffsetsResponse>(response => response.Responses = response.ErrorCode != ErrorCode.None ? [] :
         [
             .. response.Responses,
-            .. refused.Select(static topic => new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic
+            .. refused.Select(topic => new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic
             {
+                TopicId = cluster.Image.Topic(topic.TopicName)?.Id ?? default,
                 TopicName = topic.TopicName,
                 Partitions = [.. topic.Partitions.Select(static one =>
                     new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition
@@ -209,11 +221,11 @@ internal sealed class ShareGuards(ClusterView cluster)
     private static Passage<DeleteShareGroupOffsetsResponse> DeleteOffsets(RequestContext context, DeleteShareGroupOffsetsRequest request)
     {
         if (!context.MayGroup(AclOperation.Delete, request.GroupId))
-            return new DeleteShareGroupOffsetsResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+            return new DeleteShareGroupOffsetsResponse { ErrorCode = GroupRefused, ErrorMessage = GroupRefused.Message() };
         (request.Topics, DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic[] refused) = Part(
             request.Topics, topic => context.MayTopic(AclOperation.Read, topic.TopicName));
         if (refused.Length == 0) return default;
-        return new Action<DeleteShareGroupOffsetsResponse>(response => response.Responses =
+        return new Action<DeleteShareGroupOffsetsResponse>(response => response.Responses = response.ErrorCode != ErrorCode.None ? [] :
         [
             .. response.Responses,
             .. refused.Select(static topic => new DeleteShareGroupOffsetsResponse.DeleteShareGroupOffsetsResponseTopic

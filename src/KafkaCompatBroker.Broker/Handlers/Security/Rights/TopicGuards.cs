@@ -6,7 +6,6 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Handlers.Security.Rights.Asking;
 using static KafkaCompatBroker.Protocol.Messages.DeleteTopicsResponse;
-using static KafkaCompatBroker.Protocol.Messages.DescribeTopicPartitionsResponse;
 using static KafkaCompatBroker.Protocol.Messages.MetadataResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security.Rights;
@@ -15,7 +14,6 @@ namespace KafkaCompatBroker.Broker.Handlers.Security.Rights;
 internal sealed class TopicGuards(ClusterView cluster)
 {
     private const short FirstVersionWithNoneAsEmpty = 1;
-    private const short FirstVersionDeletingById = 6;
 
     /// <summary>Topics without DESCRIBE are refused, or left out where all are asked for. Creation needs CREATE as well.</summary>
     public Passage<MetadataResponse> Metadata(RequestContext context, MetadataRequest request)
@@ -51,46 +49,13 @@ internal sealed class TopicGuards(ClusterView cluster)
         });
     }
 
-    /// <summary>Named topics without DESCRIBE come last; where all are asked for the handler leaves them out.</summary>
-    public static Passage<DescribeTopicPartitionsResponse> DescribeTopicPartitions(
-        RequestContext context, DescribeTopicPartitionsRequest request)
-    {
-        (request.Topics, DescribeTopicPartitionsRequest.TopicRequest[] refused) = Part(
-            request.Topics, topic => context.MayTopic(AclOperation.Describe, topic.Name));
-        DescribeTopicPartitionsResponseTopic[] refusals =
-        [
-            .. refused.DistinctBy(static topic => topic.Name).Select(static topic => new DescribeTopicPartitionsResponseTopic
-            {
-                ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                Name = topic.Name,
-                TopicAuthorizedOperations = AuthorizedOperations.Omitted,
-            }),
-        ];
-        if (request.Topics.Length == 0 && refused.Length > 0) return new DescribeTopicPartitionsResponse { Topics = refusals };
-        return new Action<DescribeTopicPartitionsResponse>(response =>
-        {
-            foreach (DescribeTopicPartitionsResponseTopic topic in response.Topics)
-            {
-                if (topic.TopicAuthorizedOperations != AuthorizedOperations.Omitted)
-                    topic.TopicAuthorizedOperations = context.OperationsOnTopic(topic.Name!);
-            }
-
-            response.Topics = [.. response.Topics, .. refusals];
-        });
-    }
-
     /// <summary>CREATE on the cluster, else on each topic. The settings of a new topic are shown with DESCRIBE_CONFIGS only.</summary>
     public static Passage<CreateTopicsResponse> CreateTopics(RequestContext context, CreateTopicsRequest request)
     {
         CreateTopicsRequest.CreatableTopic[] refused = [];
         if (!context.MayQuietly(AclOperation.Create, AclResourceType.Cluster))
-        {
-            HashSet<string> twice = [.. request.Topics.GroupBy(static topic => topic.Name, StringComparer.Ordinal)
-                .Where(static same => same.Count() > 1).Select(static same => same.Key)];
-            (request.Topics, refused) = Part(request.Topics, topic =>
-                twice.Contains(topic.Name) || topic.Name == TopicName.ClusterMetadata || context.MayTopic(AclOperation.Create, topic.Name));
-        }
-
+            (request.Topics, refused) = Part(request.Topics, topic => context.MayTopic(AclOperation.Create, topic.Name));
+        HashSet<string> invalid = [TopicName.ClusterMetadata, .. Twice(refused.Select(static topic => topic.Name))];
         return new Action<CreateTopicsResponse>(response =>
         {
             foreach (CreateTopicsResponse.CreatableTopicResult topic in response.Topics)
@@ -109,12 +74,9 @@ internal sealed class TopicGuards(ClusterView cluster)
             response.Topics =
             [
                 .. response.Topics,
-                .. refused.Select(static topic => new CreateTopicsResponse.CreatableTopicResult
-                {
-                    Name = topic.Name,
-                    ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                    ErrorMessage = ErrorCode.TopicAuthorizationFailed.Message(),
-                }),
+                .. from name in refused.Select(static topic => topic.Name).Distinct(StringComparer.Ordinal)
+                   let code = invalid.Contains(name) ? ErrorCode.InvalidRequest : ErrorCode.TopicAuthorizationFailed
+                   select new CreateTopicsResponse.CreatableTopicResult { Name = name, ErrorCode = code, ErrorMessage = code.Message() },
             ];
         });
     }
@@ -127,9 +89,11 @@ internal sealed class TopicGuards(ClusterView cluster)
         return new Action<CreatePartitionsResponse>(response => response.Results =
         [
             .. response.Results,
-            .. refused.Select(static topic => new CreatePartitionsResponse.CreatePartitionsTopicResult
+            .. refused.CountBy(static topic => topic.Name).Select(static named => new CreatePartitionsResponse.CreatePartitionsTopicResult
             {
-                Name = topic.Name, ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                Name = named.Key,
+                ErrorCode = named.Value > 1 ? ErrorCode.InvalidRequest : ErrorCode.TopicAuthorizationFailed,
+                ErrorMessage = named.Value > 1 ? "Duplicate topic name." : null,
             }),
         ]);
     }
@@ -138,41 +102,50 @@ internal sealed class TopicGuards(ClusterView cluster)
     public Passage<DeleteTopicsResponse> DeleteTopics(RequestContext context, DeleteTopicsRequest request)
     {
         if (context.MayQuietly(AclOperation.Delete, AclResourceType.Cluster)) return default;
-        List<DeletableTopicResult> refusals = [];
-        if (context.ApiVersion >= FirstVersionDeletingById)
-        {
-            request.Topics = [.. request.Topics.Where(topic => Keep(
-                topic.TopicId == default ? topic.Name : cluster.Image.Topic(topic.TopicId)?.Name, topic.TopicId))];
-        }
-        else
-        {
-            request.TopicNames = [.. request.TopicNames.Where(name => Keep(name, default))];
-        }
-
-        if (refusals.Count == 0) return default;
+        List<(string? Name, Uuid Id)> refused = [];
+        request.Topics = [.. request.Topics.Where(topic => Keep(topic.Name, topic.TopicId))];
+        request.TopicNames = [.. request.TopicNames.Where(name => Keep(name, default))];
+        DeletableTopicResult[] refusals =
+            [.. refused.CountBy(static one => one).Select(one => RefuseDeletion(context, one.Key.Name, one.Key.Id, one.Value > 1))];
         return new Action<DeleteTopicsResponse>(response => response.Responses = [.. response.Responses, .. refusals]);
 
-        bool Keep(string? name, Uuid id)
+        // Not even a missing topic passes without the right: it may be there when the controller comes to it.
+        bool Keep(string? asked, Uuid id)
         {
-            if (name is null) return true;
-            bool maySee = context.MayTopic(AclOperation.Describe, name);
-            if (maySee && (cluster.Image.Topic(name) is null || context.MayTopic(AclOperation.Delete, name))) return true;
-            refusals.Add(new DeletableTopicResult
-            {
-                Name = maySee || id == default ? name : null,
-                TopicId = id,
-                ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                ErrorMessage = ErrorCode.TopicAuthorizationFailed.Message(),
-            });
-            return false;
+            bool isAllowed = (id == default ? asked : cluster.Image.Topic(id)?.Name) is { } name
+                && (id != default || context.MayTopic(AclOperation.Describe, name)) && context.MayTopic(AclOperation.Delete, name);
+            if (!isAllowed) refused.Add((asked, id));
+            return isAllowed;
         }
+    }
+
+    public static ListPartitionReassignmentsResponse Refuse(ListPartitionReassignmentsRequest request, ErrorCode code, string text) => new()
+    {
+        ErrorCode = code,
+        ErrorMessage = text,
+        Topics = [.. (request.Topics ?? []).Select(static topic => new ListPartitionReassignmentsResponse.OngoingTopicReassignment
+        {
+            Name = topic.Name,
+            Partitions = [.. topic.PartitionIndexes.Select(static index =>
+                new ListPartitionReassignmentsResponse.OngoingPartitionReassignment { PartitionIndex = index })],
+        })],
+    };
+
+    private DeletableTopicResult RefuseDeletion(RequestContext context, string? asked, Uuid id, bool isTwice)
+    {
+        string? name = asked ?? cluster.Image.Topic(id)?.Name;
+        (ErrorCode code, string? told) = isTwice || (asked is null) == (id == default) ? (ErrorCode.InvalidRequest, asked)
+            : name is null ? (ErrorCode.UnknownTopicId, null)
+            : !context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, name) ? (ErrorCode.TopicAuthorizationFailed, asked)
+            : (cluster.Image.Topic(name) is null ? ErrorCode.UnknownTopicOrPartition : ErrorCode.TopicAuthorizationFailed, name);
+        return new DeletableTopicResult { Name = told, TopicId = id, ErrorCode = code, ErrorMessage = code.Message() };
     }
 
     private string? NameOf(MetadataRequest.MetadataRequestTopic topic) =>
         topic.TopicId == default ? topic.Name : cluster.Image.Topic(topic.TopicId)?.Name;
 
     private bool MayCreate(RequestContext context, MetadataRequest request, MetadataRequest.MetadataRequestTopic topic) =>
-        topic.TopicId != default || cluster.Image.Topic(topic.Name!) is not null || !TopicName.IsValid(topic.Name!)
+        topic.TopicId != default || cluster.Image.Topic(topic.Name!) is not null
         || !request.AllowAutoTopicCreation || !cluster.BrokerValues().Boolean("auto.create.topics.enable")
         || context.MayQuietly(AclOperation.Create, AclResourceType.Cluster) || context.MayTopic(AclOperation.Create, topic.Name!);
 

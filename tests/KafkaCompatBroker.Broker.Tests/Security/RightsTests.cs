@@ -1,0 +1,79 @@
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Security;
+
+/// <summary>The ways around a guard that odd requests and other nodes could open.</summary>
+public sealed class RightsTests
+{
+    [Fact]
+    public async Task Naming_a_resource_twice_gives_no_right_to_it()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        using TestClient ann = await AnnAsync(broker);
+        IncrementalAlterConfigsRequest.AlterConfigsResource loggers = new()
+        {
+            ResourceType = (sbyte)ConfigResourceType.BrokerLogger,
+            ResourceName = "1",
+            Configs = [new() { Name = "root", Value = "FATAL" }],
+        };
+        var answer = await ann.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+            new() { Resources = [loggers, loggers] }, 1);
+        Assert.Equal([ErrorCode.InvalidRequest, ErrorCode.InvalidRequest], answer.Responses.Select(static one => one.ErrorCode));
+    }
+
+    [Fact]
+    public async Task The_oldest_election_is_refused_partition_by_partition()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        using TestClient ann = await AnnAsync(broker);
+        var answer = await ann.CallAsync<ElectLeadersRequest, ElectLeadersResponse>(
+            new() { TopicPartitions = [new() { Topic = "orders", Partitions = [0] }] }, 0);
+        Assert.Equal(ErrorCode.ClusterAuthorizationFailed, answer.ReplicaElectionResults[0].PartitionResult[0].ErrorCode);
+    }
+
+    [Fact]
+    public async Task A_share_session_keeps_the_partitions_that_it_may_not_read_yet()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        Uuid orders = await broker.CreateTopicAsync("orders");
+        await broker.AllowAsync("User:ann", AclOperation.Read, AclResourceType.Group, "g");
+        using TestClient ann = await AnnAsync(broker);
+        ShareFetchRequest request = new()
+        {
+            GroupId = "g",
+            MemberId = orders.ToString(),
+            Topics = [new() { TopicId = orders, Partitions = [new()] }],
+        };
+        for (; request.ShareSessionEpoch < 2; request.ShareSessionEpoch++, request.Topics = [])
+        {
+            var answer = await ann.CallAsync<ShareFetchRequest, ShareFetchResponse>(request, 1);
+            Assert.Equal(ErrorCode.TopicAuthorizationFailed, Assert.Single(Assert.Single(answer.Responses).Partitions).ErrorCode);
+        }
+    }
+
+    [Fact]
+    public async Task The_controller_judges_the_client_and_not_the_broker_between_them()
+    {
+        Dictionary<string, string> properties = SecuredBroker.Properties(
+            ("super.users", "User:ann"), ("allow.everyone.if.no.acl.found", "true"));
+        await using TestCluster cluster = await TestCluster.StartAsync(1, properties, "PLAINTEXT://127.0.0.1:0,CLIENTS://127.0.0.1:0");
+        TestBroker broker = cluster.Brokers[0];
+        await broker.AllowAsync("User:nobody", AclOperation.Read, AclResourceType.Topic, "*");
+        await broker.AllowAsync("User:ANONYMOUS", AclOperation.ClusterAction, AclResourceType.Cluster, AclNames.Cluster);
+
+        using TestClient ann = await AnnAsync(broker);
+        await UntilAsync(async () => await ann.DescribeOrdersAsync() == ErrorCode.None);
+        Assert.Equal(ErrorCode.None, (await ann.SetAsync(ConfigResourceType.Topic, "orders", "retention.ms", "5")).ErrorCode);
+    }
+
+    private static async Task<TestClient> AnnAsync(TestBroker broker)
+    {
+        TestClient client = await broker.ConnectAsync("CLIENTS");
+        await client.LogInAsync(new PlainClient("ann", "secret"));
+        return client;
+    }
+}
