@@ -31,6 +31,10 @@ internal sealed class LoadOptions
 
     public int MaxBytes => Number("max-bytes", 1024 * 1024);
 
+    public int MaxRecords => Number("max-records", 500);
+
+    public bool IsShared => _values.ContainsKey("share");
+
     public string GroupName => Text("group", "load");
 
     public int Members => Number("members", 200);

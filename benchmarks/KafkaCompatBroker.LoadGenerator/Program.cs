@@ -13,7 +13,9 @@ internal static class Program
                    [--codec gzip|snappy|lz4|zstd] [--idempotent]
           ping     [--connections C] [--depth D]                        ApiVersions round trips
           fetch    --topic T [--partitions N] [--connections C] [--max-bytes B] [--verify]   from offset 0, again and again
-          tail     --topic T [--rate R] [--record-bytes B]              produce to consume, open loop
+          tail     --topic T [--rate R] [--record-bytes B] [--share]    produce to consume, open loop
+          share    --topic T [--connections MEMBERS] [--max-records R]  share groups fetch and accept what partition 0 holds
+          share-hold  --topic T [--connections GROUPS] --pid P          memory of records that members keep
           idle     [--connections C] [--hold-pid P]                     memory of idle connections
           commit   --topic T [--partitions N] [--connections C] [--depth D]   offset commits, a new group each with one in flight
           loaded   --group G                                            how long until the coordinator answers
@@ -45,6 +47,8 @@ internal static class Program
                 "ping" => Load.Run(options, (client, index) => new PingConnection(client, options, index)),
                 "fetch" => Load.Run(options, (client, index) => new FetchConnection(client, options, index)),
                 "tail" => TailLoad.Run(options),
+                "share" => ShareLoad.Run(options),
+                "share-hold" => ShareLoad.Hold(options),
                 "idle" => IdleLoad.Run(options),
                 "commit" => CommitLoad(options),
                 "loaded" => Coordinators.AwaitLoaded(options),

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
@@ -21,13 +22,16 @@ internal static class TailLoad
         var latency = new LatencyHistogram();
         using var producer = new WireClient(options.Bootstrap);
         using var consumer = new WireClient(options.Bootstrap);
+        long firstOffset = EndOffset(consumer, options);
+        (string Group, Uuid Topic)? shared = options.IsShared ? ShareMember.NewGroup(consumer, options, firstOffset) : null;
         long start = Stopwatch.GetTimestamp();
         long measureFrom = start + (long)(options.WarmupSeconds * Stopwatch.Frequency);
         long end = measureFrom + (long)(options.Seconds * Stopwatch.Frequency);
         double brokerCpu = 0;
 
-        long firstOffset = EndOffset(consumer, options);
-        var consuming = new Thread(() => Consume(consumer, options, firstOffset, measureFrom, latency));
+        var consuming = shared is var (group, topic)
+            ? new Thread(() => Share(new(consumer, group, topic, options), options, measureFrom, latency))
+            : new Thread(() => Consume(consumer, options, firstOffset, measureFrom, latency));
         consuming.Start();
         var draining = new Thread(() => Drain(producer.Socket));
         draining.Start();
@@ -88,7 +92,7 @@ internal static class TailLoad
         return frame;
     }
 
-    private static long EndOffset(WireClient client, LoadOptions options)
+    public static long EndOffset(WireClient client, LoadOptions options)
     {
         ListOffsetsResponse answer = client.Ask<ListOffsetsRequest, ListOffsetsResponse>(
             new ListOffsetsRequest
@@ -104,22 +108,43 @@ internal static class TailLoad
     {
         var layout = new FetchAnswer(options.Topic);
         byte[] answer = new byte[(2 * options.MaxBytes) + 4096];
-        // The value is followed by the count of headers (one byte); with a fixed shape its place counts from the end of the batch.
-        int valueFromEnd = Math.Max(sizeof(long), options.RecordBytes) + 1;
+        int valueBytes = options.RecordBytes;
         while (true)
         {
             client.Socket.Send(FetchAnswer.Request(options.Topic, 0, offset, options.MaxBytes, waitMs: 500));
             if (ReadFrame(client.Socket, answer) is not { } length) return;
-            long now = Stopwatch.GetTimestamp();
-            ReadOnlySpan<byte> batches = layout.Records(answer.AsSpan(0, length));
-            while (RecordBatchView.TryRead(batches, out RecordBatchView batch) == RecordBatchStatus.Ok)
-            {
-                long due = BinaryPrimitives.ReadInt64BigEndian(batches[(batch.SizeInBytes - valueFromEnd)..]);
-                if (due >= measureFrom) latency.Record(now - due);
-                offset = batch.NextOffset;
-                batches = batches[batch.SizeInBytes..];
-            }
+            offset = Note(layout.Records(answer.AsSpan(0, length)), valueBytes, measureFrom, latency) ?? offset;
         }
+    }
+
+    private static void Share(ShareMember member, LoadOptions options, long measureFrom, LatencyHistogram latency)
+    {
+        (byte[] answer, int valueBytes) = (new byte[2 * options.MaxBytes], options.RecordBytes);
+        try
+        {
+            while (true) Note(member.Fetch(answer).Span, valueBytes, measureFrom, latency);
+        }
+        catch (Exception cause) when (cause is IOException or SocketException)
+        {
+            // The end of the run; before it, the records that are missing tell.
+        }
+    }
+
+    /// <returns>The offset behind the batches; null when there are none.</returns>
+    private static long? Note(ReadOnlySpan<byte> batches, int valueBytes, long measureFrom, LatencyHistogram latency)
+    {
+        long now = Stopwatch.GetTimestamp();
+        long? next = null;
+        // The value is followed by the count of headers (one byte); with a fixed shape its place counts from the end of the batch.
+        int valueFromEnd = Math.Max(sizeof(long), valueBytes) + 1;
+        while (RecordBatchView.TryRead(batches, out RecordBatchView batch) == RecordBatchStatus.Ok)
+        {
+            long due = BinaryPrimitives.ReadInt64BigEndian(batches[(batch.SizeInBytes - valueFromEnd)..]);
+            if (due >= measureFrom) latency.Record(now - due);
+            next = batch.NextOffset;
+            batches = batches[batch.SizeInBytes..];
+        }
+        return next;
     }
 
     private static int? ReadFrame(Socket socket, byte[] target)

@@ -36,12 +36,13 @@ internal sealed class WireClient : IDisposable
         return frame;
     }
 
-    public TResponse Ask<TRequest, TResponse>(TRequest request, short version)
+    /// <summary>The answer's bytes are in <paramref name="buffer"/> when one is given.</summary>
+    public TResponse Ask<TRequest, TResponse>(TRequest request, short version, byte[]? buffer = null)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
     {
         Socket.Send(Frame(request, version));
-        byte[] answer = Read(BinaryPrimitives.ReadInt32BigEndian(Read(sizeof(int))));
+        Memory<byte> answer = Read(BinaryPrimitives.ReadInt32BigEndian(Read(sizeof(int), buffer).Span), buffer);
         var reader = new WireReader(answer);
         reader.ReadInt32();
         if (ApiTable.ResponseHeaderVersion(TRequest.ApiKey, version) > 0) reader.SkipTaggedFields();
@@ -50,12 +51,12 @@ internal sealed class WireClient : IDisposable
 
     public void Dispose() => Socket.Dispose();
 
-    private byte[] Read(int count)
+    private Memory<byte> Read(int count, byte[]? buffer)
     {
-        byte[] bytes = new byte[count];
+        Memory<byte> bytes = (buffer ?? new byte[count]).AsMemory(0, count);
         for (int at = 0; at < count;)
         {
-            int received = Socket.Receive(bytes.AsSpan(at));
+            int received = Socket.Receive(bytes.Span[at..]);
             if (received == 0) throw new IOException("the broker closed the connection");
             at += received;
         }
