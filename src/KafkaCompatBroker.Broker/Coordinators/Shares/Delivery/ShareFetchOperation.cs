@@ -56,7 +56,7 @@ internal sealed class ShareFetchOperation : TimerEntry
 
         foreach (SharedRead read in _reads)
         {
-            read.Replica?.Counts.Fetched(read.Records.Length);
+            read.Replica?.Counts.Fetched(read.Records.Length, read.Error, isFollower: false);
             read.Replica?.Unpark(read);
             read.Shared?.Leave(this);
         }
