@@ -47,7 +47,8 @@ const scenarios = {
   async records() {
     for (const compression of [CompressionTypes.None, CompressionTypes.GZIP]) {
       const topic = `${name}-${compression}`
-      const sent = [...numbered(50), { key: 'gone', value: null }, { key: null, value: 'h', headers: { one: '1', two: Buffer.from([0, 255]) } }]
+      const withHeaders = { key: null, value: 'h', headers: { one: '1', two: Buffer.from([0, 255]) } }
+      const sent = [...numbered(50), { key: 'gone', value: null }, withHeaders]
       const [answer] = await send(topic, sent, { compression })
       assert.deepStrictEqual([answer.errorCode, answer.baseOffset], [0, '0'])
       const read = await consume(`${topic}-group`, topic, all => all.length === sent.length)
@@ -70,7 +71,9 @@ const scenarios = {
       consumer.on(consumer.events.GROUP_JOIN, event => shares.set(consumer, event.payload.memberAssignment[name] || []))
       await consumer.run({ eachMessage: async ({ partition, message }) => seen.add(`${partition}:${message.offset}`) })
     }
-    while (seen.size < 40 || ![...shares.values()].every(share => share.length === 2) || shares.size < 2) await new Promise(r => setTimeout(r, 50))
+    while (seen.size < 40 || ![...shares.values()].every(share => share.length === 2) || shares.size < 2) {
+      await new Promise(r => setTimeout(r, 50))
+    }
 
     const { groups: [described] } = await admin.describeGroups([name])
     assert.strictEqual(described.state, 'Stable')
@@ -136,16 +139,19 @@ const scenarios = {
   async admin() {
     const { brokers, controller, clusterId } = await admin.describeCluster()
     assert.deepStrictEqual([brokers.length, controller, clusterId.length], [1, brokers[0].nodeId, 22])
-    assert(await admin.createTopics({ topics: [{ topic: name, numPartitions: 2, configEntries: [{ name: 'retention.ms', value: '600000' }] }] }))
+    assert(await admin.createTopics(
+      { topics: [{ topic: name, numPartitions: 2, configEntries: [{ name: 'retention.ms', value: '600000' }] }] }))
     assert(!(await admin.createTopics({ topics: [{ topic: name }] })))
     await admin.createPartitions({ topicPartitions: [{ topic: name, count: 3 }] })
     assert.strictEqual((await admin.fetchTopicMetadata({ topics: [name] })).topics[0].partitions.length, 3)
 
     const resource = { type: ConfigResourceTypes.TOPIC, name }
-    const retention = async () => (await admin.describeConfigs({ includeSynonyms: false, resources: [{ ...resource, configNames: ['retention.ms'] }] }))
+    const retention = async () => (await admin.describeConfigs(
+      { includeSynonyms: false, resources: [{ ...resource, configNames: ['retention.ms'] }] }))
       .resources[0].configEntries[0].configValue
     assert.strictEqual(await retention(), '600000')
-    await admin.alterConfigs({ validateOnly: false, resources: [{ ...resource, configEntries: [{ name: 'retention.ms', value: '700000' }] }] })
+    await admin.alterConfigs(
+      { validateOnly: false, resources: [{ ...resource, configEntries: [{ name: 'retention.ms', value: '700000' }] }] })
     assert.strictEqual(await retention(), '700000')
 
     await send(name, [...Array(10).keys()].map(() => ({ partition: 1, value: 'x' })))
