@@ -1,3 +1,4 @@
+using System.Net;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -159,6 +160,18 @@ internal static partial class BrokerLog
 
     [LoggerMessage(209, LogLevel.Error, "The page {Path} could not be made")]
     public static partial void PageFailed(ILogger logger, Exception cause, string path);
+
+    [LoggerMessage(650, LogLevel.Information, "The console is at {Scheme}://{Endpoint}/")]
+    public static partial void ConsoleOpen(ILogger logger, string scheme, IPEndPoint endpoint);
+
+    [LoggerMessage(651, LogLevel.Information, "{Principal} logged in to the console from {Host}")]
+    public static partial void ConsoleLogIn(ILogger logger, string principal, IPAddress host);
+
+    [LoggerMessage(652, LogLevel.Warning, "Failed authentication with /{Host} at the console")]
+    public static partial void ConsoleLogInFailed(ILogger logger, IPAddress host);
+
+    [LoggerMessage(653, LogLevel.Information, "{Principal} from {Host} made a change in the console: {Call} {Subject}")]
+    public static partial void ChangedByConsole(ILogger logger, string principal, IPAddress host, string call, string subject);
 
     [LoggerMessage(219, LogLevel.Warning, "Metrics with more than {Most} series are told by topic, not by partition: {Metrics}")]
     public static partial void MetricsFolded(ILogger logger, int most, string metrics);

@@ -28,6 +28,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Broker.WebConsole;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Image;
@@ -57,6 +58,8 @@ public sealed class BrokerServer : IAsyncDisposable
     private readonly TaskCompletionSource<Exception> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Stack<(string Part, Func<bool, Task> Stop)> _stops = new();
     private readonly NodeObservation _observation;
+    private readonly RecentWarnings _warnings;
+    private NodeHttp? _http;
     private NodeListeners? _listeners;
     private ActiveController? _controller;
     private readonly Uuid _incarnationId = RandomId.Next();
@@ -73,7 +76,8 @@ public sealed class BrokerServer : IAsyncDisposable
     {
         _config = config;
         foreach ((string name, LogLevel level) in config.Observation.Levels) _loggerLevels.Set(name, level);
-        _loggers = new LeveledLoggers(loggers, _loggerLevels, time);
+        _warnings = new RecentWarnings(loggers, time);
+        _loggers = new LeveledLoggers(_warnings, _loggerLevels, time);
         _logger = _loggers.CreateLogger<BrokerServer>();
         _time = time;
         _protection = new NodeProtection(config, _publisher, time, reason => BrokerLog.ProtectionRefused(_logger, reason));
@@ -88,7 +92,7 @@ public sealed class BrokerServer : IAsyncDisposable
     public IReadOnlyDictionary<string, IPEndPoint> Endpoints => _listeners?.Endpoints ?? new Dictionary<string, IPEndPoint>();
 
     /// <summary>Where metrics and health are told by HTTP; null when nowhere.</summary>
-    public IPEndPoint? HttpEndpoint => _observation.Endpoint;
+    public IPEndPoint? HttpEndpoint => _http?.Endpoint;
 
     /// <summary>Fetches that wait for records now.</summary>
     public int DelayedFetchCount => _delayedFetches?.Count ?? 0;
@@ -402,19 +406,23 @@ public sealed class BrokerServer : IAsyncDisposable
         RequestMetrics metrics = _observation.WatchRequests(meter, spans);
         foreach (HandlerTable table in (HandlerTable[])[brokers, controllers])
             table.Add(new ApiVersionsHandler(table, cluster, ClusterId, NodeId));
+        ConsoleNode node = new(
+            _config, cluster, network, () => Endpoints, brokers.Rights!.Authorizer, _observation.Health, _warnings, _time, _logger);
+        NodeHttp http = _http = new(node, _protection);
+        OnStop("console", _ => http.Dispose());
         NodeListeners listeners = new(_config, network, Serve, _logger);
         OnStop("listeners", _ => listeners.Stop());
         listeners.Bind();
-        _observation.Open(network, meter, cluster, quorum, _controller!);
+        _observation.Open(http, network, meter, cluster, quorum, _controller!);
         return listeners;
 
         ListenerService Serve(ListenerConfig listener)
         {
             HandlerTable table = listener.IsController ? controllers : brokers;
             ListenerIdentity identity = _protection.Of(listener);
-            return new(
+            return http.Join(identity, new(
                 new RequestDispatcher(table, identity, _time, metrics, quotas, _loggers.CreateLogger<RequestDispatcher>()),
-                identity.Tls is { } tls ? new TlsTransportFactory(tls.Options, _time, _loggers.CreateLogger<NetworkServer>()) : null);
+                identity.Tls is { } tls ? new TlsTransportFactory(tls.Options, _time, _loggers.CreateLogger<NetworkServer>()) : null));
         }
     }
 

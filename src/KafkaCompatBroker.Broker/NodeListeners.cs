@@ -140,6 +140,7 @@ internal sealed class NodeListeners(
             IsOfController = listener.IsController,
             IsProtected = !listener.IsController && listener.Name == config.InterBrokerListener
                 && config.Listeners.Count(static one => !one.IsController) > 1,
+            Framing = service.Framing,
             Transports = service.Transports,
         };
         return network.Bind(options, service.Handler);
@@ -147,4 +148,4 @@ internal sealed class NodeListeners(
 }
 
 /// <summary>What answers on a listener, and what puts its connections behind TLS; null for plain text.</summary>
-internal sealed record ListenerService(IConnectionHandler Handler, ITransportFactory? Transports);
+internal sealed record ListenerService(IConnectionHandler Handler, ITransportFactory? Transports, Framing Framing = Framing.Sized);

@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using System.Net;
-using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
@@ -30,9 +28,6 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
 
     /// <summary>Told by whoever starts and stops the node.</summary>
     public NodeHealth Health { get; } = new();
-
-    /// <summary>Where the endpoint is; null when there is none.</summary>
-    public IPEndPoint? Endpoint { get; private set; }
 
     /// <summary>Parts of the node, named before it is opened.</summary>
     public void Watch(params ReadOnlySpan<IMetricsSource> sources) => _sources.AddRange(sources);
@@ -70,39 +65,23 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
     /// <summary>Asks other brokers nothing any more.</summary>
     public void Stop() => _ends?.Dispose();
 
-    /// <summary>Opens the endpoint, if there is to be one. A port that is taken is no reason not to serve Kafka's clients.</summary>
-    /// <param name="network">Where the endpoint is.</param>
+    /// <summary>Publishes the instruments, and gives the pages to the endpoint if there is to be one.</summary>
+    /// <param name="http">The endpoint.</param>
+    /// <param name="network">Has the connections.</param>
     /// <param name="meter">Where the instruments are.</param>
     /// <param name="cluster">The newest image.</param>
     /// <param name="quorum">The quorum as this node sees it.</param>
     /// <param name="controller">Asked for the quorum when another node leads it.</param>
-    public void Open(NetworkServer network, Meter meter, ClusterView cluster, IQuorumView quorum, ActiveController controller)
+    public void Open(
+        NodeHttp http, NetworkServer network, Meter meter, ClusterView cluster, IQuorumView quorum, ActiveController controller)
     {
         Watch(new ServerMetrics(Health, network, loggers, time));
         NodeMetrics metrics = new(config, _sources, logger);
         new NodeInstruments(meter, metrics, cluster.NodeId, time).Publish();
-        if (config.Port is not { } port)
+        if (!http.IsWanted)
             return;
 
         NodePages pages = new(Health, quorum, metrics, new StopCheck(cluster, quorum, controller.DescribeQuorumAsync));
-        try
-        {
-            ListenerOptions listener = new()
-            {
-                Name = "HTTP",
-                Host = config.Host,
-                Port = port,
-                Framing = Framing.Http,
-                FrameBytesMax = 16 * 1024,
-                IsOfController = true,
-            };
-            TcpListenerLoop loop = network.Bind(listener, new HttpEndpoint(pages, logger));
-            Endpoint = loop.LocalEndPoint;
-            loop.Start();
-        }
-        catch (SocketException cause)
-        {
-            BrokerLog.NotObservable(logger, ObservationConfig.ListenerProperty, $"{config.Host}:{port}", cause.Message);
-        }
+        http.Open(pages);
     }
 }

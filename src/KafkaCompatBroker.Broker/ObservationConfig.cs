@@ -4,6 +4,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Observability;
+using KafkaCompatBroker.Broker.WebConsole;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker;
@@ -46,8 +47,11 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     /// <summary>From how long on a request gets a line in the log; null for never.</summary>
     internal TimeSpan? SlowRequest { get; private init; }
 
+    /// <summary>The console, and further ways to the endpoint.</summary>
+    public ConsoleConfig Console { get; private init; } = new(ConsoleMode.Auto, null, [], IsOnKafkaListeners: false, HasTls: false);
+
     /// <summary>Whether a property is one of these. Those of OpenTelemetry are read by the executable.</summary>
-    public static bool Owns(string property) => property.StartsWith("otel.", StringComparison.Ordinal)
+    public static bool Owns(string property) => property.StartsWith("otel.", StringComparison.Ordinal) || ConsoleConfig.Owns(property)
         || property is ListenerProperty or SeriesProperty or LevelsProperty or "log.format" or "log.slow.request.ms"
             or "metrics.labels" or "metrics.jvm.names"
             or "metrics.topics.include" or "metrics.topics.exclude" or "metrics.groups.include" or "metrics.groups.exclude";
@@ -66,6 +70,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
             HasJvmNames = Read("metrics.jvm.names", static text => IsFirst(text, "true", "false"), true),
             Topics = Filter("metrics.topics"),
             Groups = Filter("metrics.groups"),
+            Console = ConsoleConfig.Read(properties),
         };
         foreach (string name in properties.Keys.Where(Owns).ToList())
             properties.Remove(name);

@@ -73,6 +73,11 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
 
     public bool IsClosed => _isClosed;
 
+    public bool IsMuted => _isMuted;
+
+    /// <summary>What the peer speaks; settled before the first frame is handled.</summary>
+    public Framing Framing => _frames.Framing;
+
     /// <summary>
     /// Since when the request being handled could have been, in ticks of <see cref="Stopwatch"/>; 0 when nobody else was served before it.
     /// </summary>

@@ -10,7 +10,7 @@ public sealed class FolderOrderTests
         ["Broker"] =
         [
             "Logging", "Timing", "Security", "Peers", "Quorum", "Image", "Serving", "Controller", "Partitions", "Coordinators",
-            "Membership", "Observability", "Handlers", "Formatting",
+            "Membership", "Observability", "WebConsole", "Handlers", "Formatting",
         ],
         ["Coordination"] =
         [

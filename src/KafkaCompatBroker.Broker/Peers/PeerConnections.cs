@@ -17,6 +17,9 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
     private readonly Dictionary<int, NodeConnection> _connections = [];
     private bool _isDisposed;
 
+    /// <summary>Gives an address to use instead of the one that a broker has registered, or null.</summary>
+    internal Func<int, DnsEndPoint?>? Shortcut { get; init; }
+
     /// <summary>Asks another broker.</summary>
     /// <exception cref="IOException">It cannot be reached, or the connection failed.</exception>
     /// <exception cref="TimeoutException">No answer came in time.</exception>
@@ -55,10 +58,9 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
 
     private NodeConnection Connection(int brokerId)
     {
-        if (!image().Brokers.TryGetValue(brokerId, out BrokerImage? broker) || broker.EndpointOf(listener.Name) is not { } endpoint)
-            throw new IOException($"Broker {brokerId} has no listener {listener.Name}.");
-
-        DnsEndPoint address = new(endpoint.Host, endpoint.Port);
+        NodeEndpoint? endpoint = image().Brokers.GetValueOrDefault(brokerId)?.EndpointOf(listener.Name);
+        DnsEndPoint address = Shortcut?.Invoke(brokerId) ?? (endpoint is { } registered
+            ? new(registered.Host, registered.Port) : throw new IOException($"Broker {brokerId} has no listener {listener.Name}."));
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);

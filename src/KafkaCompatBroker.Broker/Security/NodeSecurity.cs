@@ -44,6 +44,10 @@ public sealed class NodeSecurity
         }
     }
 
+    /// <summary>For connections that a node makes in the name of one of its users.</summary>
+    internal static NodeSecurity ForUser(TlsClient? tls, Func<ISaslClient>? logIn) =>
+        new(tls, logIn is null ? null : (_, _) => Task.FromResult(logIn()));
+
     /// <summary>Random text for one log-in by SCRAM.</summary>
     public static string NewNonce() => RandomNumberGenerator.GetHexString(NonceDigits);
 

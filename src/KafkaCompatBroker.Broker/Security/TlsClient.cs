@@ -14,6 +14,9 @@ internal sealed class TlsClient(ListenerProperties properties, Action<string> re
     private readonly CipherSuitesPolicy? _suites = TlsNames.Suites(properties);
     private readonly bool _checksNames = !string.IsNullOrWhiteSpace(properties.Text("ssl.endpoint.identification.algorithm"));
 
+    /// <summary>A node connects for one of its users: it does not lend its certificate, and knows itself by it under any name.</summary>
+    public bool IsForUser { get; init; }
+
     /// <exception cref="IOException">The other side is not who it should be.</exception>
     public async Task<Stream> SecureAsync(Stream connection, string host, CancellationToken token)
     {
@@ -42,11 +45,12 @@ internal sealed class TlsClient(ListenerProperties properties, Action<string> re
             TargetHost = host,
             EnabledSslProtocols = _protocols,
             CipherSuitesPolicy = _suites,
-            ClientCertificateContext = contents.Shown,
+            ClientCertificateContext = IsForUser ? null : contents.Shown,
             CertificateChainPolicy = PeerTrust.PolicyOf(contents.Trusted),
             RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
             {
                 string? problem = shown is not X509Certificate2 certificate ? $"{host} shows no certificate"
+                    : IsForUser && contents.Own?.Certificate.RawData.SequenceEqual(certificate.RawData) == true ? null
                     : _checksNames && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
                         ? $"the certificate of {certificate.Subject} is not for {host}"
                     : PeerTrust.ProblemOf(certificate, chain!, contents.Trusted);

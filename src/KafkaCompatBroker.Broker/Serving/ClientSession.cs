@@ -21,6 +21,9 @@ public sealed class ClientSession(CancellationToken closed)
 
     public string SoftwareVersion { get; private set; } = "unknown";
 
+    /// <summary>That of the last request that had one.</summary>
+    internal string? LastClientId => _clientId;
+
     /// <summary>The client has told its software.</summary>
     internal bool HasSoftware { get; private set; }
 

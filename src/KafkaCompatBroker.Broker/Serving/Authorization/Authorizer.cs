@@ -35,6 +35,9 @@ public sealed class Authorizer
 
     public bool IsOn => _rules is not null;
 
+    /// <summary>For questions about somebody who has sent no request; null when it is off.</summary>
+    internal AclAuthorizer? Rules => _rules;
+
     /// <summary>Reads authorizer.class.name, super.users and allow.everyone.if.no.acl.found.</summary>
     /// <exception cref="BrokerConfigException">A super user cannot be read.</exception>
     public static Authorizer From(ConfigResolver properties, MetadataPublisher publisher, ILoggerFactory loggers)

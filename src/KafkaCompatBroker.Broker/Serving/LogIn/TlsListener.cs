@@ -48,6 +48,10 @@ public sealed class TlsListener
 
     public TlsStores Stores { get; }
 
+    internal bool AsksForCertificates => _clientAuth != None;
+
+    internal bool RequiresCertificates => _clientAuth == Required;
+
     /// <summary>What the next handshake goes by.</summary>
     public SslServerAuthenticationOptions Options()
     {

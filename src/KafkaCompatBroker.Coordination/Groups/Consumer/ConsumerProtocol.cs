@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 /// <summary>
 /// What consumers of the classic protocol put into the metadata and assignments of their group: a version, then a message.
 /// </summary>
-internal static class ConsumerProtocol
+public static class ConsumerProtocol
 {
     /// <summary>Protocol type of consumers.</summary>
     public const string Type = "consumer";
@@ -55,7 +55,7 @@ internal static class ConsumerProtocol
     }
 
     /// <summary>Writes an assignment; topics that are gone are left out.</summary>
-    public static byte[] WriteAssignment(PartitionsByTopic partitions, short version, MetadataImage image)
+    internal static byte[] WriteAssignment(PartitionsByTopic partitions, short version, MetadataImage image)
     {
         ConsumerProtocolAssignment assignment = new()
         {
@@ -82,7 +82,7 @@ internal static class ConsumerProtocol
     }
 
     /// <summary>Partitions by topic id; topics that do not exist are left out.</summary>
-    public static PartitionsByTopic Resolve(IEnumerable<(string Topic, int[] Partitions)> partitions, MetadataImage image) =>
+    internal static PartitionsByTopic Resolve(IEnumerable<(string Topic, int[] Partitions)> partitions, MetadataImage image) =>
         PartitionsByTopic.Of(partitions
         .Select(topic => (image.Topic(topic.Topic), topic.Partitions))
         .Where(static topic => topic.Item1 is not null)

@@ -1,0 +1,146 @@
+using System.Net;
+using System.Security.Cryptography;
+using KafkaCompatBroker.Broker.Observability;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.WebConsole.Cluster;
+using KafkaCompatBroker.Coordination.Security;
+
+namespace KafkaCompatBroker.Broker.WebConsole.Access;
+
+/// <summary>Who is at the console. Without visitors there is no timer, no connection and no history. Any thread.</summary>
+internal sealed class ConsoleSessions(ConsoleNode node) : IDisposable
+{
+    // Each has a connection to every broker, and a picture of the cluster.
+    private const int SessionsMax = 64;
+    private const int KeyLength = 64;
+    private const string KeyOfEverybody = "";
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, ConsoleSession> _sessions = [];
+    private readonly SemaphoreSlim _logInTurn = new(1, 1);
+    private Entrance? _entrance;
+    private ITimer? _timer;
+
+    /// <summary>The way into the cluster as the listeners are now. When it becomes another, all sessions end.</summary>
+    /// <exception cref="RefusedCallException">There is none.</exception>
+    public Entrance FindEntrance()
+    {
+        if (!node.Config.IsBroker)
+            throw new RefusedCallException(HttpStatusCode.NotFound, "This node is only a controller: open the console of a broker.");
+        lock (_lock)
+        {
+            if (node.Health.State != NodeState.Running)
+                throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "This broker is starting or stopping.");
+            ListenerIdentity listener = Entrance.Choose(node);
+            if (_entrance is not null && _entrance.Listener == listener) return _entrance;
+            EndAll();
+            return _entrance = new Entrance(node, listener);
+        }
+    }
+
+    /// <summary>The session of a cookie; null when the visitor has to log in.</summary>
+    public ConsoleSession? Find(string? key)
+    {
+        ConsoleSession? session;
+        lock (_lock)
+        {
+            Entrance entrance = FindEntrance();
+            if (!entrance.NeedsLogIn)
+            {
+                key = KeyOfEverybody;
+                if (!_sessions.ContainsKey(key)) Add(key, new ConsoleSession(node, entrance));
+            }
+
+            if (key is null || !_sessions.TryGetValue(key, out session)) return null;
+        }
+
+        if (session.HasEnded() || IsBoundToHosts(session.Principal))
+        {
+            End(key);
+            return key == KeyOfEverybody ? throw BoundToHosts(session.Principal) : null;
+        }
+
+        session.UsedAtMs = node.NowMs;
+        return session;
+    }
+
+    /// <summary>Gives the key of a new session. One attempt at a time, so that the delay after a wrong one slows all guessing.</summary>
+    public async Task<string> LogInAsync(Arguments given, IPEndPoint peer)
+    {
+        await _logInTurn.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            Entrance entrance = FindEntrance();
+            foreach (Func<ISaslClient> way in Entrance.WaysOf(given))
+            {
+                if (entrance.Identify(way()) is not { } identity) continue;
+                ConsoleSession session = new(node, entrance, way, identity);
+                if (IsBoundToHosts(session.Principal)) throw BoundToHosts(session.Principal);
+                string key = RandomNumberGenerator.GetHexString(KeyLength);
+                lock (_lock) Add(key, session);
+                BrokerLog.ConsoleLogIn(node.Logger, session.Principal.Text, peer.Address);
+                return key;
+            }
+
+            BrokerLog.ConsoleLogInFailed(node.Logger, peer.Address);
+            await Task.Delay(entrance.FailureDelay, node.Time).ConfigureAwait(false);
+            throw new RefusedCallException(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
+        }
+        finally
+        {
+            _logInTurn.Release();
+        }
+    }
+
+    public void End(string? key)
+    {
+        lock (_lock)
+        {
+            if (key is not null && _sessions.Remove(key, out ConsoleSession? session)) session.Dispose();
+            if (_sessions.Count > 0) return;
+            _timer?.Dispose();
+            _timer = null;
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock) EndAll();
+    }
+
+    private void EndAll() => _sessions.Keys.ToList().ForEach(End);
+
+    private void Add(string key, ConsoleSession session)
+    {
+        // Whoever has the most makes room, so that nobody can log the others out.
+        if (_sessions.Count >= SessionsMax)
+        {
+            End(_sessions.GroupBy(static one => one.Value.Principal).MaxBy(static all => all.Count())!
+                .MinBy(static one => one.Value.UsedAtMs).Key);
+        }
+
+        _sessions[key] = session;
+        TimeSpan interval = TimeSpan.FromMilliseconds(Trend.StepMs);
+        _timer ??= node.Time.CreateTimer(_ => KeepUp(), null, interval, interval);
+    }
+
+    /// <summary>Goes on with the history of those who were here lately, and ends the sessions of the others.</summary>
+    private void KeepUp()
+    {
+        KeyValuePair<string, ConsoleSession>[] sessions;
+        lock (_lock) sessions = [.. _sessions];
+        foreach ((string key, ConsoleSession session) in sessions)
+        {
+            if (node.NowMs - session.UsedAtMs >= Trend.SpanMs || session.HasEnded()) End(key);
+            else _ = session.Watch.LookAsync();
+        }
+    }
+
+    // Brokers see the address of this node, not the browser's: an ACL that tells hosts apart would be asked about the wrong one.
+    private bool IsBoundToHosts(Principal principal) => node.Authorizer.Rules is { } rules && !rules.IsSuperUser(principal.Text)
+        && node.Cluster.Image.Acls.Values.Any(
+            acl => acl.Host != AclNames.Wildcard && (acl.Principal == principal.Text || acl.Principal == AclNames.AnyUser));
+
+    private static RefusedCallException BoundToHosts(Principal principal) => RefusedCallException.Forbidden(
+        $"The ACLs of {principal} depend on the client's host, which the console cannot pass on. Use a user whose ACLs name no host.");
+}

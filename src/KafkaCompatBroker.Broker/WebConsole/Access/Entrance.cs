@@ -1,0 +1,104 @@
+using System.Net;
+using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Broker.Security;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.WebConsole.Cluster;
+using KafkaCompatBroker.Coordination.Security;
+
+namespace KafkaCompatBroker.Broker.WebConsole.Access;
+
+/// <summary>
+/// The listener by which visitors of the console come into the cluster. They are its clients like any other, and never borrow the node's
+/// password or certificate.
+/// </summary>
+internal sealed class Entrance
+{
+    private readonly ConsoleNode _node;
+    private readonly TlsClient? _tls;
+
+    public Entrance(ConsoleNode node, ListenerIdentity listener)
+    {
+        _node = node;
+        Listener = listener;
+        if (listener.Tls is null) return;
+        ListenerProperties properties =
+            new(listener.Name, node.Config.Resolver, () => node.Cluster.Image.DynamicConfigsOf(node.Cluster.NodeId));
+        _tls = new TlsClient(properties, reason => BrokerLog.ProtectionRefused(node.Logger, reason)) { IsForUser = true };
+    }
+
+    public ListenerIdentity Listener { get; }
+
+    public bool NeedsLogIn => Listener.Sasl is not null;
+
+    public bool TakesPasswords => Offers(Listener, static name => name == SaslMechanisms.Plain || ScramHash.Of(name) is not null);
+
+    public bool TakesTokens => Offers(Listener, static name => name == SaslMechanisms.OAuth);
+
+    public TimeSpan FailureDelay => Listener.Sasl?.FailureDelay ?? TimeSpan.Zero;
+
+    /// <summary>
+    /// The listener that the operator has named, else one with a log-in. An open one only where nothing is secured: beside secured ones
+    /// it is meant for brokers, and guarded by the network.
+    /// </summary>
+    /// <exception cref="RefusedCallException">There is none for the console.</exception>
+    public static ListenerIdentity Choose(ConsoleNode node)
+    {
+        IReadOnlyDictionary<string, IPEndPoint> open = node.Endpoints();
+        // That of the brokers last: the users of people are at the others, and without users it is the one that surely reaches all.
+        List<ListenerIdentity> usable =
+        [
+            .. node.Listeners.Values.Where(one => open.ContainsKey(one.Name) && one.Tls is not { RequiresCertificates: true })
+                .Where(static one => one.Sasl is null || Offers(one, static name => name != SaslMechanisms.Kerberos))
+                .OrderBy(one => (one.Name == node.Config.InterBrokerListener, one.Name)),
+        ];
+        if (node.Config.Observation.Console.Listener is { } named)
+        {
+            return usable.Find(one => one.Name == named) ?? throw RefusedCallException.Forbidden(
+                $"{ConsoleConfig.ListenerProperty}: this broker has no listener {named} for clients without a certificate or a ticket.");
+        }
+
+        // Closed listeners count, too: one that is just being moved must not open the console for a moment.
+        bool isSecured = node.Authorizer.IsOn
+            || node.Listeners.Values.Any(static one => one.Sasl is not null || one.Tls is { AsksForCertificates: true });
+        ListenerIdentity? chosen = isSecured ? usable.Find(static one => one.Sasl is not null) : usable.LastOrDefault();
+        return chosen ?? throw RefusedCallException.Forbidden(
+            "This cluster is secured, and this broker has no listener where a password or a token is enough. Add one with SASL, or name "
+            + $"in {ConsoleConfig.ListenerProperty} one that everybody who reaches the console may use.");
+    }
+
+    /// <summary>The ways in which what a visitor has typed could be shown to the listener.</summary>
+    public static IEnumerable<Func<ISaslClient>> WaysOf(Arguments given)
+    {
+        if (given.TextOrNull("token") is { Length: > 0 } token) return [() => new OAuthClient(token, [])];
+        (string user, string password) = (given.Text("user"), given.Text("password"));
+        return [() => Scram(ScramHash.Sha512), () => Scram(ScramHash.Sha256), () => new PlainClient(user, password)];
+
+        ScramClient Scram(ScramHash hash) => new(hash, user, password, NodeSecurity.NewNonce());
+    }
+
+    /// <summary>Plays a log-in through with the listener's own mechanism; null when it is refused.</summary>
+    public SaslIdentity? Identify(ISaslClient client)
+    {
+        if (Listener.Sasl?.Begin(client.Mechanism) is not { } exchange) return null;
+        try
+        {
+            for (byte[]? message = client.First(); message is not null;)
+            {
+                SaslStep step = exchange.Take(message);
+                if (step.Identity is not null || step.Refusal is not null) return step.Identity;
+                message = client.Next(step.Answer);
+            }
+        }
+        catch (FormatException)
+        {
+            // That is how a client takes a refusal inside of a message.
+        }
+
+        return null;
+    }
+
+    /// <param name="logIn">How the visitor logs in; null where nobody does.</param>
+    public ClusterLink Connect(Func<ISaslClient>? logIn) => new(_node, new PeerListener(Listener.Name, NodeSecurity.ForUser(_tls, logIn)));
+
+    private static bool Offers(ListenerIdentity listener, Func<string, bool> mechanism) => listener.Sasl?.Mechanisms.Any(mechanism) == true;
+}

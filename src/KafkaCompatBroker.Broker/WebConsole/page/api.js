@@ -1,0 +1,35 @@
+// Calls of the broker, and who makes them.
+import { t } from './texts.js';
+
+/** The answer of the call "session"; it has no user before a log-in. */
+export let session = {};
+
+export async function call(name, parameters = {}, signal = undefined) {
+    const headers = { 'Content-Type': 'application/json', 'X-Kafka-Console': '1' };
+    let response, answer;
+    try {
+        response = await fetch(`api/${name}`, { method: 'POST', headers, body: JSON.stringify(parameters), signal });
+        answer = response.headers.get('Content-Type') === 'application/json' ? await response.json()
+            : { error: `${response.status} ${response.statusText}` };
+    } catch (cause) {
+        throw new Error(t('The broker does not answer.'), { cause });
+    }
+    if (response.ok) return answer;
+    if (response.status === 401 && session.user) forgetSession();
+    throw Object.assign(new Error(answer.error), { status: response.status });
+}
+
+export async function loadSession() {
+    session = await call('session');
+}
+
+/** After a log-in or its end: everything is shown anew. */
+export function forgetSession() {
+    session = {};
+    dispatchEvent(new Event('sessionchange'));
+}
+
+export const hasLogIn = () => session.takesPasswords || session.takesTokens;
+
+/** Whether to offer a change of something, the cluster if nothing else is given. The broker decides again. */
+export const mayChange = (operation, resource = session) => session.mayChange && resource.may.includes(operation);

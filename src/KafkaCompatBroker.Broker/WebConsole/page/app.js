@@ -1,0 +1,63 @@
+// Shows the page that the address names: a module, loaded when it is needed, that makes nodes of a view and the rest of the path.
+import { loadSession, session } from './api.js';
+import { button, empty, fill, h } from './dom.js';
+import { showFrame } from './frame.js';
+import { loadTexts, t } from './texts.js';
+import { View } from './view.js';
+
+/** By the first part of the path: the module, and the section of the frame that it belongs to. */
+const pages = new Map([
+    ['', ['overview', '']],
+    ['b', ['broker', '']],
+    ['topics', ['topics', 'topics']],
+    ['t', ['topic', 'topics']],
+    ['groups', ['groups', 'groups']],
+    ['g', ['group', 'groups']],
+    ['security', ['security', 'security']],
+    ['clients', ['clients', 'clients']],
+]);
+
+const main = document.querySelector('main');
+let current;
+
+async function make(view, [first = '', ...parts]) {
+    if (!session.user) await loadSession();
+    const [module, section] = session.user ? pages.get(first) ?? [] : ['login'];
+    if (view === current) showFrame(section);
+    if (!module) throw Object.assign(new Error(t('There is no such page.')), { status: 404 });
+    const page = await import(`./${module}.js`).catch(cause => {
+        throw new Error(t('The broker does not answer.'), { cause });
+    });
+    return page.default(view, ...parts.map(decodeURIComponent));
+}
+
+function failure(error) {
+    const title = { 403: t('Not allowed'), 404: t('Not found') }[error.status] ?? t('This page cannot be shown');
+    return h('div.card', empty(h('h1', title), error.message, button(t('Try again'), () => location.reload())));
+}
+
+async function show(event) {
+    const [path, query] = location.hash.slice(2).split(/\?(.*)/);
+    current?.end();
+    const view = current = new View(query);
+    document.querySelectorAll('dialog').forEach(dialog => dialog.close());
+    main.ariaBusy = 'true';
+    const content = await make(view, path.split('/')).catch(failure);
+    if (view !== current) return;
+    fill(main, content);
+    main.ariaBusy = null;
+    document.title = `${main.querySelector('h1').textContent} · ${t('Broker console')}`;
+    if (event) main.focus({ preventScroll: true });
+    main.querySelector('[autofocus]')?.focus();
+    scrollTo(0, 0);
+}
+
+addEventListener('keydown', event => {
+    const search = main.querySelector('[type=search]');
+    if (event.key !== '/' || !search || event.target.closest('input, textarea, select, dialog')) return;
+    event.preventDefault();
+    search.focus();
+});
+addEventListener('hashchange', show);
+addEventListener('sessionchange', show);
+loadTexts().finally(show);

@@ -1,0 +1,50 @@
+// The properties of a topic or a broker; those that somebody has set come first.
+import { badge, button, h, toast } from './dom.js';
+import { duration, size, unknown } from './format.js';
+import { checkbox, field, input, openForm } from './forms.js';
+import { actions, column, list } from './table.js';
+import { t } from './texts.js';
+
+export function configList(view, type, name, isEditable) {
+    const isOwn = config => config.source === `Dynamic${type}`;
+    const sources = { DynamicBroker: t('Set for the broker'), DynamicDefaultBroker: t('Set for all brokers'), StaticBroker: t('File') };
+    const source = config => [
+        isOwn(config) ? badge(t('Set here'), 'accent') : badge(sources[config.source] ?? t('Default')),
+        config.otherwise && h('small', t('otherwise {0}', config.otherwise)),
+    ];
+
+    function edit(config) {
+        const value = input('value', { value: config.value, type: config.isSensitive && 'password' });
+        const onchange = event => value.toggleAttribute('disabled', event.target.checked);
+        const dialog = openForm({
+            title: config.name,
+            content: [field(t('Value'), value, config.text), isOwn(config) && checkbox(t('Go back to the default'), { onchange })],
+            action: t('Save'),
+            async submit(values) {
+                await view.change('configs/set', { type, name, configs: [{ name: config.name, value: values.value }] });
+                toast(t('Saved {0}.', config.name));
+                dialog.close();
+                // What is set has moved to the top.
+                scrollTo(0, 0);
+            },
+        });
+    }
+
+    return list(view, {
+        load: choices => view.ask('configs', { ...choices, type, name }),
+        columns: [
+            column(t('Name'), config => [h('code', config.name), h('small.minor', config.text)], 'wrap'),
+            column(t('Value'), describe, 'wrap'),
+            column(t('Source'), source, 'wrap.minor'),
+            isEditable && actions(config => !config.isReadOnly
+                && button(t('Edit'), () => edit(config), 'quiet.accent', { 'aria-label': `${t('Edit')} ${config.name}` })),
+        ],
+    });
+}
+
+function describe({ name, value, isSensitive }) {
+    if (isSensitive) return '••••••';
+    const format = name.endsWith('.ms') ? duration : name.endsWith('.bytes') ? size : null;
+    const amount = Number(value);
+    return [h('code', value || unknown), format && amount >= 1000 && Number.isSafeInteger(amount) && h('small', format(amount))];
+}

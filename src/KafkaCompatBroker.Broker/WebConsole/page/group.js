@@ -1,0 +1,74 @@
+import { call, mayChange } from './api.js';
+import { chart } from './chart.js';
+import { address, button, card, empty, figures, h, heading, link, patch, toast } from './dom.js';
+import { duration, number } from './format.js';
+import { confirmByName, removeButton } from './forms.js';
+import { lagTrend, stateBadge } from './groups.js';
+import { resetOffsets } from './reset.js';
+import { actions, column, figure, list, sortable, table } from './table.js';
+import { t } from './texts.js';
+
+export default async function groupPage(view, name) {
+    const head = h('div.stack');
+    const members = h('div');
+    const nextMessages = row => `${address('t', row.topic)}?from=offset&at=${row.committed}&partition=${row.partition}`;
+    const offsets = await list(view, {
+        title: t('Partitions'),
+        async load(choices) {
+            const answer = await view.ask('group', { ...choices, group: name });
+            patch(head, summary(view, answer));
+            patch(members, memberTable(view, answer));
+            return answer;
+        },
+        columns: [
+            sortable(column(t('Topic'), row => link(row.topic, 't', row.topic), 'short'), 'name'),
+            figure(t('Partition'), 'partition'),
+            column(t('Committed'), row => h('a', { href: nextMessages(row) }, number(row.committed)), 'number'),
+            figure(t('End offset'), 'end', number, 'minor'),
+            sortable(figure(t('Lag'), 'lag')),
+            figure(t('Behind by'), 'lagMs', duration),
+        ],
+        none: () => empty(t('No offsets committed yet')),
+    });
+    return [head, offsets, card(t('Members'), members)];
+}
+
+function summary(view, answer) {
+    const { group } = answer;
+    return [
+        heading(group.name, link(t('Groups'), 'groups'),
+            mayChange('Delete', answer) && button(t('Delete group'), () => deleteGroup(group.name), 'bad'),
+            mayChange('Read', answer) && group.topics.length > 0 && button(t('Reset offsets'), () => resetOffsets(view, group), 'primary')),
+        figures([
+            [t('State'), stateBadge(group.state)],
+            [t('Members'), number(group.members)],
+            [t('Lag'), number(group.lag)],
+            [t('Behind by'), duration(group.lagMs)],
+            [t('Type'), group.type],
+            [t('Coordinator'), t('Broker {0}', group.coordinator)],
+        ]),
+        group.topics.length > 0 && h('div.columns.charts',
+            chart(t('Offsets'), group.trend, { names: [t('End offset'), t('Committed')], fromZero: false }),
+            chart(t('Lag'), lagTrend(group))),
+    ];
+}
+
+function memberTable(view, answer) {
+    if (answer.members.length === 0) return empty(t('No consumer is running'));
+    const remove = member => removeButton(
+        t('Remove {0}?', member.id), t('Its partitions go to the other members. A consumer that is still running joins again.'),
+        () => view.change('members/remove', { group: answer.group.name, member: member.id, instanceId: member.instanceId }));
+    return table([
+        column(t('Client ID'), member => [member.clientId, h('small', member.instanceId ?? member.id)], 'wrap'),
+        column(t('Host'), 'host'),
+        column(t('Partitions'), member => member.assigned.map(part => h('p', `${part.topic}: ${part.partitions.join(', ')}`)), 'wrap'),
+        // Kafka has no request that removes members of the other types.
+        mayChange('Read', answer) && ['classic', 'consumer'].includes(answer.group.type) && actions(remove),
+    ], answer.members);
+}
+
+const deleteGroup = name => confirmByName(t('Delete group'), t('Its offsets are deleted. This cannot be undone.'), name, async () => {
+    await call('groups/delete', { group: name });
+    toast(t('Deleted {0}.', name));
+    location.hash = address('groups');
+});

@@ -1,0 +1,33 @@
+import { sparkline } from './chart.js';
+import { badge, commas, empty, heading, link } from './dom.js';
+import { duration, number } from './format.js';
+import { column, figure, list, sortable } from './table.js';
+import { t } from './texts.js';
+
+const topicsNamedMax = 3;
+
+export const stateBadge = state => badge(state, { Stable: 'good', Empty: 'faint', Dead: 'bad' }[state] ?? 'warn');
+
+export const lagTrend = group => group.trend.map(([at, end, committed]) => [at, end - committed]);
+
+const topicLinks = ({ topics }) => [
+    commas(topics.slice(0, topicsNamedMax).map(name => link(name, 't', name))),
+    topics.length > topicsNamedMax && ` +${topics.length - topicsNamedMax}`,
+];
+
+export default async function groupsPage(view) {
+    return [heading(t('Groups')), await list(view, {
+        load: choices => view.ask('groups', choices),
+        columns: [
+            sortable(column(t('Name'), group => link(group.name || '""', 'g', group.name), 'wrap'), 'name'),
+            column(t('State'), group => stateBadge(group.state)),
+            column(t('Type'), 'type', 'minor'),
+            column(t('Topics'), topicLinks, 'wrap.minor'),
+            figure(t('Members'), 'members', number, 'minor'),
+            sortable(figure(t('Lag'), 'lag')),
+            figure(t('Behind by'), 'lagMs', duration, 'minor'),
+            column(t('Trend'), group => sparkline(lagTrend(group)), 'minor'),
+        ],
+        none: () => empty(t('No groups yet'), t('A group appears here when a consumer with a group.id joins it or commits offsets.')),
+    })];
+}

@@ -1,0 +1,139 @@
+// Browses, searches and follows the messages of a topic.
+import { textOrHex } from './bytes.js';
+import { badge, button, empty, h, link, notice, patch, toast } from './dom.js';
+import { saveButtons, wholeRecord } from './export.js';
+import { ago, number, time, timeForInput, timeOfInput, zone } from './format.js';
+import { closeButton, input, openDialog, select, showControl } from './forms.js';
+import { Reading } from './reading.js';
+import { recordDetails } from './record.js';
+import { column, table } from './table.js';
+import { t } from './texts.js';
+
+const previewLength = 200;
+const leadLength = 30;
+
+export function messageBrowser(view, topic) {
+    const results = h('div');
+    const bar = questionBar(view, topic, start);
+    let reading;
+
+    function start() {
+        reading?.stop();
+        reading = new Reading({ ...Object.fromEntries(view.query), topic: topic.name }, () => patch(results, describe()));
+        reading.goOn();
+    }
+
+    function open(listed, event) {
+        if (event.ctrlKey || event.metaKey || event.shiftKey || (!event.target.closest('a') && String(getSelection()))) return;
+        event.preventDefault();
+        const title = t('Partition {0}, offset {1}', listed.partition, listed.offset);
+        wholeRecord(view, topic.name, listed).then(
+            record => openDialog(title, recordDetails(view, topic, record, closeButton(t('Close'))), 'wide'),
+            error => toast(error.message));
+    }
+
+    function describe() {
+        const { records, isRunning, isLive } = reading;
+        const remarks = remarksOn(reading);
+        const canGoOn = isLive || reading.left > 0 || reading.error;
+        const toggle = text => button(isRunning ? t('Stop') : text, () => isRunning ? reading.stop() : reading.goOn());
+        return [
+            h('div.row.bar.status', h('small.grow', progressOf(reading)),
+                (isRunning || canGoOn) && (isLive || reading.question.text || reading.error) && toggle(t('Go on')),
+                h('span.row', records.length > 0 && saveButtons(view, topic.name, records))),
+            h('div.stack.bar', { hidden: remarks.length === 0 }, remarks),
+            records.length > 0 ? table(columnsOf(reading.question), records, { open }) : nothing(reading),
+            records.length > 0 && canGoOn && !isLive && h('div.bar', toggle(t('Show more'))),
+        ];
+    }
+
+    view.signal.addEventListener('abort', () => reading.stop());
+    addEventListener('messagesent', () => {
+        document.querySelector('dialog.wide')?.close();
+        if (!reading.isLive) start();
+    }, { signal: view.signal });
+    start();
+    return h('section.card', bar, results);
+}
+
+function questionBar(view, topic, start) {
+    const given = Object.fromEntries(view.query);
+    const onchange = () => {
+        showControls();
+        bar.requestSubmit();
+    };
+    const origins = { newest: t('Newest first'), oldest: t('Oldest first'), time: t('From a time'), offset: t('From an offset') };
+    const from = select('from', Object.entries({ ...origins, live: t('Live') }), given.from, { 'aria-label': t('Order'), onchange });
+    const since = input('since', {
+        type: 'datetime-local', step: 1, required: true, 'aria-label': t('Time'),
+        value: timeForInput(given.from === 'time' ? Number(given.at) : Date.now() - 3_600_000),
+    });
+    const offset = input('offset', {
+        type: 'number', min: 0, required: true, 'aria-label': t('Offset'), value: given.from === 'offset' ? given.at : 0,
+    });
+    const partitions = [['', t('All partitions')], ...topic.logs.map(log => [log.partition, `${t('Partition')} ${log.partition}`])];
+    const hint = t('Search keys, values and headers');
+    const bar = h('form.row.bar',
+        input('text', { type: 'search', class: 'grow', value: given.text, placeholder: hint, 'aria-label': hint }),
+        from, since, offset, select('partition', partitions, given.partition, { 'aria-label': t('Partition'), onchange }),
+        h('button', t('Search')));
+
+    function showControls() {
+        showControl(since, from.value === 'time');
+        showControl(offset, from.value === 'offset');
+    }
+
+    bar.onsubmit = event => {
+        event.preventDefault();
+        const values = Object.fromEntries(new FormData(bar));
+        const at = values.since ? String(timeOfInput(values.since)) : values.offset;
+        view.remember({ text: values.text, from: values.from, at, partition: values.partition });
+        start();
+    };
+    showControls();
+    return bar;
+}
+
+function progressOf({ question, records, total, left, isLive, isRunning }) {
+    const shown = t('{0} shown', number(records.length));
+    if (isLive) return [isRunning ? badge(t('Live'), 'good') : badge(t('Stopped')), ' ', shown];
+    if (total === undefined) return isRunning && t('Reading…');
+    return !question.text ? shown : [
+        isRunning && [h('progress', { max: total, value: total - left, 'aria-label': t('Search') }), ' '],
+        t('{0} found, {1} of {2} searched', number(records.length), number(total - left), number(total)),
+    ];
+}
+
+const remarksOn = ({ question, error, unavailable, hasGaps, hasSkipped }) => [
+    error && notice('bad', error.message),
+    unavailable.length > 0
+        && notice('warn', t('These partitions cannot be read now: {0}', unavailable.map(index => `${question.topic}-${index}`).join(', '))),
+    hasGaps && notice('faint', t('Messages arrive faster than they can be shown: some are left out.')),
+    hasSkipped && notice('warn', t('A batch that is damaged or too large was left out.')),
+].filter(Boolean);
+
+function nothing({ question, isLive, isRunning, left }) {
+    if (isLive) return isRunning && empty(t('Waiting for messages…'));
+    if (left !== 0) return null;
+    return question.text ? empty(t('Nothing matches “{0}”', question.text))
+        : empty(t('No messages here'), t('Choose “Live” to see new ones as they arrive.'));
+}
+
+const columnsOf = ({ topic, text }) => [
+    column(`${t('Time')} (${zone()})`, record => h('span.faint.number', { title: ago(record.timestamp) }, time(record.timestamp)), 'minor'),
+    column(t('Partition'), 'partition', 'number.minor'),
+    column(t('Offset'), record => link(record.offset, 't', topic, record.partition, record.offset), 'number'),
+    column(t('Key'), record => !record.isAbortMarker && preview(textOrHex(record.key, record.isCut), text), 'short'),
+    column(t('Value'), record => record.isAbortMarker ? badge(t('Producer {0} aborted its transaction', record.producerId), 'warn')
+        : preview(textOrHex(record.value, record.isCut), text), 'rest'),
+];
+
+/** The beginning of a text, or the place where the searched one is. */
+function preview(text, searched) {
+    if (text === null) return h('code.faint', 'null');
+    const at = searched ? text.toLowerCase().indexOf(searched.toLowerCase()) : -1;
+    if (at < 0) return h('code', text.slice(0, previewLength));
+    const end = at + searched.length;
+    return h('code', at > leadLength && '…', text.slice(Math.max(0, at - leadLength), at),
+        h('mark', text.slice(at, end)), text.slice(end, end + previewLength));
+}

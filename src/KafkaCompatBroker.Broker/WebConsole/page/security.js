@@ -1,0 +1,80 @@
+// Users, ACLs and quotas: #/security/TAB.
+import { aclList } from './acls.js';
+import { mayChange } from './api.js';
+import { button, empty, h, heading } from './dom.js';
+import { number, size } from './format.js';
+import { columns, field, input, openForm, removeButton, select } from './forms.js';
+import { actions, column, figure, list, tabbed } from './table.js';
+import { t } from './texts.js';
+
+const defaultName = '<default>';
+
+export default async function securityPage(view, tab) {
+    const parts = [['users', t('Users'), userList], ['acls', 'ACLs', aclList], ['quotas', t('Quotas'), quotaList]];
+    return [heading(t('Security')), await tabbed(view, 'security', tab, parts)];
+}
+
+function userList(view) {
+    const edit = (title, known = {}) => openForm({
+        title,
+        content: [
+            field(t('User'), input('user', { required: true, value: known.user })),
+            field(t('Password'), input('password', { required: true, type: 'password', autocomplete: 'new-password' })),
+            field(t('Mechanism'), select('mechanism', ['SCRAM-SHA-512', 'SCRAM-SHA-256'], known.mechanism),
+                t('One that the listener has in sasl.enabled.mechanisms.')),
+        ],
+        action: t('Save'),
+        submit: values => view.change('users/set', values),
+    });
+    return list(view, {
+        load: choices => view.ask('users', choices),
+        tools: mayChange('Alter') && button(t('Add user'), () => edit(t('Add user')), 'primary'),
+        columns: [
+            column(t('User'), 'user', 'wrap'),
+            column(t('Mechanism'), 'mechanism'),
+            figure(t('Iterations'), 'iterations', number, 'minor'),
+            mayChange('Alter') && actions(row => [
+                button(t('Change password'), () => edit(t('Change password'), row), 'quiet.accent'),
+                removeButton(t('Remove {0}?', row.user), t('This user can no longer log in by {0}.', row.mechanism),
+                    () => view.change('users/delete', row)),
+            ]),
+        ],
+        none: () => empty(t('No SCRAM users'), t('Users of other mechanisms are not kept in the cluster, so they are not listed.')),
+    });
+}
+
+function quotaList(view) {
+    const who = row => row.entity.map(part => `${part.type}=${part.name ?? defaultName}`).join(', ');
+    return list(view, {
+        load: choices => view.ask('quotas', choices),
+        tools: mayChange('AlterConfigs') && button(t('Set quota'), () => setQuota(view), 'primary'),
+        columns: [
+            column(t('Applies to'), who, 'wrap'),
+            column(t('Quota'), row => h('code', row.key)),
+            column(t('Value'), row => row.key.endsWith('byte_rate') ? `${size(row.value)}/s` : row.value, 'number'),
+            mayChange('AlterConfigs') && actions(row =>
+                removeButton(t('Remove {0}?', row.key), who(row), () => view.change('quotas/set', { ...row, value: null }))),
+        ],
+        none: () => empty(t('No quotas'), t('Every client may use as much as it can get.')),
+    });
+}
+
+function setQuota(view) {
+    const keys = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'controller_mutation_rate', 'connection_creation_rate'];
+    openForm({
+        title: t('Set quota'),
+        content: [
+            columns(field(t('User'), input('user')), field(t('Client ID'), input('client-id')), field(t('Address'), input('ip'))),
+            h('small', t('A user, a client ID, both, or an IP address. {0} stands for all without a quota of their own.', defaultName)),
+            columns(
+                field(t('Quota'), select('key', keys)),
+                field(t('Value'), input('value', { type: 'number', step: 'any', min: 0, required: true }))),
+        ],
+        action: t('Save'),
+        submit({ key, value, ...names }) {
+            const entity = Object.entries(names).filter(([, name]) => name)
+                .map(([type, name]) => ({ type, name: name === defaultName ? null : name }));
+            return view.change('quotas/set', { entity, key, value });
+        },
+    });
+}

@@ -1,0 +1,88 @@
+// One topic: #/t/NAME, #/t/NAME/TAB, or #/t/NAME/PARTITION/OFFSET for one record.
+import { call, mayChange } from './api.js';
+import { configList } from './configs.js';
+import { address, badge, button, empty, figures, h, heading, link, patch, tabs, toast } from './dom.js';
+import { number, size } from './format.js';
+import { confirmByName, field, input, openForm } from './forms.js';
+import { messageBrowser } from './messages.js';
+import { recordDetails } from './record.js';
+import { sendMessage } from './send.js';
+import { column, figure, table } from './table.js';
+import { t } from './texts.js';
+
+export default async function topicPage(view, name, tab = 'messages', offset = undefined) {
+    const head = h('div.stack');
+    const facts = h('section.card');
+    const describe = tab === 'partitions' ? partitions : tab === 'groups' ? readers : null;
+    const topic = await view.watch(async () => {
+        const now = await view.ask('topic', { topic: name });
+        patch(head, summary(view, now));
+        patch(facts, describe?.(now));
+        return now;
+    });
+
+    async function content() {
+        if (describe) return facts;
+        if (tab === 'settings') return configList(view, 'Topic', name, mayChange('AlterConfigs', topic));
+        if (offset === undefined) return messageBrowser(view, topic);
+        const record = await view.ask('record', { topic: name, partition: tab, offset });
+        return h('section.card.bar.stack', h('h2', t('Partition {0}, offset {1}', tab, offset)), recordDetails(view, topic, record));
+    }
+
+    const titles = { messages: t('Messages'), partitions: t('Partitions'), groups: t('Groups'), settings: t('Settings') };
+    return [
+        head,
+        tabs(name, Object.entries(titles).map(([key, title]) => [title, address('t', name, key), key === tab])),
+        await content().catch(error => h('section.card', empty(error.message))),
+    ];
+}
+
+const summary = (view, topic) => [
+    heading(topic.name, link(t('Topics'), 'topics'), !topic.isInternal && [
+        mayChange('Delete', topic) && button(t('Delete topic'), () => deleteTopic(topic.name), 'bad'),
+        mayChange('Alter', topic) && button(t('Add partitions'), () => addPartitions(view, topic)),
+        mayChange('Write', topic) && button(t('Send message'), () => sendMessage(view, topic), 'primary'),
+    ]),
+    figures([
+        [t('Messages'), number(topic.records)],
+        [t('Messages/s'), number(topic.rate)],
+        [t('Size'), size(topic.bytes)],
+        [t('Partitions'), number(topic.partitions)],
+        [t('Replicas'), number(topic.replicas)],
+        [t('Worst lag'), number(topic.lag)],
+    ]),
+];
+
+const replicas = log => log.replicas.map(id => [log.inSync.includes(id) ? badge(id) : badge(`${id}: ${t('Not in sync')}`, 'warn'), ' ']);
+
+const partitions = topic => table([
+    column(t('Partition'), log => h('a', { href: `${address('t', topic.name)}?partition=${log.partition}` }, log.partition)),
+    column(t('Leader'), log => log.leader ?? badge(t('Offline'), 'bad')),
+    column(t('Replicas'), replicas),
+    figure(t('Start offset'), 'start'),
+    figure(t('End offset'), 'end'),
+    figure(t('Messages/s'), 'rate'),
+    figure(t('Size'), 'bytes', size),
+], topic.logs);
+
+const readers = topic => topic.readers.length === 0 ? empty(t('No group has committed offsets in this topic')) : table([
+    column(t('Name'), group => link(group.name, 'g', group.name), 'wrap'),
+    column(t('State'), group => badge(group.state)),
+    figure(t('Lag'), 'lag'),
+], topic.readers);
+
+const deleteTopic = name => confirmByName(t('Delete topic'), t('All its messages are deleted. This cannot be undone.'), name, async () => {
+    await call('topics/delete', { topic: name });
+    toast(t('Deleted {0}.', name));
+    location.hash = address('topics');
+});
+
+const addPartitions = (view, topic) => openForm({
+    title: t('Add partitions'),
+    content: field(
+        t('Partitions in all'),
+        input('partitions', { type: 'number', required: true, min: topic.partitions + 1, value: topic.partitions + 1 }),
+        t('Keys may go to other partitions than before, and partitions cannot be removed.')),
+    action: t('Save'),
+    submit: values => view.change('topics/grow', { ...values, topic: topic.name }),
+});

@@ -1,0 +1,77 @@
+// The life of one page: its calls and timers end when the user leaves it.
+import { call } from './api.js';
+import { patch } from './dom.js';
+import { t } from './texts.js';
+
+const refreshMs = 4000;
+
+// A change reaches the other brokers a moment after its answer.
+const settleMs = 600;
+
+const showTrouble = text => patch(document.getElementById('trouble'), text);
+
+export class View {
+    #end = new AbortController();
+    #loads = [];
+
+    constructor(query) {
+        this.query = new URLSearchParams(query);
+        this.#keepFresh();
+    }
+
+    get signal() {
+        return this.#end.signal;
+    }
+
+    end() {
+        this.#end.abort();
+        showTrouble();
+    }
+
+    ask(name, parameters) {
+        return call(name, parameters, this.signal);
+    }
+
+    async change(name, parameters) {
+        const answer = await call(name, parameters);
+        this.refresh();
+        setTimeout(() => this.refresh(), settleMs);
+        return answer;
+    }
+
+    /** Loads something now, and again while the page is looked at. */
+    async watch(load) {
+        const first = await load();
+        this.#loads.push(load);
+        return first;
+    }
+
+    async refresh() {
+        try {
+            await Promise.all(this.#loads.map(load => load()));
+            showTrouble();
+        } catch (error) {
+            if (!this.signal.aborted) showTrouble(`${error.message} ${t('What you see may be out of date.')}`);
+        }
+    }
+
+    /** Keeps choices in the address, for links, bookmarks and the way back. */
+    remember(choices) {
+        if (this.signal.aborted) return;
+        for (const [name, value] of Object.entries(choices)) {
+            if (value) this.query.set(name, value);
+            else this.query.delete(name);
+        }
+        history.replaceState(null, '', location.hash.split('?')[0] + (this.query.size ? `?${this.query}` : ''));
+    }
+
+    async #keepFresh() {
+        for (await rest(refreshMs); !this.signal.aborted; await rest(refreshMs)) await this.refresh();
+    }
+}
+
+/** Waits, and then for as long as nobody looks. */
+export async function rest(ms) {
+    await new Promise(done => setTimeout(done, ms));
+    if (document.hidden) await new Promise(done => document.addEventListener('visibilitychange', done, { once: true }));
+}

@@ -1,0 +1,206 @@
+using System.Net;
+using System.Text.Json;
+using KafkaCompatBroker.Broker.Observability;
+using KafkaCompatBroker.Broker.Tests.Security;
+using KafkaCompatBroker.Broker.WebConsole.Access;
+using KafkaCompatBroker.Broker.WebConsole.Api;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.WebConsole;
+
+public sealed class ConsoleAccessTests
+{
+    private const string StandardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+
+    [Fact]
+    public async Task Only_its_own_page_on_this_machine_changes_an_open_cluster()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Visitor.Properties(("console.hosts", "Kafka.example")));
+        await broker.CreateTopicAsync("orders");
+        (string, string?, int, int)[] cases =
+        [
+            ("Host", "localhost:1", 200, 200), ("Host", "[::1]:1", 200, 200), ("Host", "kafka.example", 200, 403),
+            ("Host", "rebound.example", 403, 403), ("Host", "localhost.example", 403, 403), ("X-Forwarded-For", "192.0.2.1", 200, 403),
+            ("Origin", "http://127.0.0.1:1", 403, 403), ("Origin", "null", 403, 403), ("Sec-Fetch-Site", "same-site", 403, 403),
+            ("X-Kafka-Console", null, 403, 403),
+        ];
+        foreach ((string header, string? value, int reading, int changing) in cases)
+        {
+            using Visitor visitor = new(broker);
+            visitor.Http.DefaultRequestHeaders.Remove(header);
+            if (value is not null) visitor.Http.DefaultRequestHeaders.Add(header, value);
+            Assert.Equal((value, reading, changing), (value, await visitor.StatusAsync("topics"), await visitor.SendAsync("orders", "a")));
+        }
+
+        using Visitor own = new(broker);
+        Assert.Equal(HttpStatusCode.MethodNotAllowed, (await own.Http.GetAsync("topics/delete?topic=orders")).StatusCode);
+        Assert.Equal(["a", "a"], await own.ReadAsync("orders"));
+    }
+
+    [Fact]
+    public void Calling_itself_localhost_does_not_make_a_peer_this_machine() => Assert.False(
+        RequestOrigin.IsThisMachine(HttpRequest.Read("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"u8)!, IPEndPoint.Parse("192.0.2.1:1")));
+
+    [Theory]
+    [InlineData("read", 200, 403)]
+    [InlineData("off", 405, 405)]
+    public async Task The_mode_is_kept_by_the_broker(string mode, int reading, int changing)
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Visitor.Properties(("console.mode", mode)));
+        using Visitor visitor = new(broker);
+        Assert.Equal(reading, await visitor.StatusAsync("overview"));
+        foreach (string change in Routes.Changes.Keys)
+            Assert.Equal(changing, await visitor.StatusAsync(change));
+    }
+
+    [Fact]
+    public async Task A_user_has_the_rights_of_the_acls_even_beside_an_open_listener()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(Visitor.Endpoint, ("console.mode", "full"));
+        using Visitor ann = new(broker), root = new(broker);
+        Assert.Equal(200, await root.LogInAsync("root"));
+        Assert.Equal(401, await ann.LogInAsync("ann", "wrong"));
+        foreach (string call in Routes.Questions.Keys.Concat(Routes.Changes.Keys))
+            Assert.Equal(401, await ann.StatusAsync(call));
+
+        foreach (string topic in (string[])["orders", "wages"])
+        {
+            await root.CallAsync("topics/create", new { topic });
+            await root.SendAsync(topic, "a");
+        }
+
+        await root.CallAsync("acls/create", ReadingOrders("*"));
+        Assert.Equal(200, await ann.LogInAsync("ann"));
+        Assert.Equal(["orders", "wages"], await root.ListAsync("topics", "name"));
+        Assert.Equal(["orders"], await ann.ListAsync("topics", "name"));
+        Assert.Equal(["a"], await ann.ReadAsync("orders"));
+        Assert.Equal(403, await ann.SendAsync("orders", "b"));
+        foreach (string call in (string[])["records", "topic", "topics/delete", "acls", "acls/check", "users", "quotas", "clients"])
+            Assert.Equal((call, 403), (call, await ann.StatusAsync(call, new { topic = "wages" })));
+        Assert.Null((await ann.CallAsync("overview"))["warnings"]);
+        Assert.Contains("Failed authentication with", $"{(await root.CallAsync("overview"))["warnings"]}", StringComparison.Ordinal);
+
+        await root.CallAsync("acls/delete", ReadingOrders("*"));
+        Assert.Empty(await ann.ListAsync("topics", "name"));
+        // The console's own address would satisfy this one, wherever the browser is.
+        await root.CallAsync("acls/create", ReadingOrders("127.0.0.1"));
+        Assert.Equal((401, 403), (await ann.StatusAsync("topics"), await ann.LogInAsync("ann")));
+    }
+
+    [Fact]
+    public async Task A_session_ends_with_its_password_and_by_logging_out()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(Visitor.Endpoint);
+        using Visitor visitor = new(broker), copy = new(broker);
+        await broker.AddUserAsync(ScramHash.Sha256, "carol", "one");
+        Assert.Equal((200, 200), (await visitor.LogInAsync("carol", "one"), await visitor.StatusAsync("topics")));
+        await broker.AddUserAsync(ScramHash.Sha256, "carol", "two");
+        Assert.Equal(401, await visitor.StatusAsync("topics"));
+
+        using var answer = await visitor.Http.PostAsync("login", new StringContent("""{"user":"carol","password":"two"}"""));
+        string cookie = Assert.Single(answer.Headers.GetValues("Set-Cookie"));
+        Assert.EndsWith("HttpOnly; SameSite=Strict", cookie, StringComparison.Ordinal);
+        copy.Http.DefaultRequestHeaders.Add("Cookie", cookie.Split(';')[0]);
+        Assert.Equal(200, await copy.StatusAsync("topics"));
+        await visitor.CallAsync("logout");
+        Assert.Equal(401, await copy.StatusAsync("topics"));
+    }
+
+    [Fact]
+    public async Task A_token_logs_in_its_subject()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+            Visitor.Endpoint, ("sasl.enabled.mechanisms", "OAUTHBEARER"),
+            ("listener.name.clients.oauthbearer.sasl.jaas.config",
+                "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=\"node\";"));
+        using Visitor visitor = new(broker);
+        Assert.Equal(401, await visitor.StatusAsync("login", new { token = "nonsense" }));
+        await visitor.CallAsync("login", new { token = $"{Part(new { alg = "none" })}.{Part(new { sub = "ann", exp = 9e9 })}." });
+        Assert.Equal("ann", $"{(await visitor.CallAsync("session"))["user"]}");
+
+        static string Part(object json) => System.Buffers.Text.Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(json));
+    }
+
+    [Theory]
+    [InlineData("SSL", "required", "", "")]
+    [InlineData("SSL", "required", "", "CLIENTS")]
+    [InlineData("SASL_SSL", "required", "", "")]
+    [InlineData("PLAINTEXT", "none", StandardAuthorizer, "")]
+    [InlineData("SSL", "requested", StandardAuthorizer, "CLIENTS")]
+    public async Task Nobody_gets_the_rights_of_the_node(string protocol, string clientAuth, string authorizer, string listener)
+    {
+        using TestCertificates certificates = new();
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+        [
+            Visitor.Endpoint, .. Stores(certificates), ("listener.name.clients.ssl.client.auth", clientAuth),
+            ("listener.security.protocol.map", $"PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:{protocol}"),
+            ("authorizer.class.name", authorizer), ("console.listener.name", listener),
+            ("super.users", listener == "" ? "User:ANONYMOUS" : "User:CN=broker"),
+        ]);
+        using Visitor visitor = new(broker);
+        Assert.Equal(403, await visitor.StatusAsync("users"));
+    }
+
+    [Fact]
+    public async Task Other_brokers_are_asked_as_the_user_and_one_that_stops_is_named()
+    {
+        using TestCertificates certificates = new();
+        Dictionary<string, string> properties = Visitor.Properties(
+        [
+            .. Stores(certificates), ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:SASL_SSL"),
+            ("sasl.enabled.mechanisms", "PLAIN"), ("listener.name.clients.plain.sasl.jaas.config", SecuredBroker.Users),
+            ("authorizer.class.name", StandardAuthorizer), ("super.users", "User:ANONYMOUS;User:root"),
+        ]);
+        await using TestCluster cluster = await TestCluster.StartAsync(2, properties, "PLAINTEXT://127.0.0.1:0,CLIENTS://127.0.0.1:0");
+        using Visitor root = new(cluster.Brokers[0]), ann = new(cluster.Brokers[0]), lost = new(cluster.Controller);
+        Assert.Equal((200, 200, 404), (await root.LogInAsync("root"), await ann.LogInAsync("ann"), await lost.LogInAsync("root")));
+        await root.CallAsync("acls/create", ReadingOrders("*"));
+        await root.CallAsync("topics/create", new { topic = "orders", partitions = 2 });
+        foreach (int partition in (int[])[0, 1])
+        {
+            await UntilAsync(async () => await root.SendAsync("orders", $"{partition}", partition) == 200);
+            Assert.Equal(403, await ann.SendAsync("orders", "refused", partition));
+        }
+
+        Assert.Equal(["0", "1"], await ann.ReadAsync("orders"));
+        await cluster.Brokers[1].Server.StopAsync();
+        await UntilAsync(async () => $"{(await root.CallAsync("overview"))["problems"]}".Contains("offline", StringComparison.Ordinal));
+        Assert.Single(await ann.ReadAsync("orders"));
+        Assert.Equal([""], await root.ListAsync("topics", "records"));
+    }
+
+    [Fact]
+    public async Task Http_is_on_plain_kafka_listeners_only_on_request()
+    {
+        await using TestBroker usual = await TestBroker.StartAsync();
+        await using TestBroker sharing = await SecuredBroker.StartAsync(("http.on.kafka.listeners", "true"));
+        using HttpClient http = new();
+        await sharing.CreateTopicAsync("orders");
+        Assert.Contains("orders", await http.GetStringAsync($"http://127.0.0.1:{sharing.Port}/metrics"), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync($"http://127.0.0.1:{sharing.Port}/console/api/topics")).StatusCode);
+        foreach (int port in (int[])[usual.Port, sharing.Server.Endpoints["CLIENTS"].Port, sharing.Server.Endpoints["CONTROLLER"].Port])
+            await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync($"http://127.0.0.1:{port}/health/live"));
+    }
+
+    [Fact]
+    public async Task The_endpoint_can_have_the_certificate_of_the_node()
+    {
+        using TestCertificates certificates = new();
+        await using TestBroker broker =
+            await TestBroker.StartAsync(Visitor.Properties([.. Stores(certificates), ("http.ssl.enable", "true")]));
+        using HttpClient http = new(
+            new HttpClientHandler { ServerCertificateCustomValidationCallback = (_, shown, _, _) => shown?.Subject == "CN=broker" });
+        string page = await http.GetStringAsync($"https://{broker.Server.HttpEndpoint}/console");
+        Assert.StartsWith("<!DOCTYPE html>", page, StringComparison.Ordinal);
+    }
+
+    private static object ReadingOrders(string host, string name = "orders") =>
+        new { principal = "User:ann", permission = "Allow", operation = "Read", type = "Topic", name, pattern = "Literal", host };
+
+    private static (string, string)[] Stores(TestCertificates certificates) =>
+    [
+        ("ssl.keystore.location", certificates.IssueStore("CN=broker")), ("ssl.keystore.password", TestCertificates.Password),
+        ("ssl.truststore.location", certificates.Authority),
+    ];
+}
