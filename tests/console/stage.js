@@ -1,0 +1,102 @@
+// What the scenarios of this folder play on: brokers of BROKER_HOME, KafkaJS, and Chromium. With SCREENSHOTS, a folder, each page that a
+// scenario looks at is saved there and checked for accessibility.
+const assert = require('node:assert/strict');
+const { spawn, execFileSync } = require('node:child_process');
+const { once } = require('node:events');
+const fs = require('node:fs');
+const os = require('node:os');
+const path = require('node:path');
+const { setTimeout: pause } = require('node:timers/promises');
+const { Kafka, logLevel } = require('kafkajs');
+const { chromium } = require('playwright-core');
+
+const executable = path.resolve(process.env.BROKER_HOME, 'kafka-broker');
+const deadlineMs = 60_000;
+const cleanUps = [];
+const complaints = [];
+
+async function until(holds) {
+    for (const end = Date.now() + deadlineMs; !await holds(); await pause(50)) assert.ok(Date.now() < end, `never true: ${holds}`);
+}
+
+/** Ports are those for clients, controllers and HTTP. */
+async function startBroker([port, controllerPort, httpPort], properties = {}) {
+    const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'console-'));
+    fs.writeFileSync(path.join(folder, 'node.properties'), Object.entries({
+        'process.roles': 'broker,controller',
+        'node.id': 1,
+        'log.dirs': 'data',
+        'listeners': `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
+        'controller.listener.names': 'CONTROLLER',
+        'controller.quorum.voters': `1@127.0.0.1:${controllerPort}`,
+        'http.listener': `127.0.0.1:${httpPort}`,
+        'offsets.topic.num.partitions': 3,
+        'offsets.topic.replication.factor': 1,
+        'group.initial.rebalance.delay.ms': 0,
+        ...properties,
+    }).map(pair => pair.join('=')).join('\n'));
+    const broker = spawn(executable, ['start', 'node.properties', '--auto-format'],
+        { cwd: folder, env: { ...process.env, CLUSTER_ID: 'q1Sh-9_ISia_zwGINzRvyQ' }, stdio: ['ignore', 'pipe', 'inherit'] });
+    broker.stdout.on('data', lines => String(lines).includes('could not be made') && complaints.push(String(lines)));
+    const ended = once(broker, 'exit');
+    const stop = signal => broker.kill(signal) && ended;
+    cleanUps.push(() => fs.rmSync(folder, { recursive: true }), () => stop('SIGKILL'));
+    const url = `http://127.0.0.1:${httpPort}`;
+    await until(() => fetch(`${url}/health/ready`).then(answer => answer.ok, () => false));
+    return {
+        url,
+        stop,
+        client: options => new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING, ...options }),
+        tool: (...words) => execFileSync(executable, [...words, '--bootstrap-server', `127.0.0.1:${port}`]),
+    };
+}
+
+async function connected(client) {
+    await client.connect();
+    return client;
+}
+
+/** A page, with short ways to what scenarios do all the time. Errors of its scripts and requests to other hosts fail the scenario. */
+async function openBrowser() {
+    const executablePath = process.env.CHROMIUM ?? execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
+    const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-quic', '--disable-background-networking'] });
+    cleanUps.push(() => browser.close());
+    const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, locale: 'en-US', timezoneId: 'Europe/Berlin' });
+    page.setDefaultTimeout(deadlineMs);
+    page.on('pageerror', error => complaints.push(error.stack));
+    page.on('console', line => line.type() === 'error' && !line.text().startsWith('Failed to load') && complaints.push(line.text()));
+    page.on('request', request => request.url().startsWith('http://127.0.0.1:') || complaints.push(`asked for ${request.url()}`));
+    const front = page.locator('body, dialog[open]').last();
+    const named = (role, name) => front.getByRole(role, { name, exact: true }).first();
+    return {
+        page,
+        named,
+        sees: text => page.getByText(text).filter({ visible: true }).first().waitFor(),
+        press: name => named('button', name).click(),
+        type: (label, text) => front.getByLabel(label, { exact: true }).fill(text),
+        choose: (label, option) => named('combobox', label).selectOption({ label: option }),
+        async follow(name) {
+            await named('link', name).click();
+            await page.locator('main:not([aria-busy])').waitFor();
+        },
+        look: name => look(page, name),
+    };
+}
+
+async function look(page, name) {
+    if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) complaints.push(`${name} is wider than the window`);
+    if (!process.env.SCREENSHOTS) return;
+    await page.screenshot({ path: path.join(process.env.SCREENSHOTS, `${name}.png`), caret: 'initial' });
+    if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(require('axe-core').source);
+    const { violations } = await page.evaluate(() => window.axe.run({ runOnly: ['wcag2a', 'wcag2aa'], resultTypes: ['violations'] }));
+    complaints.push(...violations.map(found => `${name}: ${found.help}: ${found.nodes[0].html}`));
+}
+
+async function play(scenario) {
+    await scenario(process.argv.slice(2).map(Number)).catch(error => complaints.push(error.stack));
+    for (const cleanUp of cleanUps.reverse()) await cleanUp();
+    complaints.forEach(complaint => console.error(complaint));
+    process.exit(complaints.length === 0 ? 0 : 1);
+}
+
+module.exports = { connected, openBrowser, play, startBroker, until };
