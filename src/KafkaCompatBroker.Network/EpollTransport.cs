@@ -29,8 +29,11 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
 
     public long WokenTicks { get; private set; }
 
+    public bool SendsFiles => true;
+
     public void Start(ITransportEvents events)
     {
+        socket.Blocking = false;
         _events = events;
         _home = loops.Prompt();
         MoveTo(_home);
@@ -62,8 +65,7 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
     {
         try
         {
-            return pieces.Length == 1
-                ? NativeSocket.Send(_handle, pieces[0].Span, out bytes) : NativeSocket.Send(_handle, pieces, out bytes);
+            return NativeSocket.Send(_handle, pieces, out bytes);
         }
         catch (ObjectDisposedException)
         {

@@ -6,8 +6,8 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// Bytes of a file as memory that is read only when somebody looks at it: an answer reads them piece by piece while it is sent, so that a
-/// slow peer holds little memory. The file must stay open until then.
+/// Bytes of a file as memory that is read only when somebody looks at it: an answer has the kernel send them, or reads them piece by piece,
+/// so that a slow peer holds little memory. The file must stay open until then.
 /// </summary>
 public sealed class FileBytes(SafeFileHandle file, long position, int length) : MemoryManager<byte>
 {
@@ -15,6 +15,8 @@ public sealed class FileBytes(SafeFileHandle file, long position, int length) : 
 
     /// <summary>All of them, in place of memory that holds them.</summary>
     public ReadOnlyMemory<byte> Bytes => CreateMemory(length);
+
+    internal SafeFileHandle File => file;
 
     private long Start => position;
 

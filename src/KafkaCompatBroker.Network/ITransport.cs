@@ -8,6 +8,9 @@ public enum TransferStatus
     Done,
     WouldBlock,
     Closed,
+
+    /// <summary>The file that was to be sent cannot be read, or was cut.</summary>
+    Unreadable,
 }
 
 /// <summary>Where a transport reports readiness; a report comes from the socket callback, each direction one at a time.</summary>
@@ -29,6 +32,9 @@ public interface ITransport : IDisposable
 
     /// <summary>When the thread was woken that reported bytes last, in ticks of a Stopwatch; 0 when that is not known.</summary>
     long WokenTicks => 0;
+
+    /// <summary>Whether it sends pieces that are <see cref="FileBytes"/> without reading them.</summary>
+    bool SendsFiles => false;
 
     void Start(ITransportEvents events);
 

@@ -14,6 +14,9 @@ internal static unsafe partial class NativeSocket
     private const int NoSignal = 0x4000;
     private const int InterruptedError = 4;
     private const int TryAgainError = 11;
+    private const int MoreFollows = 0x8000;
+    private const int DeviceError = 5;
+    private const int UnsupportedError = 22;
 
     public static TransferStatus Receive(SafeHandle socket, Span<byte> destination, out int bytes)
     {
@@ -28,19 +31,54 @@ internal static unsafe partial class NativeSocket
         }
     }
 
-    public static TransferStatus Send(SafeHandle socket, ReadOnlySpan<byte> piece, out int bytes)
+    /// <summary>Sends the first piece if it is one of a file, else those before the next of a file. The socket must not block.</summary>
+    public static TransferStatus Send(SafeHandle socket, ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes)
+    {
+        if (FileBytes.TryGet(pieces[0], out FileBytes? file, out long position))
+            return SendFile(socket, file, position, pieces[0], out bytes);
+
+        int count = 1;
+        while (count < pieces.Length && !FileBytes.TryGet(pieces[count], out _, out _)) count++;
+
+        // A head in a packet of its own would wake the peer for nothing.
+        int flags = count < pieces.Length ? MoreFollows : 0;
+        return count == 1 ? SendOne(socket, pieces[0].Span, flags, out bytes) : SendMany(socket, pieces[..count], flags, out bytes);
+    }
+
+    private static TransferStatus SendFile(SafeHandle socket, FileBytes file, long position, ReadOnlyMemory<byte> piece, out int bytes)
+    {
+        while (true)
+        {
+            nint sent = SendFileBytes(socket, file.File, &position, (nuint)piece.Length);
+            if (sent == 0 || (sent < 0 && Marshal.GetLastPInvokeError() is DeviceError or UnsupportedError)) break;
+            if (StatusOf(sent, out bytes) is { } status) return status;
+        }
+
+        // Reading tells a file system that cannot do it from a file that has failed.
+        try
+        {
+            return SendOne(socket, piece.Span, flags: 0, out bytes);
+        }
+        catch (IOException)
+        {
+            bytes = 0;
+            return TransferStatus.Unreadable;
+        }
+    }
+
+    private static TransferStatus SendOne(SafeHandle socket, ReadOnlySpan<byte> piece, int flags, out int bytes)
     {
         fixed (byte* start = piece)
         {
             while (true)
             {
-                nint sent = SendBytes(socket, start, (nuint)piece.Length, DoNotWait | NoSignal);
+                nint sent = SendBytes(socket, start, (nuint)piece.Length, DoNotWait | NoSignal | flags);
                 if (StatusOf(sent, out bytes) is { } status) return status;
             }
         }
     }
 
-    public static TransferStatus Send(SafeHandle socket, ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes)
+    private static TransferStatus SendMany(SafeHandle socket, ReadOnlySpan<ReadOnlyMemory<byte>> pieces, int flags, out int bytes)
     {
         int count = Math.Min(pieces.Length, PiecesMax);
         IoVector* vectors = stackalloc IoVector[PiecesMax];
@@ -56,7 +94,7 @@ internal static unsafe partial class NativeSocket
             var message = new MessageHeader { Vectors = vectors, VectorCount = (nuint)count };
             while (true)
             {
-                nint sent = SendMessage(socket, &message, DoNotWait | NoSignal);
+                nint sent = SendMessage(socket, &message, DoNotWait | NoSignal | flags);
                 if (StatusOf(sent, out bytes) is { } status) return status;
             }
         }
@@ -87,6 +125,9 @@ internal static unsafe partial class NativeSocket
 
     [LibraryImport("libc", EntryPoint = "sendmsg", SetLastError = true)]
     private static partial nint SendMessage(SafeHandle socket, MessageHeader* message, int flags);
+
+    [LibraryImport("libc", EntryPoint = "sendfile", SetLastError = true)]
+    private static partial nint SendFileBytes(SafeHandle socket, SafeHandle file, long* position, nuint length);
 
     [System.Runtime.CompilerServices.InlineArray(PiecesMax)]
     private struct PinnedPieces

@@ -5,7 +5,8 @@ namespace KafkaCompatBroker.Network;
 
 /// <summary>
 /// The answers that one connection is sending now, laid out as pieces for gathering sends: small pieces are copied together into
-/// one staging buffer, large ones go as they are, those of a file (records) are read now. One thread at a time; held only while sending.
+/// one staging buffer, large ones go as they are, those of a file (records) are read now unless the transport sends files.
+/// One thread at a time; held only while sending.
 /// </summary>
 internal sealed class OutgoingBatch
 {
@@ -15,6 +16,9 @@ internal sealed class OutgoingBatch
     private const int CopiedPieceBytesMax = 4 * 1024;
     private const int WaitingPieceBytesMax = 64 * 1024;
     private const int ReadBytesMax = 512 * 1024;
+
+    // Each piece of a file is a call and a packet of its own; smaller ones cost less when they are copied and leave together.
+    private const int SentFromFileBytesMin = 32 * 1024;
 
     // Pinned: it is handed to the kernel many times a second and is pooled for the life of the process.
     private readonly byte[] _staging = GC.AllocateUninitializedArray<byte>(StagingBytes, pinned: true);
@@ -63,7 +67,7 @@ internal sealed class OutgoingBatch
 
     /// <summary>Lays out the next pieces, up to <see cref="SendBytesMax"/>; all earlier ones are sent.</summary>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public void LayOut()
+    public void LayOut(bool sendsFiles)
     {
         ReleaseSent();
         _stagingUsed = _readUsed = _pieceCount = _pieceSent = 0;
@@ -72,7 +76,7 @@ internal sealed class OutgoingBatch
         while (_laidOut is { } frame && HasRoom)
         {
             if (!_prefixWritten && frame.IsSized) WritePrefix(frame);
-            while (_layoutPiece < frame.PieceCount && HasRoom) LayOutPiece(frame.Piece(_layoutPiece));
+            while (_layoutPiece < frame.PieceCount && HasRoom) LayOutPiece(frame.Piece(_layoutPiece), sendsFiles);
             if (_layoutPiece < frame.PieceCount) return;
             _laidOut = frame.Next;
             _layoutPiece = 0;
@@ -118,7 +122,7 @@ internal sealed class OutgoingBatch
         frame.Watch?.OnSending();
     }
 
-    private void LayOutPiece(ReadOnlyMemory<byte> piece)
+    private void LayOutPiece(ReadOnlyMemory<byte> piece, bool sendsFiles)
     {
         ReadOnlyMemory<byte> rest = piece[_layoutOffset..];
         int taken;
@@ -133,7 +137,8 @@ internal sealed class OutgoingBatch
             taken = (int)Math.Min(rest.Length, SendBytesMax - _laidOutBytes);
             if (FileBytes.TryGet(rest, out FileBytes? file, out long position))
             {
-                rest = Read(file, position, ref taken);
+                if (sendsFiles && piece.Length >= SentFromFileBytesMin) taken = rest.Length;
+                else rest = Read(file, position, ref taken);
             }
 
             _pieces[_pieceCount++] = rest[..taken];

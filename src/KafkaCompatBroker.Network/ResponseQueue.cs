@@ -115,8 +115,7 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
     /// <summary>The waiting send of <see cref="ITransport.SendWaiting"/> ended.</summary>
     public void OnSent(int bytes, TransferStatus status)
     {
-        Account(bytes);
-        if (status == TransferStatus.Closed) owner.Close(CloseReason.PeerFailed, null);
+        Account(bytes, status);
         SendAll();
         owner.OnResponsesAdvanced();
     }
@@ -153,13 +152,14 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
             if ((_isClosed || _batch is null || _batch.IsSent) && !TryFillBatch()) return;
             TransferStatus status = transport.Send(_batch!.Pieces, out int bytes);
             if (status == TransferStatus.WouldBlock && !transport.SendWaiting(_batch.WaitingPiece, out bytes, out status)) return;
-            Account(bytes);
-            if (status == TransferStatus.Closed) CloseFailed(CloseReason.PeerFailed, null);
+            Account(bytes, status);
         }
     }
 
-    private void Account(int bytes)
+    private void Account(int bytes, TransferStatus status)
     {
+        if (status == TransferStatus.Closed) CloseFailed(CloseReason.PeerFailed, null);
+        if (status == TransferStatus.Unreadable) CloseFailed(CloseReason.AnswerUnreadable, null);
         if (bytes <= 0) return;
         _batch!.Advance(bytes);
         Interlocked.Add(ref _unsentBytes, -bytes);
@@ -195,7 +195,7 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
     {
         try
         {
-            _batch?.LayOut();
+            _batch?.LayOut(transport.SendsFiles);
             return _batch is { IsSent: false };
         }
         catch (IOException unreadable)
