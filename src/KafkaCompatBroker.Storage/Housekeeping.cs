@@ -14,6 +14,10 @@ internal sealed class Housekeeping(
 {
     private const long RestAfterTroubleMs = 10 * 60_000;
 
+    // Logs that do not change are looked at in rounds, which come more rarely the more logs there are: their files are deleted and closed,
+    // and their producers forgotten, that much later.
+    private const int LooksPerSecondMax = 2_000;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<PartitionLog, long> _resting = [];
     private readonly List<(long DueMs, LogDirectory Directory, string Path)> _deletions = [];
@@ -23,6 +27,8 @@ internal sealed class Housekeeping(
     private long _nextHighWatermarkMs = startedMs + options.HighWatermarkCheckpointMs;
     private long _nextRetentionMs = startedMs + options.InitialTaskDelayMs;
     private long _nextTickMs = startedMs + options.HousekeepingMs;
+    private long _roundMs = startedMs;
+    private bool _hasLooked = true;
 
     /// <summary>
     /// Removes a directory later; soon the cleaner's checkpoint says nothing of it any more, so that a topic of the same name starts dirty.
@@ -40,17 +46,19 @@ internal sealed class Housekeeping(
     {
         if (IsDue(ref _nextTickMs, options.HousekeepingMs, nowMs))
         {
-            ForEachLog("housekeeping", nowMs, log => log.Tick(nowMs, options.IdleMs));
+            ForEachLog(TakeDue(nowMs), "housekeeping", nowMs, log => log.Tick(nowMs, options.IdleMs));
             DeleteDirectories(nowMs);
         }
 
         if (IsDue(ref _nextRetentionMs, options.RetentionCheckMs, nowMs))
         {
-            ForEachLog("retention", nowMs, log => log.DeleteOldSegments(nowMs));
+            ForEachLog(All, "retention", nowMs, log => log.DeleteOldSegments(nowMs));
         }
 
-        if (IsDue(ref _nextHighWatermarkMs, options.HighWatermarkCheckpointMs, nowMs))
+        if ((_hasLooked || directories.Any(static directory => !directory.Environment.Changed.IsEmpty))
+            && IsDue(ref _nextHighWatermarkMs, options.HighWatermarkCheckpointMs, nowMs))
         {
+            _hasLooked = false;
             foreach (LogDirectory directory in directories)
             {
                 WriteHighWatermarks(directory);
@@ -131,10 +139,29 @@ internal sealed class Housekeeping(
         => directory.WriteCheckpoint(
             OffsetCheckpoint.HighWatermarkFile, Offsets(directory, static _ => true, static log => log.HighWatermark), durable: false);
 
-    // What is wrong with one log is no reason to neglect the others: it rests.
-    private void ForEachLog(string operation, long nowMs, Action<PartitionLog> work)
+    private IEnumerable<PartitionLog> All => logs.Select(static one => one.Value);
+
+    private IEnumerable<PartitionLog> TakeDue(long nowMs)
     {
-        foreach ((_, PartitionLog log) in logs)
+        List<PartitionLog> changed = [];
+        foreach (LogDirectory directory in directories)
+        {
+            while (directory.Environment.Changed.TryDequeue(out TopicPartition name))
+            {
+                if (logs.TryGetValue(name, out PartitionLog? log)) changed.Add(log);
+            }
+        }
+
+        bool isRound = nowMs - _roundMs >= directories.Sum(static directory => directory.LogCount) * 1000L / LooksPerSecondMax;
+        if (isRound) _roundMs = nowMs;
+        _hasLooked |= isRound || changed.Count > 0;
+        return isRound ? All : changed;
+    }
+
+    // What is wrong with one log is no reason to neglect the others: it rests.
+    private void ForEachLog(IEnumerable<PartitionLog> due, string operation, long nowMs, Action<PartitionLog> work)
+    {
+        foreach (PartitionLog log in due)
         {
             if (log.IsClosed || log.IsOffline || (_resting.Count > 0 && _resting.GetValueOrDefault(log) > nowMs))
             {

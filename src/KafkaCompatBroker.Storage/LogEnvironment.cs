@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
@@ -20,6 +21,9 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
 
     /// <summary>What the next process learns of this one if it is killed.</summary>
     internal RunRecord Run { get; } = new(store);
+
+    /// <summary>The logs that have changed since their last periodic work.</summary>
+    internal ConcurrentQueue<TopicPartition> Changed { get; } = new();
 
     /// <summary>What fenced the directory; null while it is healthy.</summary>
     public StorageException? Failure => Volatile.Read(ref _failure);

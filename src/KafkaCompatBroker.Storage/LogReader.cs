@@ -14,7 +14,7 @@ internal sealed class LogReader(SegmentList segments)
     /// most <paramref name="bytesMax"/> bytes; with <paramref name="atLeastOneBatch"/> the first one even if it is larger. With
     /// <paramref name="isToSend"/> the limit alone ends the bytes, a part of a batch may be the last of them, and many stay in the file.
     /// </summary>
-    public LogSlice Read(long offset, int bytesMax, long endOffset, bool atLeastOneBatch, bool isToSend)
+    public LogSlice Read(long offset, int bytesMax, long endOffset, bool atLeastOneBatch, bool isToSend, bool isHurried = false)
     {
         while (true)
         {
@@ -23,7 +23,19 @@ internal sealed class LogReader(SegmentList segments)
             bool isFound = false;
             for (int at = Math.Max(0, SegmentList.Floor(all, offset)); at < all.Length && all[at].BaseOffset < endOffset && !isFound; at++)
             {
-                isFound = TryRead(all[at], offset, bytesMax, endOffset, atLeastOneBatch, isToSend, out slice);
+                if (isHurried && !all[at].AreIndexesLoaded)
+                {
+                    return LogSlice.Cold;
+                }
+
+                SegmentEnd end = all[at].End;
+                using var walk = new BatchWalk(all[at], end.SizeBytes) { IsHurried = isHurried };
+                isFound = TryRead(walk, end, offset, bytesMax, endOffset, atLeastOneBatch, isToSend, out slice);
+                if (walk.IsCold)
+                {
+                    slice.Lease.Dispose();
+                    return LogSlice.Cold;
+                }
 
                 // A segment without the batch may be one that another took the place of and whose file is gone; the next would be too far.
                 if (slice.Length == 0 && segments.All != all)
@@ -65,10 +77,9 @@ internal sealed class LogReader(SegmentList segments)
 
     // False when the segment has no batch from the offset on, and the next one must be asked.
     private static bool TryRead(
-        Segment segment, long offset, int bytesMax, long endOffset, bool atLeastOneBatch, bool isToSend, out LogSlice slice)
+        BatchWalk walk, SegmentEnd end, long offset, int bytesMax, long endOffset, bool atLeastOneBatch, bool isToSend, out LogSlice slice)
     {
-        SegmentEnd end = segment.End;
-        using var walk = new BatchWalk(segment, end.SizeBytes);
+        Segment segment = walk.Segment;
         slice = LogSlice.Empty;
         if (!SegmentSearch.TryFindBatch(walk, offset))
         {
@@ -93,11 +104,12 @@ internal sealed class LogReader(SegmentList segments)
             stop = whole > start ? whole : atLeastOneBatch || firstSize == bytesMax ? Math.Min(stop, start + firstSize) : start;
         }
 
-        if (isToSend && stop - start >= SentFromFileMin && segment.TryHold(out SafeFileHandle file, out SegmentLease held))
+        if (isToSend && stop - start >= SentFromFileMin && walk.TryReach(start, stop - start)
+            && segment.TryHold(out SafeFileHandle file, out SegmentLease held))
         {
             slice = new LogSlice(ReadStatus.Ok, default, held, segment.BaseOffset, start) { File = file, Length = stop - start };
         }
-        else if (stop > start && walk.TryTake(start, stop - start, out ReadOnlyMemory<byte> bytes, out SegmentLease lease))
+        else if (stop > start && !walk.IsCold && walk.TryTake(start, stop - start, out ReadOnlyMemory<byte> bytes, out SegmentLease lease))
         {
             slice = new LogSlice(ReadStatus.Ok, bytes, lease, segment.BaseOffset, start);
         }

@@ -16,6 +16,9 @@ public enum ReadStatus
 
     /// <summary>The file cannot be read now, for example for want of descriptors or for a bad sector (KAFKA_STORAGE_ERROR).</summary>
     Failed,
+
+    /// <summary>The bytes or their index are on the device only, and the reader may not wait for it.</summary>
+    Cold,
 }
 
 /// <summary>
@@ -35,6 +38,8 @@ public readonly record struct LogSlice(
     internal static LogSlice Empty { get; } = new(ReadStatus.Ok, default, SegmentLease.None, -1, -1);
 
     internal static LogSlice Corrupt { get; } = new(ReadStatus.Corrupt, default, SegmentLease.None, -1, -1);
+
+    internal static LogSlice Cold { get; } = new(ReadStatus.Cold, default, SegmentLease.None, -1, -1);
 
     internal static LogSlice Failed { get; } = new(ReadStatus.Failed, default, SegmentLease.None, -1, -1);
 

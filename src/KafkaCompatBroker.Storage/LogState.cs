@@ -18,6 +18,7 @@ internal sealed class LogState
     private long _firstUnstableOffset;
     private long _cleanedUpTo;
     private long _notedSegment = -1;
+    private bool _isChanged;
 
     public LogState(LogEnvironment environment, TopicPartition topicPartition, string directory, LogConfig config, LoadedLog loaded)
     {
@@ -105,13 +106,13 @@ internal sealed class LogState
     public long LogEndOffset
     {
         get => Volatile.Read(ref _logEndOffset);
-        set => Volatile.Write(ref _logEndOffset, value);
+        set => Change(ref _logEndOffset, value);
     }
 
     public long HighWatermark
     {
         get => Volatile.Read(ref _highWatermark);
-        set => Volatile.Write(ref _highWatermark, Math.Clamp(value, LogStartOffset, LogEndOffset));
+        set => Change(ref _highWatermark, Math.Clamp(value, LogStartOffset, LogEndOffset));
     }
 
     /// <summary>First offset of an undecided or unreplicated transaction; -1 without any.</summary>
@@ -142,9 +143,26 @@ internal sealed class LogState
         _notedSegment = last;
     }
 
+    /// <summary>Asks for the next periodic work, however many logs there are.</summary>
+    public void NoteChange()
+    {
+        if (!Interlocked.Exchange(ref _isChanged, true)) Environment.Changed.Enqueue(TopicPartition);
+    }
+
+    /// <summary>The periodic work begins.</summary>
+    public void ForgetChange() => Interlocked.Exchange(ref _isChanged, false);
+
     /// <summary>Publishes what producer state says after a change.</summary>
     public void PublishUnstable() => Volatile.Write(ref _firstUnstableOffset, Producers.States.FirstUnstableOffset);
 
     /// <summary>Notes the epoch of what is appended at an offset, or of a leadership that begins there.</summary>
     public void NoteEpoch(int epoch, long startOffset) => Epochs.Changed(Epochs.History.Assign(epoch, startOffset));
+
+    private void Change(ref long offset, long value)
+    {
+        if (offset == value) return;
+
+        Volatile.Write(ref offset, value);
+        NoteChange();
+    }
 }

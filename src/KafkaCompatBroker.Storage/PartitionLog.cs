@@ -131,8 +131,10 @@ public sealed class PartitionLog : IDisposable
     /// <summary>
     /// Whole batches from the one that contains <paramref name="offset"/> on that end before <paramref name="endOffsetExclusive"/>. Those
     /// <paramref name="isToSend"/> to Kafka's clients may end with a part of a batch, and stay in <see cref="LogSlice.File"/> when many.
+    /// Who <paramref name="isHurried"/> gets <see cref="ReadStatus.Cold"/> instead of waiting for the device.
     /// </summary>
-    public LogSlice Read(long offset, int bytesMax, long endOffsetExclusive, bool atLeastOneBatch, bool isToSend = false)
+    public LogSlice Read(
+        long offset, int bytesMax, long endOffsetExclusive, bool atLeastOneBatch, bool isToSend = false, bool isHurried = false)
     {
         long end = LogEndOffset;
         if (offset < LogStartOffset || offset > end)
@@ -148,7 +150,7 @@ public sealed class PartitionLog : IDisposable
         LogSlice slice;
         try
         {
-            slice = _reader.Read(offset, bytesMax, Math.Min(endOffsetExclusive, end), atLeastOneBatch, isToSend);
+            slice = _reader.Read(offset, bytesMax, Math.Min(endOffsetExclusive, end), atLeastOneBatch, isToSend, isHurried);
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {
@@ -268,7 +270,10 @@ public sealed class PartitionLog : IDisposable
             return;
         }
 
+        _log.ForgetChange();
         _log.Flusher.FlushIfDue(_log.Lock, LogEndOffset, Config.FlushMs, nowMs);
+        if (Config.FlushMs != long.MaxValue && RecoveryPoint < LogEndOffset) _log.NoteChange();
+
         if (_trimmer.Deletions.AnyDue(nowMs))
         {
             _log.Flusher.Exclusive(() => _trimmer.Deletions.Run(nowMs));

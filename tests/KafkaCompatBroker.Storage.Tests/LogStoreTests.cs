@@ -213,6 +213,27 @@ public class LogStoreTests
     }
 
     [Fact]
+    public void Between_the_rounds_over_many_logs_one_that_changed_is_flushed_and_checkpointed()
+    {
+        using var home = new TestDirectory();
+        var options = new LogStoreOptions { Directories = [home.Path], HousekeepingMs = 1, HighWatermarkCheckpointMs = 1 };
+        using var store = LogStore.Open(options, TimeProvider.System, NullLogger.Instance);
+        LogConfig config = TestLog.Config() with { FlushMs = 5 };
+        PartitionLog[] logs = [.. Enumerable.Range(0, 40).Select(index => store.GetOrCreate(new("t", index), TestLog.TopicId, config))];
+        long roundMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() + 1_000;
+        store.Tick(roundMs);
+
+        logs[7].Append(Batches.Of("a"), new AppendContext(0, Policies.AppendOrigin.Client, roundMs));
+        logs[7].UpdateHighWatermark(1);
+        store.Tick(roundMs + 1);
+        Assert.Equal(0, logs[7].RecoveryPoint);
+        store.Tick(roundMs + 5);
+
+        Assert.Equal(1, logs[7].RecoveryPoint);
+        Assert.Contains("t 7 1", File.ReadAllLines(Path.Combine(home.Path, OffsetCheckpoint.HighWatermarkFile)));
+    }
+
+    [Fact]
     public void Meta_properties_round_trip_and_nonsense_is_named()
     {
         using var home = new TestDirectory();

@@ -1,5 +1,7 @@
 using System.Buffers;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Files;
+using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Segments;
 
@@ -12,6 +14,9 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     // The way from an index entry to the batch that is looked for, most often.
     private const int WindowBytes = 16 * 1024;
 
+    // The usual distance of index entries, and a header.
+    private const int SearchWindowBytes = 4096 + BatchHeader.BytesMax;
+
     private byte[] _buffer = [];
     private int _from;
     private int _filled;
@@ -19,6 +24,12 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     public Segment Segment => segment;
 
     public int EndPosition => endPosition;
+
+    /// <summary>For a search on a thread that serves others too: it reads little, and only what is in memory.</summary>
+    public bool IsHurried { get; init; }
+
+    /// <summary>A hurried walk has come to bytes that are on the device only; what it found says nothing.</summary>
+    public bool IsCold { get; private set; }
 
     /// <summary>Position of <see cref="Current"/> in the segment.</summary>
     public int Position { get; private set; }
@@ -68,6 +79,21 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         return isWhole;
     }
 
+    /// <summary>Sees to it that bytes are in the page cache; false when they are not and the walk is hurried.</summary>
+    public bool TryReach(int position, int length)
+    {
+        if (segment.TryHold(out SafeFileHandle file, out SegmentLease held))
+        {
+            using (held)
+            {
+                if (IsHurried) IsCold |= !PageCache.Has(file, position, length);
+                else PageCache.Load(file, position, length);
+            }
+        }
+
+        return !IsCold;
+    }
+
     public void Dispose()
     {
         Return();
@@ -79,7 +105,13 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     {
         if (position < _from || position + length > _from + _filled)
         {
-            int wanted = Math.Max(length, Math.Min(WindowBytes, endPosition - position));
+            int left = endPosition - position;
+            int wanted = Math.Max(length, left <= WindowBytes ? left : IsHurried ? SearchWindowBytes : WindowBytes);
+            if (IsHurried && !TryReach(position, wanted))
+            {
+                return [];
+            }
+
             if (length > _buffer.Length)
             {
                 Return();

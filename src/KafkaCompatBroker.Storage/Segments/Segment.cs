@@ -73,6 +73,8 @@ internal sealed class Segment : IDisposable
     /// <summary>Whether it was closed for good: what is read of it then is nothing.</summary>
     public bool IsGone => _disposed;
 
+    public bool AreIndexesLoaded => Volatile.Read(ref _indexes) is not null;
+
     public SegmentIndexes Indexes => Volatile.Read(ref _indexes) ?? LoadIndexes();
 
     /// <inheritdoc cref="SegmentTimes.Largest"/>

@@ -111,5 +111,5 @@ internal static class SegmentSearch
 
     // Entries that came from a file are confirmed by the batch they lead to; one that is wrong costs a rebuild, never a wrong answer.
     private static bool IsConfirmed(BatchWalk walk, in IndexEntry entry)
-        => !walk.Segment.IndexesWritten || SegmentIndexes.Confirms(walk, entry);
+        => !walk.Segment.IndexesWritten || SegmentIndexes.Confirms(walk, entry) || walk.IsCold;
 }
