@@ -20,7 +20,7 @@ public sealed class DataHandlers(
     /// <summary>Registers what clients of brokers may ask.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
         .Add(new ProduceHandler(host, timers, verifier))
-        .Add(new FetchHandler(host, sessions, WaitingFetches, cluster.BrokerValues().Int("fetch.max.bytes")))
+        .Add(new FetchHandler(host, sessions, WaitingFetches, cluster.BrokerValues().Int("fetch.max.bytes")) { ColdReads = new() })
         .Add(new ListOffsetsHandler(host))
         .Add(new OffsetForLeaderEpochHandler(host))
         .Add(new DeleteRecordsHandler(host, timers))

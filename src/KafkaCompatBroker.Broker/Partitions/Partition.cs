@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -233,6 +234,7 @@ public sealed class Partition
     /// <returns>OFFSET_OUT_OF_RANGE for an offset that is negative or above the high watermark.</returns>
     public ErrorCode DeleteRecordsBefore(long offset, out long requiredOffset, out long lowWatermark)
     {
+        ReadyWaits ready;
         lock (_lock)
         {
             lowWatermark = requiredOffset = -1;
@@ -250,8 +252,11 @@ public sealed class Partition
             PublishOffsets();
             requiredOffset = target;
             lowWatermark = _leader.LowWatermark(_site.IsAlive);
-            return ErrorCode.None;
+            ready = _leader.TakeReady();
         }
+
+        ready.Complete();
+        return ErrorCode.None;
     }
 
     /// <summary>Parks one partition of a fetch. False when bytes came since it looked: it should read again.</summary>
@@ -259,6 +264,17 @@ public sealed class Partition
     {
         lock (_lock)
             return _leader.TryPark(wait, seenBytes, missingBytes);
+    }
+
+    /// <summary>Parks a follower from fetch to fetch. False unless it is in sync, has everything, and the reading is still true.</summary>
+    internal bool TryRest(FetchWait wait, in FetchRead read, int replicaId)
+    {
+        lock (_lock)
+        {
+            return _abandoned == ErrorCode.None && _leader.LeaderEpoch == read.Asked.CurrentLeaderEpoch
+                && _leader.Assignment.Isr.Contains(replicaId) && _leader.LogEndOffset == read.Asked.FetchOffset
+                && _leader.LogStartOffset == read.LogStartOffset && _leader.TryPark(wait, read.ReadableBytes, missingBytes: 1);
+        }
     }
 
     /// <summary>Parks a produce until it is committed. False when its outcome is known.</summary>

@@ -233,6 +233,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     {
         bool isWhole = true;
         HostedTopic? hosted = _byId.GetValueOrDefault(topic.Id);
+        TopicImage? before = _image.Topic(topic.Id);
         TopicSettings? settings = null;
         TopicCounts counts = hosted?.Counts ?? new();
         Partition?[] partitions = new Partition?[topic.Partitions.Length];
@@ -241,6 +242,12 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         {
             PartitionImage partition = topic.Partitions[index];
             Partition? replica = hosted?.Find(index);
+            if (replica is not null && ReferenceEquals(before?.Partition(index), partition))
+            {
+                partitions[index] = replica;
+                continue;
+            }
+
             if (!partition.Replicas.Contains(_brokerId))
             {
                 if (replica is not null)

@@ -105,8 +105,10 @@ internal static class PartitionReader
             return;
 
         LogSlice slice = partition.Log.Read(
-            read.Asked.FetchOffset, Math.Max(bytesMax, 0), view.EndOffset, needsBatch, isToSend: !parameters.LooksInside);
-        if (slice.Status != ReadStatus.Ok)
+            read.Asked.FetchOffset, Math.Max(bytesMax, 0), view.EndOffset, needsBatch, isToSend: !parameters.LooksInside,
+            parameters.IsHurried);
+        read.IsCold = slice.Status == ReadStatus.Cold;
+        if (slice.Status is not (ReadStatus.Ok or ReadStatus.Cold))
         {
             Refuse(ref read, view, ErrorOf(slice.Status));
             return;

@@ -20,11 +20,14 @@ internal sealed class Chain<TLink>
 
     public TLink? Last { get; private set; }
 
+    public int Count { get; private set; }
+
     /// <summary>Puts a link behind another, or before all when that is null.</summary>
     public void Insert(TLink link, TLink? previous)
     {
         TLink? next = previous is null ? First : previous.Next;
         (link.Previous, link.Next, link.IsChained) = (previous, next, true);
+        Count++;
         if (previous is null)
             First = link;
         else
@@ -50,6 +53,7 @@ internal sealed class Chain<TLink>
         else
             link.Next.Previous = link.Previous;
         (link.Previous, link.Next, link.IsChained) = (null, null, false);
+        Count--;
         return true;
     }
 }

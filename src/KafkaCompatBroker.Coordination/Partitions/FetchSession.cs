@@ -58,6 +58,9 @@ public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<Fetche
     /// <summary>The high watermark that the session's fetcher was told last; <see cref="long.MaxValue"/> when that is not known.</summary>
     public long KnownHighWatermark => _answeredHighWatermark >= 0 ? _answeredHighWatermark : long.MaxValue;
 
+    /// <summary>The same of the log start offset.</summary>
+    public long KnownLogStartOffset => _answeredLogStartOffset >= 0 ? _answeredLogStartOffset : long.MaxValue;
+
     /// <summary>Remembers what the fetcher is told now.</summary>
     /// <param name="answer">The outcome of reading it.</param>
     public void Answered(in FetchedPartitionAnswer answer)
@@ -147,6 +150,7 @@ public sealed class FetchSession
         if (_byKey.TryGetValue(asked.Key, out FetchedPartition? known))
         {
             known.Ask(asked);
+            Rouse(known);
             return;
         }
 
@@ -162,10 +166,21 @@ public sealed class FetchSession
             _inOrder.Remove(partition);
     }
 
-    /// <summary>Copies the partitions in reading order.</summary>
+    /// <summary>Leaves a partition out of the reading until it is roused, or named by a request.</summary>
+    /// <param name="partition">A partition of this session.</param>
+    public void Rest(FetchedPartition partition) => _inOrder.Remove(partition);
+
+    /// <summary>Has a partition read again.</summary>
+    /// <param name="partition">The partition; one that was forgotten meanwhile stays so.</param>
+    public void Rouse(FetchedPartition partition)
+    {
+        if (!partition.IsChained && _byKey.GetValueOrDefault(partition.Key) == partition) _inOrder.Insert(partition, _inOrder.Last);
+    }
+
+    /// <summary>Copies the partitions that do not rest, in reading order.</summary>
     public FetchedPartition[] Partitions()
     {
-        FetchedPartition[] partitions = new FetchedPartition[_byKey.Count];
+        FetchedPartition[] partitions = new FetchedPartition[_inOrder.Count];
         int index = 0;
         for (FetchedPartition? partition = _inOrder.First; partition is not null; partition = partition.Next)
             partitions[index++] = partition;

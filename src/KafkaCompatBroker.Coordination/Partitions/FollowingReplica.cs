@@ -32,5 +32,5 @@ public abstract class FollowingReplica(TopicIdPartition id, string topic, int le
     internal long RetryAtMs { get; set; } = long.MinValue;
 
     /// <summary>How long it rested last for a leader that did not know of its epoch, in milliseconds.</summary>
-    internal long EarlyRestMs { get; set; }
+    public long EarlyRestMs { get; internal set; }
 }

@@ -88,6 +88,7 @@ public sealed class LocalReplica(int localId)
             return false;
 
         bool isNewEpoch = assignment.LeaderEpoch != _assignment.LeaderEpoch;
+        if (!isNewEpoch && assignment.PartitionEpoch != _assignment.PartitionEpoch) _readable.FollowersConcerned();
         _assignment = assignment;
         IsLeader = assignment.Leader == localId;
         if (isNewEpoch)
@@ -166,6 +167,7 @@ public sealed class LocalReplica(int localId)
     /// <param name="logStartOffset">First offset that exists.</param>
     public void MoveLogStart(long logStartOffset)
     {
+        if (logStartOffset > LogStartOffset) _readable.FollowersConcerned();
         LogStartOffset = Math.Max(LogStartOffset, logStartOffset);
         HighWatermark = Math.Max(HighWatermark, LogStartOffset);
         MoveLastStableOffset(Math.Max(LastStableOffset, LogStartOffset));
@@ -237,8 +239,7 @@ public sealed class LocalReplica(int localId)
     /// <returns>The in-sync replicas without them, or null when nobody lags or a proposal is under way.</returns>
     public IsrProposal? ProposeShrinking(long nowMs)
     {
-        if (!IsLeader)
-            return null;
+        if (!IsLeader || _inSync.IsAlone) return null;
 
         IsrProposal? proposal = _inSync.Shrink(LogEndOffset, nowMs, LagTimeMaxMs);
         AdvanceHighWatermark();

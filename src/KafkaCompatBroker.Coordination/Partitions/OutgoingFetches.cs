@@ -13,9 +13,15 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 {
     private const long EarlyRestMsMin = 5;
 
+    // Of more replicas, those of which the leader said nothing are looked at only now and then: retention may have moved their start.
+    private const int FewReplicas = 16;
+    private const long RoundMs = 10_000;
+
     private readonly Dictionary<TopicIdPartition, FollowingReplica> _replicas = [];
     private readonly HashSet<TopicIdPartition> _forgotten = [];
     private readonly FollowerSession _session = new();
+    private HashSet<FollowingReplica> _unsettled = [];
+    private long _roundMs;
     private bool _wasRefused;
 
     /// <summary>Number of replicas, those that rest included.</summary>
@@ -32,14 +38,17 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     {
         Unfollow(replica.Id);
         _replicas[replica.Id] = replica;
+        _unsettled.Add(replica);
     }
 
     /// <summary>Takes a replica out.</summary>
     /// <param name="id">The partition.</param>
     public void Unfollow(TopicIdPartition id)
     {
-        if (_replicas.Remove(id, out FollowingReplica? replica))
-            LeaveOut(replica);
+        if (!_replicas.Remove(id, out FollowingReplica? replica)) return;
+
+        _unsettled.Remove(replica);
+        LeaveOut(replica);
     }
 
     /// <summary>Lets a replica rest after an error that only time can heal.</summary>
@@ -61,25 +70,17 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             ForgetSession();
 
         Dictionary<Uuid, List<FollowingReplica>> asked = [];
-        int active = 0;
         NextRetryMs = long.MaxValue;
-        foreach (FollowingReplica replica in _replicas.Values)
+        foreach (FollowingReplica replica in TakeUnsettled(nowMs))
         {
-            if (replica.RetryAtMs > nowMs)
+            if (replica.RetryAtMs > nowMs || replica.IsHeldBack)
             {
-                NextRetryMs = Math.Min(NextRetryMs, replica.RetryAtMs);
+                NextRetryMs = Math.Min(NextRetryMs, replica.RetryAtMs > nowMs ? replica.RetryAtMs : nowMs + limits.BackoffMs);
+                _unsettled.Add(replica);
                 LeaveOut(replica);
                 continue;
             }
 
-            if (replica.IsHeldBack)
-            {
-                NextRetryMs = Math.Min(NextRetryMs, nowMs + limits.BackoffMs);
-                LeaveOut(replica);
-                continue;
-            }
-
-            active++;
             FollowerPosition position = replica.Position;
             if (replica.Asked == position)
                 continue;
@@ -91,7 +92,9 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             topic.Add(replica);
         }
 
-        return active == 0 ? null : Request(asked, brokerEpoch, (int)(Math.Min(nowMs + limits.WaitMsMax, NextRetryMs) - nowMs));
+        return _unsettled.Count == _replicas.Count
+            ? null
+            : Request(asked, brokerEpoch, (int)(Math.Min(nowMs + limits.WaitMsMax, NextRetryMs) - nowMs));
     }
 
     /// <summary>
@@ -120,6 +123,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                     && replica.Asked is not null)
                 {
                     steps.Add(Step(replica, partition, nowMs));
+                    _unsettled.Add(replica);
                 }
             }
         }
@@ -129,6 +133,16 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
     /// <summary>No answer came to the last request.</summary>
     public void Lost() => _session.Lost();
+
+    private IEnumerable<FollowingReplica> TakeUnsettled(long nowMs)
+    {
+        HashSet<FollowingReplica> unsettled = _unsettled;
+        _unsettled = [];
+        if (!_session.IsFull && _replicas.Count > FewReplicas && Math.Abs(nowMs - _roundMs) < RoundMs) return unsettled;
+
+        _roundMs = nowMs;
+        return _replicas.Values;
+    }
 
     private FollowerStep Step(FollowingReplica replica, FetchResponse.PartitionData partition, long nowMs)
     {
@@ -146,6 +160,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                 replica.RetryAtMs = nowMs + replica.EarlyRestMs;
                 return new(FollowerStepKind.Rest, replica, partition);
             default:
+                replica.EarlyRestMs = 0;
                 Rest(replica, nowMs);
                 return new(FollowerStepKind.Rest, replica, partition);
         }

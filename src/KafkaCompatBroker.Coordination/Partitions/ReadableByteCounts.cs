@@ -59,6 +59,9 @@ internal struct ReadableByteCounts
         _highWatermarkAtStable = _highWatermark;
     }
 
+    /// <summary>Something else than records has changed that concerns followers: they look again.</summary>
+    public void FollowersConcerned() => _logEnd++;
+
     /// <summary>After a truncation nothing is known of what was counted, so every reader looks again.</summary>
     public void Truncated()
     {

@@ -49,7 +49,7 @@ public sealed class BrokerWatchTests
     private static async Task<int[]> BrokersWithoutAsync(TestBroker node, int gone)
     {
         using TestClient client = await node.ConnectAsync();
-        MetadataResponse answer = await Eventually.UntilAsync(
+        MetadataResponse answer = await UntilAsync(
             () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 12),
             seen => seen.Brokers.All(broker => broker.NodeId != gone));
         return [.. answer.Brokers.Select(static broker => broker.NodeId)];

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -42,6 +43,21 @@ public sealed class FetchTests : OneBrokerTests
         Assert.Equal(["a"], Values(Only(await FetchAsync(request, version))));
         request.Topics[0].TopicId = new(7, 7);
         Assert.Equal(ErrorCode.UnknownTopicId, Only(await FetchAsync(request, version)).ErrorCode);
+    }
+
+    [Theory]
+    [InlineData(100)]
+    [InlineData(600_000)]
+    public async Task Records_that_are_on_the_disk_only_come_with_the_first_answer(int size)
+    {
+        string value = string.Concat(Enumerable.Range(0, size))[..size];
+        await Broker.CreateTopicAsync("t", 1, ("flush.messages", "1"));
+        await ProduceAsync("t", 0, Batches.Of(value));
+        string segment = Directory.GetFiles(Path.Combine(Broker.Directory, "data", "t-0"), "*.log").Single();
+        using Process eviction = Process.Start("dd", [$"if={segment}", "iflag=nocache", "count=0", "status=none"]);
+        await eviction.WaitForExitAsync();
+
+        Assert.Equal([value], Values(Only(await FetchAsync(Request("t", (0, 0)), maxWaitMs: 0))));
     }
 
     [Fact]

@@ -24,7 +24,10 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     private const sbyte ReadCommitted = 1;
     private const int SizePrefixBytes = 4;
 
-    private readonly ConcurrentDictionary<long, FetchOperation> _waitingFollowers = new();
+    private readonly ConcurrentDictionary<long, FollowerConnection> _followers = new();
+
+    /// <summary>Who waits for the disk; null where the thread of a request may.</summary>
+    internal ColdReads? ColdReads { get; init; }
 
     public bool MayOverlap => true;
 
@@ -35,23 +38,36 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
         FetchParameters parameters = Parameters(context, request);
         bool usesTopicIds = context.ApiVersion >= TopicIdVersion;
+        FollowerConnection? follower = parameters.IsFollower ? FollowerAt(context) : null;
+        follower?.Asks(context.NowMs);
         FetchPlan plan = sessions.Plan(request, usesTopicIds, parameters.IsFollower, context.NowMs);
         if (plan.Error != ErrorCode.None)
             return new(new FetchResponse { ErrorCode = plan.Error });
 
         context.IsOfFollower = parameters.IsFollower;
-        if (parameters.IsFollower)
-        {
-            context.Quota?.ExemptTime();
-
-            // A follower that asks again has more to follow than what it waits for.
-            if (_waitingFollowers.TryRemove(context.ConnectionId, out FetchOperation? earlier)) earlier.OnDue();
-        }
+        if (parameters.IsFollower) context.Quota?.ExemptTime();
         FetchOperation operation = new(delayed, parameters, Locate(context, plan.Partitions, usesTopicIds, parameters.IsFollower));
         operation.Read();
-        return operation.IsSatisfied || request.MaxWaitMs <= 0
+        if (plan.IsIncremental && parameters.BytesMin <= 1) follower?.LetRest(plan.Session!, operation, parameters);
+
+        int waitMsMax = plan is { Session: null, Partitions.Length: 0 } ? 0 : request.MaxWaitMs;
+        return !operation.IsCold && (operation.IsSatisfied || waitMsMax <= 0)
             ? new(Answer(context, parameters, plan, operation))
-            : WaitAsync(context, parameters, plan, operation, request.MaxWaitMs, token);
+            : WaitAsync(context, parameters, plan, operation, follower, waitMsMax, token);
+    }
+
+    private FollowerConnection FollowerAt(RequestContext context) =>
+        _followers.GetValueOrDefault(context.ConnectionId) ?? Meet(context.ConnectionId, context.Session.Closed);
+
+    private FollowerConnection Meet(long connectionId, CancellationToken closed)
+    {
+        FollowerConnection follower = _followers[connectionId] = new(host.LagTimeMaxMs);
+        closed.Register(() =>
+        {
+            _followers.TryRemove(connectionId, out _);
+            follower.Close();
+        });
+        return follower;
     }
 
     /// <summary>Whether sizes are sizes and the isolation level is one that is known.</summary>
@@ -73,12 +89,21 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     }
 
     private async ValueTask<FetchResponse> WaitAsync(
-        RequestContext context, FetchParameters parameters, FetchPlan plan, FetchOperation operation, int waitMsMax,
-        CancellationToken token)
+        RequestContext context, FetchParameters parameters, FetchPlan plan, FetchOperation operation, FollowerConnection? follower,
+        int waitMsMax, CancellationToken token)
     {
-        if (parameters.IsFollower) _waitingFollowers[context.ConnectionId] = operation;
-        await operation.WaitAsync(waitMsMax, token);
-        if (parameters.IsFollower) _waitingFollowers.TryRemove(new(context.ConnectionId, operation));
+        follower?.Waits(operation);
+        if (operation.IsCold) await ColdReads!.RunAsync(operation.ReadFromDisk);
+        if (!operation.IsSatisfied && waitMsMax > 0) await operation.WaitAsync(waitMsMax, token);
+
+        // What came to a partition that rested goes with this answer, unless that has records already.
+        if (operation.SizeBytes == 0 && follower?.AwakeIfRoused(plan.Session) is { } awake)
+        {
+            operation.Reads = Locate(context, awake, plan.Session!.UsesTopicIds, isFollower: true);
+            operation.Read();
+        }
+
+        if (operation.IsCold) await ColdReads!.RunAsync(operation.ReadFromDisk);
         return Answer(context, parameters, plan, operation);
     }
 
@@ -96,6 +121,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         return new(replicaId, limit, mustLead, Math.Min(request.MinBytes, most), most, context.NowMs)
         {
             ReplicaEpoch = replicaEpoch,
+            IsHurried = ColdReads is not null,
             Throttle = replicaId >= 0 ? host.Throttles.Leaders : null,
             Nearby = replicaId < 0 && host.PrefersNearbyReplicas && !string.IsNullOrEmpty(request.RackId)
                 ? Nearby(request.RackId, context.ListenerName) : null,

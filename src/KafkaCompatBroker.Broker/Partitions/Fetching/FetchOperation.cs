@@ -18,7 +18,7 @@ public sealed class FetchOperation : TimerEntry, IValueTaskSource
 
     private readonly WaitingFetches _delayed;
     private readonly FetchParameters _parameters;
-    private readonly FetchRead[] _reads;
+    private FetchRead[] _reads;
     private WaitingFetchPart?[] _parts = [];
     private ManualResetValueTaskSourceCore<bool> _source;
     private CancellationTokenRegistration _cancellation;
@@ -34,33 +34,44 @@ public sealed class FetchOperation : TimerEntry, IValueTaskSource
         _reads = reads;
     }
 
-    public FetchRead[] Reads => _reads;
+    /// <summary>The partitions; others may take their place while it does not wait.</summary>
+    public FetchRead[] Reads { get => _reads; internal set => _reads = value; }
+
+    /// <summary>Whether the last reading left out records that are on the disk only: <see cref="ReadFromDisk"/> has to follow.</summary>
+    public bool IsCold { get; private set; }
 
     /// <summary>Bytes of records found by the last reading.</summary>
     public long SizeBytes { get; private set; }
 
     /// <summary>Whether the last reading can be answered without waiting.</summary>
-    public bool IsSatisfied => _mustAnswer || SizeBytes >= _parameters.BytesMin || _reads.Length == 0;
+    public bool IsSatisfied => _mustAnswer || SizeBytes >= _parameters.BytesMin;
 
     /// <summary>Reads every partition within the limits; the bytes of an earlier reading are let go.</summary>
-    public void Read()
+    public void Read() => Read(_parameters);
+
+    /// <summary>The same, on a thread that may wait.</summary>
+    public void ReadFromDisk() => Read(_parameters with { IsHurried = false });
+
+    private void Read(in FetchParameters parameters)
     {
         int bytesLeft = _parameters.BytesMax;
         bool needsBatch = true;
         SizeBytes = 0;
-        _mustAnswer = false;
+        _mustAnswer = IsCold = false;
         for (int i = 0; i < _reads.Length; i++)
         {
             ref FetchRead read = ref _reads[i];
             read.Clear();
-            PartitionReader.Read(ref read, _parameters, Math.Min(read.Asked.BytesMax, bytesLeft), needsBatch, notesProgress: !_hasRead);
+            PartitionReader.Read(ref read, parameters, Math.Min(read.Asked.BytesMax, bytesLeft), needsBatch, notesProgress: !_hasRead);
+            IsCold |= read.IsCold;
             int size = read.Records.Length;
             if (size > 0)
                 needsBatch = false;
             bytesLeft = Math.Max(0, bytesLeft - size);
             SizeBytes += size;
             _mustAnswer |= read.Answer.HasError || read.Answer.IsDiverging || read.Answer.NamesAnotherReplica
-                || KnownHighWatermark(read) < read.HighWatermark;
+                || KnownHighWatermark(read) < read.HighWatermark
+                || (parameters.IsFollower && read.Asked.KnownLogStartOffset < read.LogStartOffset);
         }
 
         // When it is woken the follower may have gone on, or been started again: only the request itself tells where it is.
@@ -144,7 +155,7 @@ public sealed class FetchOperation : TimerEntry, IValueTaskSource
         {
             Volatile.Write(ref _state, Evaluating);
             Read();
-            if (IsSatisfied || _isDue)
+            if (IsSatisfied || IsCold || _isDue)
             {
                 Finish();
                 return;

@@ -26,6 +26,9 @@ public readonly record struct FetchParameters(int ReplicaId, ReadLimit Limit, bo
     /// <summary>Whether the broker looks at the batches before it sends them; they are all whole then, and in memory.</summary>
     public bool LooksInside { get; init; }
 
+    /// <summary>Whether the thread that reads serves other connections too, and must not wait for a disk.</summary>
+    public bool IsHurried { get; init; }
+
     /// <summary>What the metadata says about a follower.</summary>
     public FollowerStanding Follower { get; init; }
 }

@@ -29,6 +29,9 @@ public struct FetchRead
 
     public IDisposable? Lease;
 
+    /// <summary>There are records, but on the disk only.</summary>
+    public bool IsCold;
+
     /// <summary>Aborted transactions in <see cref="Records"/>, by first offset; null unless the fetcher reads committed data.</summary>
     public FetchResponse.AbortedTransaction[]? AbortedTransactions;
 
@@ -59,6 +62,7 @@ public struct FetchRead
         Lease?.Dispose();
         Lease = null;
         Records = default;
+        IsCold = false;
         AbortedTransactions = null;
         Error = ErrorCode.None;
         HighWatermark = -1;

@@ -137,7 +137,7 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
 
         lock (_lock)
         {
-            if (plan.Partitions.Length > 0)
+            if (session.Count > 0)
             {
                 _cache.Touch(session, nowMs);
                 return plan;

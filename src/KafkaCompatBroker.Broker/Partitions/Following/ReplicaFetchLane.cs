@@ -188,6 +188,9 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
         // An older epoch: whatever follows now is asked for already.
         if (error is ErrorCode.None || (step.Kind != FollowerStepKind.Rest && error == ErrorCode.FencedLeaderEpoch))
             return;
+        // A leader that is a moment behind is not worth a line.
+        if (step.Kind == FollowerStepKind.Rest && copy.EarlyRestMs > 0 && copy.EarlyRestMs < site.Limits.BackoffMs) return;
+
         if (step.Kind == FollowerStepKind.Append)
             BrokerLog.CopyFailed(site.Logger, copy.Partition.Name, leaderId, copy.Position.LogEndOffset, error, reason);
         else

@@ -1,0 +1,50 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Cluster;
+
+/// <summary>
+/// Partitions that rest in the session of a follower. Fetches wait, and rounds are apart, for longer than any request here does, so nothing
+/// goes on unless the partition is roused.
+/// </summary>
+public sealed class LargeSessionTests
+{
+    private const int Partitions = 40;
+    private const int TimeoutMs = 20_000;
+
+    [Fact]
+    public async Task Records_and_deletions_reach_the_follower_at_once()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            2, new() { ["replica.lag.time.max.ms"] = "3600000", ["replica.fetch.wait.max.ms"] = "25000", ["min.insync.replicas"] = "2" });
+        using TestClient client = await cluster.Brokers[0].ConnectAsync();
+        CreateTopicsRequest.CreatableReplicaAssignment[] placed = [.. Enumerable.Range(0, Partitions)
+            .Select(static index => new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = [1, 2] })];
+        await cluster.Brokers[0].Server.CreateTopicsAsync(
+            new() { Topics = [new() { Name = "t", NumPartitions = -1, ReplicationFactor = -1, Assignments = placed }] }, default);
+
+        await ProduceToEachAsync(client);
+        await ProduceToEachAsync(client);
+        DeleteRecordsResponse deleted = await client.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
+            new() { TimeoutMs = TimeoutMs, Topics = [new() { Name = "t", Partitions = [new() { Offset = 1 }] }] }, 2);
+
+        Assert.Equal((ErrorCode.None, 1), (deleted.Topics[0].Partitions[0].ErrorCode, deleted.Topics[0].Partitions[0].LowWatermark));
+    }
+
+    private static async Task ProduceToEachAsync(TestClient client)
+    {
+        for (int index = 0; index < Partitions; index++)
+        {
+            ProduceRequest request = new()
+            {
+                Acks = -1,
+                TimeoutMs = TimeoutMs,
+                TopicData = [new() { Name = "t", PartitionData = [new() { Index = index, Records = Batches.Of("a") }] }],
+            };
+            Assert.Equal(ErrorCode.None, await UntilAsync(
+                async () => (await client.CallAsync<ProduceRequest, ProduceResponse>(request, 9))
+                    .Responses[0].PartitionResponses[0].ErrorCode,
+                static error => error is ErrorCode.None or ErrorCode.RequestTimedOut));
+        }
+    }
+}
