@@ -45,6 +45,10 @@ internal sealed class LoadOptions
 
     public int PerRequest => Number("per-request", 1);
 
+    public short ReplicationFactor => (short)Number("replication-factor", 1);
+
+    public int InSync => Number("in-sync", 1);
+
     public int Rate => Number("rate", 1000);
 
     public double Seconds => double.Parse(Text("seconds", "5"), CultureInfo.InvariantCulture);

@@ -8,7 +8,10 @@ internal static class Program
                    creates a topic and waits for its leaders and replicas
           delete   --topic T
           topics   --topic PREFIX [--topics N] [--per-request R] [--first F] [--partitions N]   creates topics, one request after another
+                   [--replication-factor F]
+          untopics --topic PREFIX [--topics N] [--per-request R]        deletes them
           led      [--topics N]                                         how long until so many topics are named and have leaders
+                   [--in-sync N]                                        and just so many replicas in sync
           produce  --topic T [--partitions N] [--connections C] [--depth D] [--batch-records R] [--record-bytes B] [--acks A]
                    [--codec gzip|snappy|lz4|zstd] [--idempotent]
           ping     [--connections C] [--depth D]                        ApiVersions round trips
@@ -22,6 +25,7 @@ internal static class Program
           rebalance  --group G [--members M]                            a group forms, then takes in one more
           heartbeat  --group G [--members M]                            members in groups of 20 that beat every 3 s
           transactions  --topic T [--partitions N] [--connections PRODUCERS]   one record a transaction, version 2
+          librdkafka    --topic T [--connections PRODUCERS] [--config key=value]...   the same by that client
         common: --seconds S (5)  --warmup S (2)  --bytes TOTAL (ends earlier)  --pid BROKER_PID (measures its CPU)...
         """;
 
@@ -42,6 +46,7 @@ internal static class Program
                 "topic" => TopicSetup.Create(options),
                 "delete" => TopicSetup.Delete(options),
                 "topics" => TopicLoad.Create(options),
+                "untopics" => TopicLoad.Delete(options),
                 "led" => TopicLoad.AwaitAll(options),
                 "produce" => Load.Run(options, (client, index) => new ProduceConnection(client, options, index)),
                 "ping" => Load.Run(options, (client, index) => new PingConnection(client, options, index)),
@@ -54,6 +59,7 @@ internal static class Program
                 "loaded" => Coordinators.AwaitLoaded(options),
                 "rebalance" => RebalanceLoad.Run(options),
                 "heartbeat" => HeartbeatLoad.Run(options),
+                "librdkafka" => LibraryTransactionLoad.Run(options),
                 "transactions" => TransactionLoad.Run(options),
                 _ => throw new ArgumentException($"unknown verb {arguments[0]}"),
             };

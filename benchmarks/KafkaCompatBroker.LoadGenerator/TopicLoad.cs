@@ -7,6 +7,7 @@ namespace KafkaCompatBroker.LoadGenerator;
 internal static class TopicLoad
 {
     private const short CreateVersion = 5;
+    private const short DeleteVersion = 3;
     private const short MetadataVersion = 9;
     private const int TimeoutMs = 60_000;
 
@@ -30,9 +31,9 @@ internal static class TopicLoad
                 TimeoutMs = TimeoutMs,
                 Topics = [.. Enumerable.Range(at, count).Select(number => new CreateTopicsRequest.CreatableTopic
                 {
-                    Name = $"{options.Topic}-{number:d7}",
+                    Name = NameOf(options, number),
                     NumPartitions = options.Partitions,
-                    ReplicationFactor = 1,
+                    ReplicationFactor = options.ReplicationFactor,
                     Configs = [.. options.Configs.Select(TopicSetup.Config)],
                 })],
             };
@@ -93,7 +94,8 @@ internal static class TopicLoad
                 MetadataResponse metadata = client.Ask<MetadataRequest, MetadataResponse>(
                     new MetadataRequest { Topics = null }, MetadataVersion);
                 double answerMs = Stopwatch.GetElapsedTime(asked).TotalMilliseconds;
-                int led = metadata.Topics.Count(static topic => topic.Partitions.All(static partition => partition.LeaderId >= 0));
+                int led = metadata.Topics.Count(
+                    topic => topic.Partitions.All(partition => partition.LeaderId >= 0 && partition.IsrNodes.Length == options.InSync));
                 last = $"{metadata.Topics.Length} topics, {led} led";
                 if (metadata.Topics.Length >= options.Topics && led == metadata.Topics.Length)
                 {
@@ -109,9 +111,25 @@ internal static class TopicLoad
                 last = cause.Message;
             }
 
-            Thread.Sleep(10);
+            // Asking must not become the load.
+            Thread.Sleep(10 + (int)(Stopwatch.GetElapsedTime(start).TotalMilliseconds / 10));
         }
 
         return new LoadResult { Errors = 1, FirstError = last };
     }
+
+    /// <summary>Deletes what <see cref="Create"/> made.</summary>
+    public static LoadResult Delete(LoadOptions options)
+    {
+        using var client = new WireClient(options.Bootstrap);
+        long start = Stopwatch.GetTimestamp();
+        int failed = Enumerable.Range(options.FirstTopic, options.Topics).Select(number => NameOf(options, number))
+            .Chunk(options.PerRequest)
+            .Select(names => new DeleteTopicsRequest { TopicNames = names, TimeoutMs = TimeoutMs })
+            .SelectMany(request => client.Ask<DeleteTopicsRequest, DeleteTopicsResponse>(request, DeleteVersion).Responses)
+            .Count(static topic => topic.ErrorCode != ErrorCode.None);
+        return new LoadResult { Seconds = Stopwatch.GetElapsedTime(start).TotalSeconds, Records = options.Topics, Errors = failed };
+    }
+
+    private static string NameOf(LoadOptions options, int number) => $"{options.Topic}-{number:d7}";
 }
