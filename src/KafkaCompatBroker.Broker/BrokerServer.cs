@@ -146,6 +146,8 @@ public sealed class BrokerServer : IAsyncDisposable
         TimerQueue timers = new(_time);
         OnStop("timers", _ => timers.Dispose());
         MetadataPublisher publisher = _publisher;
+        publisher.Lane = new PublishingLane(cause => _failure.TrySetResult(cause));
+        OnStop("images", _ => publisher.Lane.Dispose());
         if (_protection.FindOpen() is { Count: > 0 } open) BrokerLog.Unprotected(_logger, string.Join(", ", open));
         QuorumEndpoints endpoints = ConfiguredControllers();
         RaftTransport transport = new(endpoints, ClusterId, NodeId, RaftTransportOptions.From(_config.Values));
@@ -225,6 +227,7 @@ public sealed class BrokerServer : IAsyncDisposable
         try
         {
             await metadataLog.Started.WaitAsync(token).ConfigureAwait(false);
+            await _publisher.AppliedAsync().WaitAsync(token).ConfigureAwait(false);
         }
         catch (Exception cause) when (cause is QuorumException or FormatException)
         {

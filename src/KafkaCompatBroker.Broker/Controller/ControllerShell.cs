@@ -42,10 +42,10 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
         Func<MetadataController, long, Decision<TResponse>> command, CancellationToken token)
     {
         long cameTicks = Stopwatch.GetTimestamp();
+        Decision<TResponse> decision;
         await _turn.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            Decision<TResponse> decision;
             int epoch;
             lock (_gate)
             {
@@ -65,12 +65,15 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
             }
 
             await CommitAsync(decision.Records, decision.IsAtomic, epoch).ConfigureAwait(false);
-            return decision.Response;
         }
         finally
         {
             _turn.Release();
         }
+
+        // Outside of its turn: the cluster does not wait while the broker of this node makes logs.
+        if (decision.Records.Count > 0) await publisher.AppliedAsync().ConfigureAwait(false);
+        return decision.Response;
     }
 
     /// <summary>
@@ -102,6 +105,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
             }
 
             await CommitAsync(records, isAtomic: true, epoch).ConfigureAwait(false);
+            await publisher.AppliedAsync().ConfigureAwait(false);
             lock (_gate)
             {
                 if (_leadingEpoch == epoch) _activeEpoch = epoch;
@@ -132,7 +136,6 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     {
         if (records.Count == 0) return;
         (IMessage, short)[] versioned = RecordVersions.Of(records, controller.Image.MetadataVersion);
-        long offset = await log.AppendAsync(versioned, isAtomic, epoch).ConfigureAwait(false);
-        await publisher.AppliedAsync(offset).ConfigureAwait(false);
+        await log.AppendAsync(versioned, isAtomic, epoch).ConfigureAwait(false);
     }
 }

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Coordination.Image;
 
 namespace KafkaCompatBroker.Broker.Image;
 
-/// <summary>Called after each change, in order, on the thread that applied it; must not block.</summary>
+/// <summary>Called after each change, in order, on one thread; later images wait for it.</summary>
 public delegate void MetadataListener(MetadataImage before, MetadataImage after, MetadataChanges changes);
 
 /// <summary>
@@ -20,6 +20,10 @@ public sealed class MetadataPublisher
     private readonly SortedDictionary<long, TaskCompletionSource> _waiting = [];
     private MetadataListener[] _listeners = [];
     private volatile MetadataImage _image = MetadataImage.Empty;
+    private long _givenOffset = -1;
+
+    /// <summary>Where listeners act; null for the thread that publishes.</summary>
+    internal PublishingLane? Lane { get; set; }
 
     /// <summary>The newest image.</summary>
     public MetadataImage Image => _image;
@@ -52,8 +56,18 @@ public sealed class MetadataPublisher
         }
     }
 
+    /// <summary>The same for all that was published so far.</summary>
+    public Task AppliedAsync() => AppliedAsync(Volatile.Read(ref _givenOffset));
+
     /// <summary>Makes an image the newest one.</summary>
     public void Publish(MetadataImage image, MetadataChanges changes)
+    {
+        Volatile.Write(ref _givenOffset, image.Offset);
+        if (Lane is { } lane) lane.Post(() => Apply(image, changes));
+        else Apply(image, changes);
+    }
+
+    private void Apply(MetadataImage image, MetadataChanges changes)
     {
         List<TaskCompletionSource> reached = [];
         lock (_publishing)
