@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
@@ -384,7 +385,7 @@ internal sealed class ShardTerm<TShard>
         }
     }
 
-    private sealed class TermCommitWait(ShardMailbox mailbox, ShardAction moved) : CommitWait
+    private sealed class TermCommitWait(ShardMailbox mailbox, ShardAction moved) : ProduceWait
     {
         public override void Committed() => mailbox.Post(moved, mayRunHere: true);
     }

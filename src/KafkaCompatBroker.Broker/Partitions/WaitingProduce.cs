@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Partitions;
@@ -33,7 +34,7 @@ public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
 
 /// <summary>One partition of a <see cref="WaitingProduce"/>.</summary>
 internal sealed class WaitingProducePart(
-    WaitingProduce owner, Partition partition, ProduceResponse.PartitionProduceResponse answer) : CommitWait
+    WaitingProduce owner, Partition partition, ProduceResponse.PartitionProduceResponse answer) : ProduceWait
 {
     public Partition Partition => partition;
 

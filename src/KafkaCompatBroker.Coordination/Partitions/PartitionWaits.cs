@@ -19,6 +19,11 @@ public abstract class ProduceWait : ChainLink<ProduceWait>
 
     /// <summary>The wait after this one in a list that was handed back.</summary>
     public ProduceWait? NextReady { get; internal set; }
+
+    /// <summary>The outcome is known. Called without the partition's lock; must not block.</summary>
+    public virtual void Committed()
+    {
+    }
 }
 
 /// <summary>
@@ -38,6 +43,11 @@ public abstract class FetchWait : ChainLink<FetchWait>
 
     /// <summary>The wait after this one in a list that was handed back.</summary>
     public FetchWait? NextReady { get; internal set; }
+
+    /// <summary>There may be more to read. Called without the partition's lock; must not block.</summary>
+    public virtual void Wake()
+    {
+    }
 }
 
 /// <summary>Waits that are over, as two chains through <c>NextReady</c>. Complete them after the partition's lock is released.</summary>
@@ -47,4 +57,21 @@ public readonly record struct ReadyWaits(ProduceWait? Produces, FetchWait? Fetch
 {
     /// <summary>True when nothing is to be completed.</summary>
     public bool IsEmpty => Produces is null && Fetches is null;
+
+    /// <summary>Tells each of them.</summary>
+    public void Complete()
+    {
+        // Who is told may park again before the loop goes on.
+        for (ProduceWait? wait = Produces, next; wait is not null; wait = next)
+        {
+            next = wait.NextReady;
+            wait.Committed();
+        }
+
+        for (FetchWait? wait = Fetches, next; wait is not null; wait = next)
+        {
+            next = wait.NextReady;
+            wait.Wake();
+        }
+    }
 }

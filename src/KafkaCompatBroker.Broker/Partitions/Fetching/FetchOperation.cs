@@ -200,7 +200,7 @@ public sealed class FetchOperation : TimerEntry, IValueTaskSource
 }
 
 /// <summary>One partition of a parked <see cref="FetchOperation"/>.</summary>
-internal sealed class WaitingFetchPart(FetchOperation owner) : ReadWait
+internal sealed class WaitingFetchPart(FetchOperation owner) : FetchWait
 {
     public override void Wake() => owner.Wake();
 }

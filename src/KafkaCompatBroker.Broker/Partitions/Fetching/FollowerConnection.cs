@@ -128,7 +128,7 @@ internal sealed class FollowerConnection(long lagTimeMaxMs)
         Interlocked.Exchange(ref _waiting, null)?.OnDue();
     }
 
-    private sealed class Rest(FollowerConnection owner, Partition partition, FetchedPartition asked) : ReadWait
+    private sealed class Rest(FollowerConnection owner, Partition partition, FetchedPartition asked) : FetchWait
     {
         public Partition Partition => partition;
 

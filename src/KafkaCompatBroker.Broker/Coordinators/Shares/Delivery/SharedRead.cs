@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -6,7 +7,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
 /// <summary>One partition of a <see cref="ShareFetchOperation"/>: where it is, and what the last reading found.</summary>
-internal sealed class SharedRead(ShareFetchOperation owner, Uuid topicId, int partition) : ReadWait
+internal sealed class SharedRead(ShareFetchOperation owner, Uuid topicId, int partition) : FetchWait
 {
     public Uuid TopicId { get; } = topicId;
 
