@@ -32,7 +32,8 @@ public static class RecordBatchValidator
         }
     }
 
-    private static BatchRejection? FindOnlyBatch(ReadOnlySpan<byte> bytes, bool allowsZstd, out RecordBatchView batch)
+    /// <summary>The first step of <see cref="Validate"/>: null when the bytes are one batch of a kind that may be produced.</summary>
+    public static BatchRejection? FindOnlyBatch(ReadOnlySpan<byte> bytes, bool allowsZstd, out RecordBatchView batch)
     {
         switch (RecordBatchView.TryRead(bytes, out batch))
         {

@@ -3,11 +3,9 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
-/// <summary>What of a Produce request is checked before any log is touched.</summary>
+/// <summary>What of a Produce request Apache Kafka checks before it touches a log.</summary>
 internal static class ProduceChecks
 {
-    private const byte OnlyMagic = 2;
-
     /// <summary>
     /// TRANSACTIONAL_ID_AUTHORIZATION_FAILED for transactional records without a transactional id; the request fails as a whole, since
     /// a client that does so is broken.
@@ -34,35 +32,15 @@ internal static class ProduceChecks
 
     /// <summary>
     /// INVALID_RECORD unless there is exactly one batch of magic 2 (KIP-98), UNSUPPORTED_COMPRESSION_TYPE for zstd before v7 (KIP-110). The
-    /// log checks the batch itself; what is found here is answered without a log start offset.
+    /// log finds the same; but these errors go before its others, and are answered without a log start offset.
     /// </summary>
-    public static ErrorCode OfRecords(ReadOnlyMemory<byte>? records, bool refusesZstd, out string? message)
+    public static ErrorCode OfRecords(ReadOnlySpan<byte> records, bool allowsZstd)
     {
-        message = null;
-        if (records is not { } bytes)
-        {
-            message = "A produce request must hold records.";
-            return ErrorCode.InvalidRecord;
-        }
+        ErrorCode error = RecordBatchValidator.FindOnlyBatch(records, allowsZstd, out _)?.Error ?? ErrorCode.None;
+        if (error != ErrorCode.CorruptMessage) return error;
 
-        switch (RecordBatchView.TryRead(bytes.Span, out RecordBatchView batch))
-        {
-            case RecordBatchStatus.NeedMoreBytes:
-                return ErrorCode.InvalidRecord;
-            case RecordBatchStatus.Corrupt:
-                // The log finds it too, and says what is wrong.
-                return ErrorCode.None;
-        }
-
-        if (batch.Magic != OnlyMagic)
-            return ErrorCode.InvalidRecord;
-        if (refusesZstd && batch.Codec == CompressionType.Zstd)
-            return ErrorCode.UnsupportedCompressionType;
-
-        // A batch that is cut short at the end is dropped without an error, as one at the end of a fetch.
-        return RecordBatchView.TryRead(bytes.Span[batch.SizeInBytes..], out _) == RecordBatchStatus.NeedMoreBytes
-            ? ErrorCode.None
-            : ErrorCode.InvalidRecord;
+        // What is wrong with a first batch is left for the log to say; whatever follows a good one is a batch too many.
+        return RecordBatchView.TryRead(records, out _) == RecordBatchStatus.Corrupt ? ErrorCode.None : ErrorCode.InvalidRecord;
     }
 
     public static bool IsTransactional(ReadOnlyMemory<byte>? records) =>

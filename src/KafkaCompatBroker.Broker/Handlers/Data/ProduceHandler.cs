@@ -82,7 +82,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         {
             foreach (ProduceRequest.PartitionProduceData data in topic.PartitionData)
             {
-                if (Locate(context, topic, data, new()) is { } partition)
+                if (Locate(context, topic, data, new()) is { } partition && ShapeError(context, data) == ErrorCode.None)
                     verification.Add(partition, data.Records!.Value, context.NowMs);
             }
         }
@@ -154,7 +154,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         return new() { Name = topic.Name, TopicId = topic.TopicId, PartitionResponses = answers };
     }
 
-    /// <summary>Finds the replica and checks the shape of the records; null with the error in the answer.</summary>
+    /// <summary>Finds the replica for records; null with the error in the answer.</summary>
     private Partition? Locate(
         RequestContext context,
         ProduceRequest.TopicProduceData topic,
@@ -174,10 +174,14 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
             return null;
         }
 
-        answer.ErrorCode = ProduceChecks.OfRecords(data.Records, context.ApiVersion < ZstdVersion, out string? message);
-        answer.ErrorMessage = message;
-        return answer.ErrorCode == ErrorCode.None ? partition : null;
+        if (data.Records is not null) return partition;
+
+        (answer.ErrorCode, answer.ErrorMessage) = (ErrorCode.InvalidRecord, "A produce request must hold records.");
+        return null;
     }
+
+    private static ErrorCode ShapeError(RequestContext context, ProduceRequest.PartitionProduceData data) =>
+        ProduceChecks.OfRecords(data.Records!.Value.Span, context.ApiVersion >= ZstdVersion);
 
     private void Append(
         RequestContext context,
@@ -187,9 +191,11 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         ProduceResponse.PartitionProduceResponse answer,
         ref ProduceProgress progress)
     {
-        answer.ErrorCode = ProduceChecks.OfAcks(request.Acks);
-        if (answer.ErrorCode != ErrorCode.None)
+        if (ProduceChecks.OfAcks(request.Acks) is not ErrorCode.None and var refusal)
+        {
+            answer.ErrorCode = ShapeError(context, data) is not ErrorCode.None and var shape ? shape : refusal;
             return;
+        }
 
         VerificationGuard? guard = null;
         if (progress.Verification is { } verification)
@@ -202,6 +208,8 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
 
         AppendOutcome outcome = partition.Append(
             data.Records!.Value, request.Acks, context.NowMs, context.ApiVersion >= ZstdVersion, out PartitionView view, guard);
+        if (outcome.Error != ErrorCode.None && (answer.ErrorCode = ShapeError(context, data)) != ErrorCode.None) return;
+
         answer.ErrorCode = outcome.Error;
         answer.LogStartOffset = TellsLogStart(outcome.Error) ? outcome.LogStartOffset : -1;
         if (outcome.Error != ErrorCode.None)
