@@ -160,7 +160,6 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
                 TopicIdPartition id = new(topic.TopicId, answer.PartitionIndex);
                 if (!batch.TryGetValue(id, out (Partition Partition, IsrProposal Proposal) proposed))
                     continue;
-                IReadOnlyList<int> before = proposed.Partition.Report().Assignment.Isr;
                 if (proposed.Partition.ProposalAnswered(proposed.Proposal, answer, time.GetUtcNow().ToUnixTimeMilliseconds()))
                 {
                     again = answer.ErrorCode;
@@ -168,7 +167,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
                 }
 
                 if (answer.ErrorCode == ErrorCode.None)
-                    TellChange(proposed.Partition, before, answer);
+                    TellChange(proposed.Partition, proposed.Proposal.Before, answer);
                 else
                     BrokerLog.ProposalRefused(logger, proposed.Partition.Name, answer.ErrorCode);
                 batch.Remove(id);

@@ -139,7 +139,10 @@ internal sealed class InSyncReplicas(int localId)
             _assignment.LeaderEpoch,
             _assignment.PartitionEpoch,
             [.. members.Order()
-                .Select(id => new IsrMember(id, _followers.TryGetValue(id, out ReplicaProgress? follower) ? follower.BrokerEpoch : -1))]);
+                .Select(id => new IsrMember(id, _followers.TryGetValue(id, out ReplicaProgress? follower) ? follower.BrokerEpoch : -1))])
+        {
+            Before = _assignment.Isr,
+        };
         LookAround();
         return _proposal;
     }

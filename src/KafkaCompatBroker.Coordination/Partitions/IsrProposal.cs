@@ -11,4 +11,8 @@ public readonly record struct IsrMember(int BrokerId, long BrokerEpoch);
 /// <param name="LeaderEpoch">The leader epoch in which it was made.</param>
 /// <param name="PartitionEpoch">The partition epoch that it changes.</param>
 /// <param name="Members">The in-sync replicas wanted; the epoch of the leader itself is left at -1.</param>
-public sealed record IsrProposal(int LeaderEpoch, int PartitionEpoch, IReadOnlyList<IsrMember> Members);
+public sealed record IsrProposal(int LeaderEpoch, int PartitionEpoch, IReadOnlyList<IsrMember> Members)
+{
+    /// <summary>The in-sync replicas that it changes.</summary>
+    public IReadOnlyList<int> Before { get; init; } = [];
+}
