@@ -1,13 +1,17 @@
+using System.Runtime.Intrinsics;
+
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
 /// <summary>
-/// Expands Snappy blocks into a buffer of the caller. Own code, so that the length that a block claims, which may be
-/// 4 GiB, is judged before anything is allocated for it.
+/// Expands Snappy blocks into a buffer of the caller. Own code: Snappier accepts a block with a cut element behind its end, which
+/// must not get into a log, and the length that a block claims, up to 4 GiB, is judged here before anything is allocated for it.
 /// </summary>
 internal static class SnappyBlock
 {
     // The densest element is a copy of 64 bytes in 3; a block that claims to expand further lies about its length.
     private const int ExpansionMax = 22;
+    private const int Step = 16;
+    private const int ShortElementBytesMax = 64;
 
     /// <summary>The expanded length that a block claims and how many bytes say so.</summary>
     internal static int ReadLength(ReadOnlySpan<byte> block, out int prefixSize)
@@ -33,6 +37,7 @@ internal static class SnappyBlock
         int written = 0;
         while (!elements.IsEmpty)
         {
+            elements = elements[ExpandShort(elements, destination, ref written)..];
             int length, offset = 0, tagSize;
             byte tag = elements[0];
             switch (tag & 3)
@@ -78,6 +83,41 @@ internal static class SnappyBlock
 
         if (written != destination.Length)
             throw Malformed();
+    }
+
+    /// <summary>
+    /// Takes the usual elements in whole steps, which write beyond them where the next ones go, and returns the bytes read. Stops at any
+    /// other element, and before the last.
+    /// </summary>
+    private static int ExpandShort(ReadOnlySpan<byte> elements, Span<byte> destination, ref int written)
+    {
+        int read = 0, to = written;
+        while (elements.Length - read > ShortElementBytesMax && destination.Length - to >= ShortElementBytesMax)
+        {
+            int tag = elements[read], kind = tag & 3, length = 1 + (tag >> 2);
+            ReadOnlySpan<byte> from;
+            if (kind == 0)
+            {
+                if (length > 60) break;
+                from = elements[(read + 1)..];
+                read += 1 + length;
+            }
+            else
+            {
+                int offset = elements[read + 1] | ((kind == 1 ? tag >> 5 : elements[read + 2]) << 8);
+                if (kind == 3 || offset < Step || offset > to) break;
+                if (kind == 1) length = 4 + ((tag >> 2) & 7);
+                from = destination[(to - offset)..];
+                read += 1 + kind;
+            }
+
+            Vector128.Create(from).CopyTo(destination[to..]);
+            for (int done = Step; done < length; done += Step) Vector128.Create(from[done..]).CopyTo(destination[(to + done)..]);
+            to += length;
+        }
+
+        written = to;
+        return read;
     }
 
     private static int ReadLiteralLength(ReadOnlySpan<byte> elements, out int length)
