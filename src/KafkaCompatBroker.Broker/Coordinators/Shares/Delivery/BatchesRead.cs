@@ -14,9 +14,10 @@ internal sealed class BatchesRead
 
     /// <param name="records">Whole batches.</param>
     /// <param name="from">The offset from which on they were read.</param>
-    /// <param name="aborted">Transactions whose records are not for the reader, by first offset.</param>
+    /// <param name="aborted">Transactions whose records are not for the reader, in any order.</param>
     public static BatchesRead In(ReadOnlySpan<byte> records, long from, FetchResponse.AbortedTransaction[]? aborted)
     {
+        if (aborted is { Length: > 1 }) aborted = [.. aborted.OrderBy(static transaction => transaction.FirstOffset)];
         BatchesRead read = new();
         HashSet<long> abortedProducers = [];
         int nextAborted = 0;
