@@ -46,7 +46,8 @@ public sealed class ShareHeartbeatTests
         Text(Beat("a", 2));
         Assert.Equal("4 [1]", Text(Beat("b", 0, "t")));
         Assert.Equal("4 [0]", Text(Beat("a", 3)));
-        Assert.Matches(@"^5 \[[01]\]$", Text(Beat("c", 0, "t")));
+        Assert.Equal("5 [0]", Text(Beat("c", 0, "t")));
+        Assert.Equal("5 [0,1]", Text(Beat("a", 4)));
 
         Assert.Equal("-1 -", Text(Beat("b", -1)));
         _run.Advance(40_000);

@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Coordination.Groups.Assignors;
 
 /// <summary>
 /// Gives each partition to one member, as evenly as subscriptions allow, and a partition to each member that is left without: so nobody is
-/// idle, however many they are. Members keep what they have where that is even.
+/// idle, however many they are. Partitions then get equally many members. Members keep what they have where that is even.
 /// </summary>
 public sealed class SimpleAssignor : IShareAssignor
 {
@@ -38,6 +38,16 @@ public sealed class SimpleAssignor : IShareAssignor
             (Uuid Topic, int Partition)[] offered = [.. owners.Keys.Where(partition => idle.Member.Topics.Contains(partition.Topic))];
             if (offered.Length == 0) continue;
             Give(idle, offered.MinBy(partition => (owners[partition], idle.Had(partition) ? 0 : 1)), owners);
+        }
+
+        int sharing = (shares.Length + owners.Count - 1) / Math.Max(owners.Count, 1);
+        foreach (((Uuid Topic, int Partition) partition, int count) in owners.Where(entry => entry.Value < sharing).ToArray())
+        {
+            foreach (Share more in subscribers[partition.Topic].Where(share => !share.Partitions.Contains(partition))
+                .OrderBy(share => (share.Partitions.Count, !share.Had(partition))).Take(sharing - count))
+            {
+                Give(more, partition, owners);
+            }
         }
 
         return shares.ToDictionary(static share => share.Member.MemberId, static share => PartitionsByTopic.Of(share.Partitions));
