@@ -72,6 +72,21 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         Assert.Equal("0-2x2", await waiting);
     }
 
+    [Fact]
+    public async Task Records_that_come_back_together_wake_as_many_members_as_they_are_enough_for()
+    {
+        await ProduceAsync("a");
+        await ProduceAsync("b");
+        using ShareMember holder = await MemberAsync("holder"), one = await MemberAsync("one"), other = await MemberAsync("other");
+        Assert.Equal("0-0x1", await holder.FetchAsync(recordsMax: 1));
+        Assert.Equal("1-1x1", await holder.FetchAsync(recordsMax: 1));
+        Task<string[]> waiting = Task.WhenAll(one.FetchAsync(1, int.MaxValue), other.FetchAsync(1, int.MaxValue));
+
+        await holder.AcknowledgeAsync((0, 1, Release));
+
+        Assert.Equal(["0-0x2", "1-1x2"], (await waiting).Order());
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

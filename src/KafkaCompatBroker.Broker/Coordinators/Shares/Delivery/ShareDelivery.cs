@@ -16,9 +16,6 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
     private readonly Dictionary<string, SharedGroup> _groups = new(StringComparer.Ordinal);
     private int _sessionCount;
 
-    /// <summary>Number of open sessions.</summary>
-    public int SessionCount => Volatile.Read(ref _sessionCount);
-
     internal CoordinatorSite Site => site;
 
     internal ShareStates States => states;

@@ -14,7 +14,7 @@ internal sealed class ShareFetchOperation : TimerEntry
     private readonly ShareSession _session;
     private readonly ShareFetchLimits _asked;
     private readonly SharedRead[] _reads;
-    private TaskCompletionSource _woken = NewSignal();
+    private TaskCompletionSource _woken = new();
     private volatile bool _isDue;
 
     public ShareFetchOperation(
@@ -33,6 +33,9 @@ internal sealed class ShareFetchOperation : TimerEntry
 
     public IReadOnlyList<SharedRead> Reads => _reads;
 
+    /// <summary>Whether one record is enough for an answer.</summary>
+    public bool TakesAnything => _asked is { BytesMin: <= 1, BytesMax: > 0, Demand.RecordsMax: > 0 };
+
     /// <summary>Completes when there is something to answer, at the latest after some milliseconds.</summary>
     public async ValueTask RunAsync(int waitMs, TimerQueue timers, CancellationToken closed)
     {
@@ -47,7 +50,7 @@ internal sealed class ShareFetchOperation : TimerEntry
                 if (TryRest()) await _woken.Task.ConfigureAwait(false);
 
                 // What wakes from here on is seen by the reading, or makes the next one.
-                Interlocked.Exchange(ref _woken, NewSignal());
+                Interlocked.Exchange(ref _woken, new());
                 isLast = _isDue;
             }
             while (!closed.IsCancellationRequested && !TryRead() && !isLast);
@@ -65,14 +68,14 @@ internal sealed class ShareFetchOperation : TimerEntry
     protected internal override void OnDue()
     {
         _isDue = true;
-        Interlocked.MemoryBarrier();
-        Wake();
+        WakeAside();
     }
 
-    /// <summary>There may be something to read; any thread.</summary>
+    /// <summary>There may be something to read: it is read and answered on this thread, which must hold no lock.</summary>
     internal void Wake() => Volatile.Read(ref _woken).TrySetResult();
 
-    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>The same on another thread.</summary>
+    internal void WakeAside() => ThreadPool.UnsafeQueueUserWorkItem(static fetch => fetch.Wake(), this, preferLocal: false);
 
     /// <summary>Takes what there is for the member; false when there is nothing to answer.</summary>
     private bool TryRead()

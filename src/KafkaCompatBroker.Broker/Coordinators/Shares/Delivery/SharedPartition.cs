@@ -16,7 +16,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
     private const int DeadLettersAtOnce = 1_000;
 
     private readonly Lock _lock = new();
-    private readonly HashSet<ShareFetchOperation> _waiting = [];
+    private readonly List<ShareFetchOperation> _waiting = [];
     private List<Unwritten> _unwritten = [];
     private DeliveryWindow? _window;
     private ErrorCode _error;
@@ -141,7 +141,10 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
     public void Leave(ShareFetchOperation fetch)
     {
         lock (_lock)
+        {
             _waiting.Remove(fetch);
+            WakeNext();
+        }
     }
 
     /// <summary>Gives and writes nothing more: another window may tell the truth from now on.</summary>
@@ -154,7 +157,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             Timers.Cancel(this);
             foreach (Unwritten one in _unwritten) one.Answer?.SetResult(error);
             _unwritten.Clear();
-            foreach (ShareFetchOperation fetch in _waiting) fetch.Wake();
+            foreach (ShareFetchOperation fetch in _waiting) fetch.WakeAside();
         }
     }
 
@@ -213,11 +216,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         {
             if (_window is null) return;
             Schedule(_window);
-            if (_waiting.Count > 0 && NextOffset(log.Replica.HighWatermark) is not null)
-            {
-                foreach (ShareFetchOperation fetch in _waiting) fetch.Wake();
-            }
-
+            WakeNext();
             if (!_isArchiving && _window.HasDeadLetters)
             {
                 _isArchiving = true;
@@ -227,6 +226,17 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         }
 
         delivery.CameToRest(this);
+    }
+
+    /// <summary>Wakes who has waited longest when there are records; it wakes the next when it leaves. Under the lock.</summary>
+    private void WakeNext()
+    {
+        if (_waiting.Count == 0 || NextOffset(log.Replica.HighWatermark) is null) return;
+        foreach (ShareFetchOperation fetch in _waiting)
+        {
+            fetch.WakeAside();
+            if (fetch.TakesAnything) return;
+        }
     }
 
     private async Task ArchiveAsync(List<DeadLetter> letters)
