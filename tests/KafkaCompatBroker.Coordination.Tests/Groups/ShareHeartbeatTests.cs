@@ -67,6 +67,18 @@ public sealed class ShareHeartbeatTests
         Assert.Equal("[0,1,2]", Text(Beat("a", 4)).Split(' ')[1]);
     }
 
+    [Fact]
+    public void Partitions_that_get_their_state_while_an_assignment_is_due_need_no_epoch_of_their_own()
+    {
+        _run.Settings = new() { ShareAssignmentIntervalMs = 1_000 };
+        Assert.Equal("2 []", Text(Beat("a", 0, "t")));
+        Assert.Equal("2 -", Text(Beat("a", 2)));
+        SetTopic(partitions: 3);
+        Assert.Equal("2 -", Text(Beat("a", 2)));
+        _run.Advance(1_000);
+        Assert.Equal("4 [0,1,2]", Text(Beat("a", 2)));
+    }
+
     [Theory]
     [InlineData("", "m", 0, "t", ErrorCode.InvalidRequest, "GroupId can't be empty.")]
     [InlineData("g", "", 0, "t", ErrorCode.InvalidRequest, null)]

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.DeleteShareGroupStateResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -18,20 +19,14 @@ public sealed class DeleteShareGroupStateHandler(ShareStates states)
     public async ValueTask<DeleteShareGroupStateResponse> HandleAsync(
         RequestContext context, DeleteShareGroupStateRequest request, CancellationToken token) => new()
         {
-            // As Kafka does: who names no group or no partition has no answer for it.
-            Results = await Task.WhenAll(request.Topics
-                .Where(topic => request.GroupId.Length > 0 && topic.Partitions.Length > 0)
-                .Select(async topic => new DeleteStateResult
-                {
-                    TopicId = topic.TopicId,
-                    Partitions = await Task.WhenAll(
-                        topic.Partitions.Select(partition => DeleteAsync(new(request.GroupId, topic.TopicId, partition.Partition))))
-                            .ConfigureAwait(false),
-                })),
+            Results = await ShareStateRequests.AnswerEachAsync(
+                request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), DeleteAsync,
+                static (id, partitions) => new DeleteStateResult { TopicId = id, Partitions = partitions }),
         };
 
-    private async Task<PartitionResult> DeleteAsync(SharePartitionKey key)
+    private async Task<PartitionResult> DeleteAsync(string groupId, Uuid topicId, DeleteShareGroupStateRequest.PartitionData asked)
     {
+        SharePartitionKey key = new(groupId, topicId, asked.Partition);
         ShareStateAnswer answer = await states.AskHereAsync(key, (shard, step, reply) => shard.Delete(step, key, reply))
             .ConfigureAwait(false);
         return new()

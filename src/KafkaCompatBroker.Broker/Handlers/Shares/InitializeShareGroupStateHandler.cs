@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.InitializeShareGroupStateResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -18,19 +19,14 @@ public sealed class InitializeShareGroupStateHandler(ShareStates states)
     public async ValueTask<InitializeShareGroupStateResponse> HandleAsync(
         RequestContext context, InitializeShareGroupStateRequest request, CancellationToken token) => new()
         {
-            // As Kafka does: who names no group or no partition has no answer for it.
-            Results = await Task.WhenAll(request.Topics
-                .Where(topic => request.GroupId.Length > 0 && topic.Partitions.Length > 0)
-                .Select(async topic => new InitializeStateResult
-                {
-                    TopicId = topic.TopicId,
-                    Partitions = await Task.WhenAll(topic.Partitions.Select(partition =>
-                        InitializeAsync(new(request.GroupId, topic.TopicId, partition.Partition), partition))).ConfigureAwait(false),
-                })),
+            Results = await ShareStateRequests.AnswerEachAsync(
+                request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), InitializeAsync,
+                static (id, partitions) => new InitializeStateResult { TopicId = id, Partitions = partitions }),
         };
 
-    private async Task<PartitionResult> InitializeAsync(SharePartitionKey key, InitializeShareGroupStateRequest.PartitionData asked)
+    private async Task<PartitionResult> InitializeAsync(string groupId, Uuid topicId, InitializeShareGroupStateRequest.PartitionData asked)
     {
+        SharePartitionKey key = new(groupId, topicId, asked.Partition);
         ShareStateAnswer answer = await states.AskHereAsync(
             key, (shard, step, reply) => shard.Initialize(step, key, asked.StateEpoch, asked.StartOffset, reply)).ConfigureAwait(false);
         return new()

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
-using static KafkaCompatBroker.Protocol.Messages.ReadShareGroupStateRequest;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.ReadShareGroupStateResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -19,19 +19,14 @@ public sealed class ReadShareGroupStateHandler(ShareStates states)
     public async ValueTask<ReadShareGroupStateResponse> HandleAsync(
         RequestContext context, ReadShareGroupStateRequest request, CancellationToken token) => new()
         {
-            // As Kafka does: who names no group or no partition has no answer for it.
-            Results = await Task.WhenAll(request.Topics
-                .Where(topic => request.GroupId.Length > 0 && topic.Partitions.Length > 0)
-                .Select(async topic => new ReadStateResult
-                {
-                    TopicId = topic.TopicId,
-                    Partitions = await Task.WhenAll(topic.Partitions.Select(partition =>
-                        ReadAsync(new(request.GroupId, topic.TopicId, partition.Partition), partition))).ConfigureAwait(false),
-                })),
+            Results = await ShareStateRequests.AnswerEachAsync(
+                request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), ReadAsync,
+                static (id, partitions) => new ReadStateResult { TopicId = id, Partitions = partitions }),
         };
 
-    private async Task<PartitionResult> ReadAsync(SharePartitionKey key, PartitionData asked)
+    private async Task<PartitionResult> ReadAsync(string groupId, Uuid topicId, ReadShareGroupStateRequest.PartitionData asked)
     {
+        SharePartitionKey key = new(groupId, topicId, asked.Partition);
         ShareStateAnswer answer = await states.AskHereAsync(
             key, (shard, step, reply) => shard.Read(step, key, asked.LeaderEpoch, reply)).ConfigureAwait(false);
         return new()

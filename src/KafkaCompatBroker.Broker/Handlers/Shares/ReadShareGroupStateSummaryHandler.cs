@@ -2,7 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
-using static KafkaCompatBroker.Protocol.Messages.ReadShareGroupStateSummaryRequest;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.ReadShareGroupStateSummaryResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -17,20 +17,14 @@ public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
     public async ValueTask<ReadShareGroupStateSummaryResponse> HandleAsync(
         RequestContext context, ReadShareGroupStateSummaryRequest request, CancellationToken token) => new()
         {
-            // As Kafka does: who names no group or no partition has no answer for it.
-            Results = await Task.WhenAll(request.Topics
-                .Where(topic => request.GroupId.Length > 0 && topic.Partitions.Length > 0)
-                .Select(async topic => new ReadStateSummaryResult
-                {
-                    TopicId = topic.TopicId,
-                    Partitions = await Task.WhenAll(
-                        topic.Partitions.Select(partition => ReadAsync(new(request.GroupId, topic.TopicId, partition.Partition))))
-                            .ConfigureAwait(false),
-                })),
+            Results = await ShareStateRequests.AnswerEachAsync(
+                request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), ReadAsync,
+                static (id, partitions) => new ReadStateSummaryResult { TopicId = id, Partitions = partitions }),
         };
 
-    private async Task<PartitionResult> ReadAsync(SharePartitionKey key)
+    private async Task<PartitionResult> ReadAsync(string groupId, Uuid topicId, ReadShareGroupStateSummaryRequest.PartitionData asked)
     {
+        SharePartitionKey key = new(groupId, topicId, asked.Partition);
         ShareStateAnswer answer = await states.AskHereAsync(key, (shard, step, reply) => shard.ReadSummary(step, key, reply))
             .ConfigureAwait(false);
         return new()

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.WriteShareGroupStateResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -18,19 +19,14 @@ public sealed class WriteShareGroupStateHandler(ShareStates states)
     public async ValueTask<WriteShareGroupStateResponse> HandleAsync(
         RequestContext context, WriteShareGroupStateRequest request, CancellationToken token) => new()
         {
-            // As Kafka does: who names no group or no partition has no answer for it.
-            Results = await Task.WhenAll(request.Topics
-                .Where(topic => request.GroupId.Length > 0 && topic.Partitions.Length > 0)
-                .Select(async topic => new WriteStateResult
-                {
-                    TopicId = topic.TopicId,
-                    Partitions = await Task.WhenAll(topic.Partitions.Select(partition =>
-                        WriteAsync(new(request.GroupId, topic.TopicId, partition.Partition), partition))).ConfigureAwait(false),
-                })),
+            Results = await ShareStateRequests.AnswerEachAsync(
+                request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), WriteAsync,
+                static (id, partitions) => new WriteStateResult { TopicId = id, Partitions = partitions }),
         };
 
-    private async Task<PartitionResult> WriteAsync(SharePartitionKey key, WriteShareGroupStateRequest.PartitionData asked)
+    private async Task<PartitionResult> WriteAsync(string groupId, Uuid topicId, WriteShareGroupStateRequest.PartitionData asked)
     {
+        SharePartitionKey key = new(groupId, topicId, asked.Partition);
         ShareStateAnswer answer = await states.AskHereAsync(key, (shard, step, reply) => shard.Write(step, key, asked, reply))
             .ConfigureAwait(false);
         return new() { Partition = key.Partition, ErrorCode = answer.Error, ErrorMessage = answer.Message() };

@@ -16,29 +16,29 @@ internal static class ShareGroupReplay
         switch (record.Key)
         {
             case ShareGroupMetadataKey key when record.Value is null:
-                if (Find(context, key.GroupId) is not null) context.Table.Remove(key.GroupId);
+                if (context.Find(key.GroupId) is not null) context.Table.Remove(key.GroupId);
                 break;
             case ShareGroupMetadataKey key:
-                FindOrMake(context, key.GroupId).SetEpoch(
+                context.FindOrMake(key.GroupId).SetEpoch(
                     ((ShareGroupMetadataValue)record.Value).Epoch, ((ShareGroupMetadataValue)record.Value).MetadataHash);
                 break;
             case ShareGroupTargetAssignmentMetadataKey key:
-                Change(context, key.GroupId, record.Value as ShareGroupTargetAssignmentMetadataValue,
+                context.Change(key.GroupId, record.Value as ShareGroupTargetAssignmentMetadataValue,
                     static (group, value) => group.SetTargetEpoch(value.AssignmentEpoch, value.AssignmentTimestamp),
                     static group => group.SetTargetEpoch(-1, 0));
                 break;
             case ShareGroupStatePartitionMetadataKey key:
-                Change(context, key.GroupId, record.Value as ShareGroupStatePartitionMetadataValue,
+                context.Change(key.GroupId, record.Value as ShareGroupStatePartitionMetadataValue,
                     static (group, value) => group.SetState(value), static group => group.SetState(null));
                 break;
             case ShareGroupTargetAssignmentMemberKey key:
-                Change(context, key.GroupId, record.Value as ShareGroupTargetAssignmentMemberValue,
+                context.Change(key.GroupId, record.Value as ShareGroupTargetAssignmentMemberValue,
                     (group, value) => group.SetTarget(key.MemberId, PartitionsByTopic.Of(
                         value.TopicPartitions.Select(static topic => (topic.TopicId, (IEnumerable<int>)topic.Partitions)))),
                     group => group.RemoveTarget(key.MemberId));
                 break;
             case ShareGroupMemberMetadataKey key:
-                Change(context, key.GroupId, record.Value as ShareGroupMemberMetadataValue,
+                context.Change(key.GroupId, record.Value as ShareGroupMemberMetadataValue,
                     (group, value) => group.Put((group.Member(key.MemberId) ?? new ShareMember(key.MemberId)) with
                     {
                         RackId = value.RackId,
@@ -49,7 +49,7 @@ internal static class ShareGroupReplay
                     group => group.Remove(key.MemberId));
                 break;
             case ShareGroupCurrentMemberAssignmentKey key when record.Value is ShareGroupCurrentMemberAssignmentValue value:
-                ShareGroup ofMember = FindOrMake(context, key.GroupId);
+                ShareGroup ofMember = context.FindOrMake(key.GroupId);
                 ofMember.Put((ofMember.Member(key.MemberId) ?? new ShareMember(key.MemberId)) with
                 {
                     Epoch = value.MemberEpoch,
@@ -59,26 +59,5 @@ internal static class ShareGroupReplay
                 });
                 break;
         }
-    }
-
-    private static void Change<TValue>(
-        ShareGroups context, string groupId, TValue? value, Action<ShareGroup, TValue> put, Action<ShareGroup> remove)
-        where TValue : class
-    {
-        if (value is not null) put(FindOrMake(context, groupId), value);
-        else if (Find(context, groupId) is { } group) remove(group);
-    }
-
-    private static ShareGroup? Find(ShareGroups context, string groupId) => context.Table.TryFind(groupId, out Group? found)
-        ? found as ShareGroup : null;
-
-    private static ShareGroup FindOrMake(ShareGroups context, string groupId)
-    {
-        if (context.Table.TryFind(groupId, out Group? found) && found is ShareGroup group) return group;
-        if (found is { IsEmpty: false })
-            throw new InvalidOperationException($"The log has records of a share group for {groupId}, which is a group of another kind");
-        ShareGroup created = new(context, groupId);
-        context.Table.Put(created);
-        return created;
     }
 }

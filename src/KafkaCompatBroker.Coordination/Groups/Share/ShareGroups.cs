@@ -8,24 +8,19 @@ using static KafkaCompatBroker.Protocol.Messages.ShareGroupDescribeResponse;
 namespace KafkaCompatBroker.Coordination.Groups.Share;
 
 /// <summary>The share groups of a shard: what they have in common, and what operators ask of them.</summary>
-internal sealed class ShareGroups
+internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
 {
     public ShareGroups(GroupTable table)
+        : base(table)
     {
-        Table = table;
         Timers = new MemberTimers(table.Deadlines, Fence, static (_, _, _) => false);
     }
-
-    public GroupTable Table { get; }
 
     public MemberTimers Timers { get; }
 
     public TopicHashes Hashes { get; } = new();
 
     public IShareAssignor Assignor { get; } = new SimpleAssignor();
-
-    /// <summary>The share group, or null when there is none of that name.</summary>
-    public ShareGroup? Find(string groupId) => Table.TryFind(groupId, out Group? group) ? group as ShareGroup : null;
 
     /// <summary>How often members should send heartbeats.</summary>
     public int HeartbeatIntervalMs(string groupId) => Table.Config(groupId, "share.heartbeat.interval.ms",
@@ -77,6 +72,8 @@ internal sealed class ShareGroups
     /// </summary>
     public void BeginDeletion(ShardStep step, string groupId, Reply<SharePartitions> reply) =>
         step.Answer(reply, Find(groupId)?.BeginDeletion(step) ?? new SharePartitions(ErrorCode.None, []));
+
+    protected override ShareGroup Make(string groupId) => new(this, groupId);
 
     private static Member Of(ShareMember member, MetadataImage image) => new()
     {

@@ -18,29 +18,29 @@ internal static class StreamsGroupReplay
                 if (context.Find(key.GroupId) is not null) context.Table.Remove(key.GroupId);
                 return true;
             case StreamsGroupMetadataKey key:
-                FindOrMake(context, key.GroupId).SetMetadata((StreamsGroupMetadataValue)record.Value);
+                context.FindOrMake(key.GroupId).SetMetadata((StreamsGroupMetadataValue)record.Value);
                 return true;
             case StreamsGroupTopologyKey key:
-                Change(context, key.GroupId, record.Value as StreamsGroupTopologyValue,
+                context.Change(key.GroupId, record.Value as StreamsGroupTopologyValue,
                     static (group, value) => group.SetTopology(value), static group => group.SetTopology(null));
                 return true;
             case StreamsGroupTargetAssignmentMetadataKey key:
-                Change(context, key.GroupId, record.Value as StreamsGroupTargetAssignmentMetadataValue,
+                context.Change(key.GroupId, record.Value as StreamsGroupTargetAssignmentMetadataValue,
                     static (group, value) => group.SetTargetEpoch(value.AssignmentEpoch, value.AssignmentTimestamp),
                     static group => group.SetTargetEpoch(-1, 0));
                 return true;
             case StreamsGroupTargetAssignmentMemberKey key:
-                Change(context, key.GroupId, record.Value as StreamsGroupTargetAssignmentMemberValue,
+                context.Change(key.GroupId, record.Value as StreamsGroupTargetAssignmentMemberValue,
                     (group, value) => group.SetTarget(key.MemberId, StreamsRecords.Tasks(value)),
                     group => group.RemoveTarget(key.MemberId));
                 return true;
             case StreamsGroupMemberMetadataKey key:
-                Change(context, key.GroupId, record.Value as StreamsGroupMemberMetadataValue,
+                context.Change(key.GroupId, record.Value as StreamsGroupMemberMetadataValue,
                     (group, value) => group.Put((group.Member(key.MemberId) ?? new StreamsMember(key.MemberId)).With(value)),
                     group => group.Remove(key.MemberId));
                 return true;
             case StreamsGroupCurrentMemberAssignmentKey key:
-                Change(context, key.GroupId, record.Value as StreamsGroupCurrentMemberAssignmentValue,
+                context.Change(key.GroupId, record.Value as StreamsGroupCurrentMemberAssignmentValue,
                     (group, value) => group.Put((group.Member(key.MemberId) ?? new StreamsMember(key.MemberId)).With(value)),
                     group => TakeTasks(group, key.MemberId));
                 return true;
@@ -59,23 +59,5 @@ internal static class StreamsGroupReplay
             Assigned = StreamsTasks.None,
             PendingRevocation = StreamsTasks.None,
         });
-    }
-
-    private static void Change<TValue>(
-        StreamsGroups context, string groupId, TValue? value, Action<StreamsGroup, TValue> put, Action<StreamsGroup> remove)
-        where TValue : class
-    {
-        if (value is not null) put(FindOrMake(context, groupId), value);
-        else if (context.Find(groupId) is { } group) remove(group);
-    }
-
-    private static StreamsGroup FindOrMake(StreamsGroups context, string groupId)
-    {
-        if (context.Table.TryFind(groupId, out Group? found) && found is StreamsGroup group) return group;
-        if (found is { IsEmpty: false })
-            throw new InvalidOperationException($"The log has records of a streams group for {groupId}, which is a group of another kind");
-        StreamsGroup created = new(context, groupId);
-        context.Table.Put(created);
-        return created;
     }
 }

@@ -7,11 +7,11 @@ using KafkaCompatBroker.Coordination.Image;
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
 /// <summary>What the streams groups of a shard have in common. Nothing of it survives a crash.</summary>
-internal sealed class StreamsGroups
+internal sealed class StreamsGroups : GroupsOfKind<StreamsGroup>
 {
     public StreamsGroups(GroupTable table)
+        : base(table)
     {
-        Table = table;
         Timers = new MemberTimers(
             table.Deadlines, Fence, (groupId, memberId, epoch) => Find(groupId)?.Member(memberId)?.Epoch == epoch);
         Delays = new InitialDelays(table.Deadlines, (step, groupId) =>
@@ -20,8 +20,6 @@ internal sealed class StreamsGroups
         });
     }
 
-    public GroupTable Table { get; }
-
     public MemberTimers Timers { get; }
 
     public InitialDelays Delays { get; }
@@ -29,9 +27,6 @@ internal sealed class StreamsGroups
     public TopicHashes Hashes { get; } = new();
 
     public IStreamsAssignor Assignor { get; } = new StickyTaskAssignor();
-
-    /// <summary>The streams group, or null when there is none of that name.</summary>
-    public StreamsGroup? Find(string groupId) => Table.TryFind(groupId, out Group? group) ? group as StreamsGroup : null;
 
     /// <summary>How often members should send heartbeats.</summary>
     public int HeartbeatIntervalMs(string groupId) => Table.Config(groupId, "streams.heartbeat.interval.ms",
@@ -82,6 +77,8 @@ internal sealed class StreamsGroups
         if (group.Members.Count == 1) records.Add(StreamsRecords.TargetEpoch(group.GroupId, group.TargetEpoch, 0));
         foreach (CoordinatorRecord record in records) step.Write(record);
     }
+
+    protected override StreamsGroup Make(string groupId) => new(this, groupId);
 
     private string? Text(string groupId, string name) =>
         Table.Image.ConfigsOf(new ConfigResource(ConfigResourceType.Group, groupId)).GetValueOrDefault(name);

@@ -1,0 +1,14 @@
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Broker.Handlers.Shares;
+
+/// <summary>What the requests to a share coordinator have in common: a group, its topics, their partitions.</summary>
+internal static class ShareStateRequests
+{
+    /// <summary>Answers all partitions at once. As in Kafka, who names no group or no partition has no answer for it.</summary>
+    public static Task<TTopic[]> AnswerEachAsync<TAsked, TAnswer, TTopic>(
+        string groupId, IEnumerable<(Uuid Id, TAsked[] Partitions)> topics, Func<string, Uuid, TAsked, Task<TAnswer>> answer,
+        Func<Uuid, TAnswer[], TTopic> gather) =>
+        Task.WhenAll(topics.Where(topic => groupId.Length > 0 && topic.Partitions.Length > 0).Select(async topic => gather(
+            topic.Id, await Task.WhenAll(topic.Partitions.Select(asked => answer(groupId, topic.Id, asked))).ConfigureAwait(false))));
+}
