@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Client;
@@ -19,12 +20,17 @@ public enum CoordinatorKind : sbyte
 public sealed class ClusterClient(ClientSettings settings) : IDisposable
 {
     private const short FindCoordinatorsLowest = 4;
+    private const sbyte BrokerEndpoints = 1;
     private const sbyte ControllerEndpoints = 2;
 
     private readonly Dictionary<DnsEndPoint, ServerConnection> _connections = [];
     private readonly Dictionary<int, DnsEndPoint> _brokers = [];
-    private readonly HashSet<DnsEndPoint> _reported = [];
+    private readonly HashSet<string> _reported = [];
+
+    // Where to ask when none of the first servers is left.
+    private DnsEndPoint[] _lastSeen = [];
     private ServerConnection? _any;
+    private bool _isTrying;
 
     public ClientSettings Settings => settings;
 
@@ -72,17 +78,47 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         return answer;
     }
 
+    /// <summary>The leaders of the partitions of those topics that are there; -1 for none.</summary>
+    public Dictionary<TopicPartition, int> Leaders(string call, IEnumerable<string> topics)
+    {
+        string[] names = [.. topics.Distinct()];
+        Dictionary<TopicPartition, int> leaders = [];
+        foreach (MetadataResponse.MetadataResponseTopic topic in names.Length == 0 ? [] : Metadata(call, names).Topics)
+        {
+            if (topic.ErrorCode == ErrorCode.TopicAuthorizationFailed) throw KafkaErrors.OfTopic(topic);
+            foreach (MetadataResponse.MetadataResponsePartition one in topic.Partitions)
+                leaders[new TopicPartition(topic.Name!, one.PartitionIndex)] = one.LeaderId;
+        }
+
+        return leaders;
+    }
+
+    /// <summary>The partitions of those topics that are there, in order.</summary>
+    public List<TopicPartition> Partitions(IEnumerable<string> topics) => [.. Leaders("metadata", topics).Keys.InOrder()];
+
+    /// <summary>The brokers, or the controllers when the servers are such.</summary>
+    public DescribeClusterResponse Describe(bool withFenced = false) => Call<DescribeClusterRequest, DescribeClusterResponse>(
+        "listNodes",
+        new DescribeClusterRequest
+        {
+            EndpointType = settings.AreControllers ? ControllerEndpoints : BrokerEndpoints,
+            IncludeFencedBrokers = withFenced,
+        },
+        static answer => (answer.ErrorCode, answer.ErrorMessage));
+
     /// <summary>A connection to any server; for questions about the connection itself.</summary>
     /// <exception cref="IOException">No server can be reached.</exception>
-    public ServerConnection Any() => _any ??= settings.AreControllers ? ActiveController(Reach(settings.Servers)) : Reach(settings.Servers);
+    public ServerConnection Any() =>
+        _any ??= settings.AreControllers ? ActiveController(Reach(settings.Servers)) : Reach([.. settings.Servers, .. _lastSeen]);
 
-    /// <summary>A connection to one broker.</summary>
+    /// <summary>A connection to one broker, or to one controller when the servers are such.</summary>
     /// <exception cref="IOException">It cannot be reached.</exception>
     public ServerConnection Broker(int id)
     {
         if (!_brokers.TryGetValue(id, out DnsEndPoint? address))
         {
-            Remember(Any().Call<MetadataRequest, MetadataResponse>(new MetadataRequest { Topics = [] }));
+            ServerConnection any = Any();
+            if (!settings.AreControllers) Remember(any.Call<MetadataRequest, MetadataResponse>(new MetadataRequest { Topics = [] }));
             if (!_brokers.TryGetValue(id, out address)) throw new IOException($"Broker {id} is not available.");
         }
 
@@ -94,25 +130,13 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     /// <exception cref="ServerErrorException">A server refused it.</exception>
     public T Repeat<T>(string call, Func<T> attempt)
     {
+        // Whoever is trying already decides whether to try again.
+        if (_isTrying) return attempt();
         long deadline = Environment.TickCount64 + settings.ApiTimeoutMs;
+        T result = default!;
         while (true)
         {
-            Exception failure;
-            try
-            {
-                return attempt();
-            }
-            catch (ServerErrorException refusal) when (MayPass(refusal.Code))
-            {
-                failure = refusal;
-                if (refusal.Code == ErrorCode.NotController) _any = null;
-            }
-            catch (Exception lost) when (lost is IOException or TimeoutException)
-            {
-                failure = lost;
-                Forget();
-            }
-
+            if (Try(() => result = attempt()) is not { } failure) return result;
             if (Environment.TickCount64 + settings.RetryBackoffMs >= deadline)
             {
                 throw failure switch
@@ -127,7 +151,46 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         }
     }
 
+    /// <summary>For those who have a loop of their own: tries once, and pauses after a failure that may pass.</summary>
+    /// <exception cref="ServerErrorException">A server refused it for good.</exception>
+    public bool Attempt(Action attempt)
+    {
+        if (Try(attempt) is null) return true;
+        Thread.Sleep(settings.RetryBackoffMs);
+        return false;
+    }
+
     public void Dispose() => Forget();
+
+    private Exception? Try(Action attempt)
+    {
+        _isTrying = true;
+        try
+        {
+            attempt();
+            return null;
+        }
+        catch (ServerErrorException refusal) when (MayPass(refusal.Code))
+        {
+            if (refusal.Code is ErrorCode.NotController or ErrorCode.NotLeaderOrFollower) _any = null;
+            return refusal;
+        }
+        catch (Exception lost) when (lost is IOException or TimeoutException)
+        {
+            Report(lost);
+            Forget();
+            return lost;
+        }
+        finally
+        {
+            _isTrying = false;
+        }
+    }
+
+    private void Report(Exception lost)
+    {
+        if (_reported.Add(lost.Message)) settings.Unreachable?.Invoke(lost.Message);
+    }
 
     private static bool MayPass(ErrorCode code) => code is ErrorCode.NotController or ErrorCode.CoordinatorLoadInProgress
         or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.LeaderNotAvailable or ErrorCode.NotLeaderOrFollower
@@ -152,6 +215,8 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
             throw new ServerErrorException(ErrorCode.UnsupportedVersion, "The cluster is older than Apache Kafka 3.0.");
         FindCoordinatorResponse.Coordinator found = server.Call<FindCoordinatorRequest, FindCoordinatorResponse>(
             new FindCoordinatorRequest { KeyType = (sbyte)kind, CoordinatorKeys = [key] }).Coordinators[0];
+        if (found.ErrorCode == ErrorCode.GroupAuthorizationFailed)
+            throw new ServerErrorException(found.ErrorCode, $"Not authorized to access group: {key}");
         if (found.ErrorCode != ErrorCode.None) throw new ServerErrorException(found.ErrorCode, found.ErrorMessage);
         _brokers[found.NodeId] = new DnsEndPoint(found.Host, found.Port);
         return found;
@@ -163,16 +228,14 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
             new DescribeClusterRequest { EndpointType = ControllerEndpoints });
         if (cluster.ErrorCode != ErrorCode.None) throw new ServerErrorException(cluster.ErrorCode, cluster.ErrorMessage);
         foreach (DescribeClusterResponse.DescribeClusterBroker node in cluster.Brokers)
-        {
-            if (node.BrokerId == cluster.ControllerId) return Reach([new DnsEndPoint(node.Host, node.Port)]);
-        }
-
-        return one;
+            _brokers[node.BrokerId] = new DnsEndPoint(node.Host, node.Port);
+        return _brokers.TryGetValue(cluster.ControllerId, out DnsEndPoint? active) ? Reach([active]) : one;
     }
 
     private ServerConnection Reach(IReadOnlyList<DnsEndPoint> servers)
     {
         IOException? last = null;
+        bool isAnyNameKnown = _lastSeen.Length > 0 || _connections.Count > 0;
         foreach (DnsEndPoint server in servers)
         {
             if (_connections.TryGetValue(server, out ServerConnection? known)) return known;
@@ -180,14 +243,16 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
             {
                 return _connections[server] = ServerConnection.Open(server, settings);
             }
-            catch (IOException cause)
+            catch (Exception cause) when (cause is IOException or TimeoutException)
             {
-                last = cause;
-                if (_reported.Add(server)) settings.Unreachable?.Invoke(cause.Message);
+                last = new IOException(cause.Message, cause);
+                isAnyNameKnown |=
+                    cause.InnerException is not SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData };
+                Report(cause);
             }
         }
 
-        if (last?.InnerException is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData })
+        if (!isAnyNameKnown)
             throw new ServerErrorException(ErrorCode.BrokerNotAvailable, "No resolvable bootstrap urls given in bootstrap.servers");
         throw last ?? new IOException("There is no server to connect to.");
     }
@@ -196,6 +261,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     {
         foreach (MetadataResponse.MetadataResponseBroker broker in answer.Brokers)
             _brokers[broker.NodeId] = new DnsEndPoint(broker.Host, broker.Port);
+        _lastSeen = [.. _brokers.Values];
     }
 
     /// <summary>Closes all connections; the next call makes new ones.</summary>

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Client;
 
 /// <summary>An offset that a group committed; the epoch is -1 when unknown.</summary>
-public readonly record struct CommittedOffset(long Offset, int LeaderEpoch);
+public readonly record struct CommittedOffset(long Offset, int LeaderEpoch = -1);
 
 /// <summary>The offsets that a group committed.</summary>
 public static class GroupOffsets
@@ -31,15 +31,25 @@ public static class GroupOffsets
         return found;
     }
 
-    /// <summary>Commits offsets, as a member or, without an id, for a group that has none.</summary>
+    /// <summary>All of them without their epochs.</summary>
+    public static Dictionary<TopicPartition, long> Of(ClusterClient client, string group) =>
+        Committed(client, group).ToDictionary(static one => one.Key, static one => one.Value.Offset);
+
+    /// <summary>Commits offsets for a group that has no members.</summary>
+    public static void Alter(ClusterClient client, string group, IReadOnlyDictionary<TopicPartition, long> offsets) =>
+        Commit(client, group, offsets.ToDictionary(static one => one.Key, static one => new CommittedOffset(one.Value)), null, null);
+
+    /// <summary>Commits offsets as a member.</summary>
     public static void Commit(
-        ClusterClient client, string group, IReadOnlyDictionary<TopicPartition, long> offsets, string memberId = "", int generation = -1)
+        ClusterClient client, string group, Dictionary<TopicPartition, CommittedOffset> offsets, GroupMember? member, string? instanceId)
     {
+        if (offsets.Count == 0) return;
         OffsetCommitRequest request = new()
         {
             GroupId = group,
-            MemberId = memberId,
-            GenerationIdOrMemberEpoch = generation,
+            MemberId = member?.Id ?? "",
+            GenerationIdOrMemberEpoch = member?.Epoch ?? -1,
+            GroupInstanceId = instanceId,
             Topics =
             [
                 .. offsets.GroupBy(static one => one.Key.Topic).Select(static topic => new OffsetCommitRequest.OffsetCommitRequestTopic
@@ -49,7 +59,10 @@ public static class GroupOffsets
                     [
                         .. topic.Select(static one => new OffsetCommitRequest.OffsetCommitRequestPartition
                         {
-                            PartitionIndex = one.Key.Partition, CommittedOffset = one.Value, CommittedMetadata = "",
+                            PartitionIndex = one.Key.Partition,
+                            CommittedOffset = one.Value.Offset,
+                            CommittedLeaderEpoch = one.Value.LeaderEpoch,
+                            CommittedMetadata = "",
                         }),
                     ],
                 }),

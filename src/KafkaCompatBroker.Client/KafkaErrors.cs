@@ -1,3 +1,4 @@
+using System.Security.Authentication;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Client;
@@ -21,7 +22,9 @@ public static class KafkaErrors
         ErrorCode.TopicAlreadyExists => "TopicExistsException",
         ErrorCode.InvalidConfig => "InvalidConfigurationException",
         ErrorCode.InvalidTopicException or ErrorCode.NetworkException => code.ToString(),
-        ErrorCode.InvalidGroupId => "InvalidGroupIdException",
+        ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
+            or ErrorCode.TransactionalIdAuthorizationFailed or ErrorCode.DelegationTokenAuthorizationFailed =>
+            code.ToString().Replace("Failed", "Exception", StringComparison.Ordinal),
         ErrorCode.NonEmptyGroup => "GroupNotEmptyException",
         ErrorCode.InvalidTxnState => "InvalidTxnStateException",
         ErrorCode.InvalidProducerIdMapping => "InvalidPidMappingException",
@@ -39,8 +42,21 @@ public static class KafkaErrors
     {
         ServerErrorException refusal => refusal.WithName,
         TimeoutException => $"{Package}TimeoutException: {problem.Message}",
+        AuthenticationException => $"{Package}SslAuthenticationException: {problem.Message}",
         _ => problem.Message,
     };
+
+    /// <summary>As they print one that another thread has handed over.</summary>
+    public static string AsCause(Exception problem) =>
+        (problem is ServerErrorException or TimeoutException ? "java.util.concurrent.ExecutionException: " : "") + WithName(problem);
+
+    /// <summary>The error of a topic, with its name.</summary>
+    public static ServerErrorException OfTopic(MetadataResponse.MetadataResponseTopic topic) => new(topic.ErrorCode, topic.ErrorCode switch
+    {
+        ErrorCode.TopicAuthorizationFailed => $"Not authorized to access topics: [{topic.Name}]",
+        ErrorCode.InvalidTopicException => $"Invalid topics: [{topic.Name}]",
+        _ => null,
+    });
 
     /// <summary>What the client says of an error for which the server sent no text.</summary>
     public static string Text(ErrorCode code) => code switch
@@ -49,6 +65,11 @@ public static class KafkaErrors
         ErrorCode.OffsetOutOfRange => "The requested offset is not within the range of offsets maintained by the server.",
         ErrorCode.GroupIdNotFound => "The group id does not exist.",
         ErrorCode.NonEmptyGroup => "The group is not empty.",
+        ErrorCode.GroupSubscribedToTopic =>
+            "Deleting offsets of a topic is forbidden while the consumer group is actively subscribed to it.",
+        ErrorCode.TopicAuthorizationFailed => "Topic authorization failed.",
+        ErrorCode.GroupAuthorizationFailed => "Group authorization failed.",
+        ErrorCode.ClusterAuthorizationFailed => "Cluster authorization failed.",
         _ => code.Message(),
     };
 }

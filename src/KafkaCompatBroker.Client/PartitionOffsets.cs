@@ -110,7 +110,7 @@ public static class PartitionOffsets
             Action<TopicPartition, ServerErrorException>? skipped)
     {
         // What passes is asked again by who repeats; only a lasting error is told.
-        if (skipped is null || error.Code is ErrorCode.NotLeaderOrFollower or ErrorCode.LeaderNotAvailable or ErrorCode.OffsetNotAvailable)
+        if (skipped is null || error.Code is ErrorCode.NotLeaderOrFollower or ErrorCode.OffsetNotAvailable)
             throw error;
         failed.Add(one);
         skipped(one, error);

@@ -16,66 +16,77 @@ public sealed record FetcherSettings
 
     public int BytesMax { get; init; } = 50 * 1024 * 1024;
 
-    /// <summary>Where to go on when an offset is no longer, or not yet, in the log; null to fail.</summary>
+    /// <summary>How many records a share consumer asks for at once.</summary>
+    public int AcquiredRecordsMax { get; init; } = 500;
+
+    /// <summary>The time to go on at without an offset, or with one that is not in the log; null to fail.</summary>
     public long? ResetTo { get; init; } = PartitionOffsets.Latest;
 }
 
 /// <summary>Reads partitions from where it is told, each from its leader. For one thread.</summary>
 public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings)
 {
-    private const short NamesHighest = 12;
-    private const string CallName = "fetch";
+    /// <summary>The last version of Fetch that has the names of topics.</summary>
+    public const short NamesHighest = 12;
 
-    private readonly Dictionary<TopicPartition, long> _positions = [];
-    private readonly Dictionary<TopicPartition, int> _leaders = [];
+    private readonly Dictionary<TopicPartition, CommittedOffset> _positions = [];
+    private readonly HashSet<TopicPartition> _outOfRange = [];
+    private readonly FetchRounds _rounds = new(client);
 
     /// <summary>The offset after the last record that was given out, by partition.</summary>
-    public IReadOnlyDictionary<TopicPartition, long> Positions => _positions;
+    public IReadOnlyDictionary<TopicPartition, CommittedOffset> Positions => _positions;
 
-    /// <summary>Reads these partitions from now on, and no others.</summary>
-    public void Assign(IEnumerable<KeyValuePair<TopicPartition, long>> positions)
+    /// <summary>What a request says of partitions that are wanted from these offsets on.</summary>
+    public static FetchRequest.FetchTopic[] Wanted(IEnumerable<TopicPartition> partitions, Func<TopicPartition, long> offset, int bytes) =>
+        partitions.ByTopic((topic, numbers) => new FetchRequest.FetchTopic
+        {
+            Topic = topic,
+            Partitions = [.. numbers.Select(number => new FetchRequest.FetchPartition
+            {
+                Partition = number,
+                FetchOffset = offset(new TopicPartition(topic, number)),
+                PartitionMaxBytes = bytes,
+            })],
+        });
+
+    /// <summary>Reads a partition from this offset on.</summary>
+    public void Seek(TopicPartition partition, CommittedOffset position) => _positions[partition] = position;
+
+    /// <summary>Reads partitions from a time on, or from their ends where no record is that late.</summary>
+    public void Seek(IEnumerable<TopicPartition> partitions, long time)
     {
-        _positions.Clear();
-        _leaders.Clear();
-        foreach ((TopicPartition partition, long offset) in positions) _positions[partition] = offset;
+        Dictionary<TopicPartition, long> offsets =
+            PartitionOffsets.Find(client, partitions.ToDictionary(static one => one, _ => time), settings.CommittedOnly);
+        foreach ((TopicPartition one, long offset) in offsets.Where(static one => one.Value >= 0)) Seek(one, new CommittedOffset(offset));
+        if (time >= 0) Seek(offsets.Keys.Where(one => offsets[one] < 0), PartitionOffsets.Latest);
     }
+
+    public void Drop(TopicPartition partition) => _positions.Remove(partition);
 
     /// <summary>Gives out what is there, or waits for the first; the number of records.</summary>
     /// <exception cref="ServerErrorException">A partition cannot be read.</exception>
-    public int Poll(int waitMs, RecordVisitor visit)
+    public int Poll(int waitMs, RecordVisitor visit, IReadOnlyCollection<TopicPartition>? only = null) => client.Repeat("fetch", () =>
     {
-        if (_positions.Count == 0)
-        {
-            Thread.Sleep(waitMs);
-            return 0;
-        }
+        if (_outOfRange.Count > 0) Seek(_outOfRange.Where(_positions.ContainsKey), settings.ResetTo!.Value);
+        _outOfRange.Clear();
+        int count = Fetch(only ?? _positions.Keys, waitMs, visit);
+        _rounds.HadRecords = count > 0;
+        return count;
+    });
 
-        return client.Repeat(CallName, () => Fetch(waitMs, visit));
-    }
-
-    private int Fetch(int waitMs, RecordVisitor visit)
+    private int Fetch(IReadOnlyCollection<TopicPartition> partitions, int waitMs, RecordVisitor visit)
     {
-        if (_leaders.Count < _positions.Count) FindLeaders();
-        List<(ServerConnection Leader, short Version)> asked = [];
-        foreach (IGrouping<int, TopicPartition> group in _positions.Keys.GroupBy(one => _leaders[one]))
-        {
-            ServerConnection leader = client.Broker(group.Key);
-            short version = leader.VersionOf(ApiKey.Fetch, NamesHighest);
-            leader.Send(Question(group, waitMs), version);
-            asked.Add((leader, version));
-        }
-
-        // All answers are taken before the first record is given out: one that stays in a connection would answer the next question.
-        List<FetchResponse> answers = [.. asked.Select(static one => one.Leader.Receive<FetchRequest, FetchResponse>(one.Version))];
         int count = 0;
-        foreach (FetchResponse answer in answers)
+        foreach ((_, FetchResponse answer) in _rounds.Ask<FetchRequest, FetchResponse>(partitions, waitMs, NamesHighest, Question))
         {
-            if (answer.ErrorCode != ErrorCode.None) throw new ServerErrorException(answer.ErrorCode);
+            if (!_rounds.Passes(answer.ErrorCode)) continue;
             foreach (FetchResponse.FetchableTopicResponse topic in answer.Responses)
             {
-                foreach (FetchResponse.PartitionData partition in topic.Partitions)
+                foreach (FetchResponse.PartitionData data in topic.Partitions)
                 {
-                    if (!Visit(new TopicPartition(topic.Topic, partition.PartitionIndex), partition, visit, ref count)) return count;
+                    TopicPartition partition = new(topic.Topic, data.PartitionIndex);
+                    if (data.ErrorCode == ErrorCode.OffsetOutOfRange && settings.ResetTo is not null) _outOfRange.Add(partition);
+                    else if (_rounds.Passes(data.ErrorCode) && !Visit(partition, data, visit, ref count)) return count;
                 }
             }
         }
@@ -83,91 +94,40 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
         return count;
     }
 
-    private FetchRequest Question(IEnumerable<TopicPartition> partitions, int waitMs) => new()
+    private FetchRequest Question(ServerConnection leader, IEnumerable<TopicPartition> partitions, int waitMs) => new()
     {
         MaxWaitMs = waitMs,
         MinBytes = 1,
         MaxBytes = settings.BytesMax,
         IsolationLevel = settings.CommittedOnly ? (sbyte)1 : (sbyte)0,
-        Topics =
-        [
-            .. partitions.GroupBy(static one => one.Topic).Select(topic => new FetchRequest.FetchTopic
-            {
-                Topic = topic.Key,
-                Partitions =
-                [
-                    .. topic.Select(one => new FetchRequest.FetchPartition
-                    {
-                        Partition = one.Partition, FetchOffset = _positions[one], PartitionMaxBytes = settings.PartitionBytesMax,
-                    }),
-                ],
-            }),
-        ],
+        Topics = Wanted(partitions, one => _positions[one].Offset, settings.PartitionBytesMax),
     };
 
     private bool Visit(TopicPartition partition, FetchResponse.PartitionData data, RecordVisitor visit, ref int count)
     {
-        switch (data.ErrorCode)
-        {
-            case ErrorCode.None:
-                break;
-            case ErrorCode.OffsetOutOfRange when settings.ResetTo is { } time:
-                _positions[partition] = PartitionOffsets.Find(client, [partition], time)[partition];
-                return true;
-            case var error when error.IsRetriable():
-                _leaders.Clear();
-                return true;
-            default:
-                throw new ServerErrorException(data.ErrorCode);
-        }
-
         ReadOnlySpan<byte> rest = data.Records.GetValueOrDefault().Span;
         AbortedRecords aborted = new(settings.CommittedOnly ? data.AbortedTransactions ?? [] : []);
-        while (RecordBatchView.TryRead(rest, out RecordBatchView batch) == RecordBatchStatus.Ok)
+        long first = _positions[partition].Offset;
+        while (FetchRounds.TryTake(ref rest, partition, out RecordBatchView batch))
         {
-            rest = rest[batch.SizeInBytes..];
-            if (!batch.IsCrcValid()) throw new ServerErrorException(ErrorCode.CorruptMessage, $"The records of {partition} are damaged.");
-            bool isWanted = aborted.Admit(batch);
-            if (isWanted && !Visit(partition, batch, visit, ref count)) return false;
-            _positions[partition] = Math.Max(_positions[partition], batch.NextOffset);
-        }
-
-        return true;
-    }
-
-    private bool Visit(TopicPartition partition, RecordBatchView batch, RecordVisitor visit, ref int count)
-    {
-        long position = _positions[partition];
-        using RecordReader records = new(batch);
-        while (records.MoveNext())
-        {
-            RecordView record = records.Current;
-            if (record.Offset < position) continue;
-            count++;
-            bool wantsMore = visit(partition, batch, record);
-            if (wantsMore) continue;
-            _positions[partition] = record.Offset + 1;
-            return false;
-        }
-
-        return true;
-    }
-
-    private void FindLeaders()
-    {
-        foreach (MetadataResponse.MetadataResponseTopic topic in
-            client.Metadata(CallName, _positions.Keys.Select(static one => one.Topic).Distinct()).Topics)
-        {
-            if (topic.ErrorCode != ErrorCode.None) throw new ServerErrorException(topic.ErrorCode);
-            foreach (MetadataResponse.MetadataResponsePartition partition in topic.Partitions)
+            if (aborted.Admit(batch))
             {
-                if (partition.LeaderId >= 0) _leaders[new TopicPartition(topic.Name!, partition.PartitionIndex)] = partition.LeaderId;
+                using RecordReader records = new(batch);
+                while (records.MoveNext())
+                {
+                    RecordView record = records.Current;
+                    if (record.Offset < first) continue;
+                    count++;
+                    if (visit(partition, batch, record)) continue;
+                    int epoch = record.Offset == batch.LastOffset ? batch.PartitionLeaderEpoch : -1;
+                    _positions[partition] = new CommittedOffset(record.Offset + 1, epoch);
+                    return false;
+                }
             }
+
+            _positions[partition] = new CommittedOffset(Math.Max(first, batch.NextOffset), batch.PartitionLeaderEpoch);
         }
 
-        foreach (TopicPartition one in _positions.Keys)
-        {
-            if (!_leaders.ContainsKey(one)) throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
-        }
+        return true;
     }
 }

@@ -4,10 +4,12 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Client;
 
+/// <summary>A record that did not arrive: where it was to go, the bytes of its key and value (-1 for null), and why.</summary>
+public readonly record struct RefusedRecord(int Partition, int KeyBytes, int ValueBytes, ServerErrorException Error);
+
 /// <summary>
 /// Produces to one topic: a batch for each partition, one request for each leader, and the next only after its answer. Records arrive in
-/// order
-/// and, with all replicas asked, once. For one thread.
+/// order and, with all replicas asked, once. For one thread.
 /// </summary>
 public sealed class RecordSender
 {
@@ -15,33 +17,44 @@ public sealed class RecordSender
     private const short TransactionsHighest = 11;
     private const string CallName = "produce";
 
+    // What Apache Kafka's producer reckons for a batch of one record, beside key and value.
+    private const int OverheadBytes = 88;
+
     private readonly ClusterClient _client;
     private readonly string _topic;
     private readonly SenderSettings _settings;
     private readonly Dictionary<int, PartitionBatch> _batches = [];
-    private readonly (long Id, short Epoch) _producer = (-1, -1);
     private readonly SenderTransaction? _transaction;
-    private int[] _leaders;
+    private (long Id, short Epoch) _producer = (-1, -1);
+    private int[] _leaders = [];
+    private long _nextLookMs;
     private int _unkeyedPartition;
+    private long _unkeyedBytes;
+    private bool _hasGivenUp;
 
-    /// <exception cref="ServerErrorException">The topic is not there and nobody made it.</exception>
+    /// <exception cref="ServerErrorException">The topic may not be written to.</exception>
+    /// <exception cref="TimeoutException">It is not there and nobody made it.</exception>
     public RecordSender(ClusterClient client, string topic, SenderSettings settings)
     {
         _client = client;
         _topic = topic;
         _settings = settings;
-        _leaders = FindLeaders();
+        long deadline = Environment.TickCount64 + settings.TopicTimeoutMs;
+        while (!client.Attempt(FindLeaders))
+        {
+            if (Environment.TickCount64 >= deadline)
+                throw new TimeoutException($"Topic {topic} not present in metadata after {settings.TopicTimeoutMs} ms.");
+        }
+
         _unkeyedPartition = Random.Shared.Next(_leaders.Length);
+        TakeNextPartition();
         if (settings.TransactionalId is { } id) _transaction = new SenderTransaction(client, id, topic);
         if (_transaction is not null) _producer = _transaction.Begin();
-        else if (settings.Acks == SenderSettings.AllReplicas) _producer = BecomeProducer();
+        else if (settings is { Acks: SenderSettings.AllReplicas, IsIdempotent: true }) _producer = BecomeProducer();
     }
 
-    /// <summary>Told of each record that the cluster refused, by the bytes of its key and value, -1 for null.</summary>
-    public Action<int, int, ServerErrorException>? Refused { get; init; }
-
-    /// <summary>Told of the partition of each such record, in their order.</summary>
-    public Action<int, ServerErrorException>? RefusedIn { get; init; }
+    /// <summary>Told of each record that did not arrive, in the order of its partition.</summary>
+    public required Action<RefusedRecord> Refused { get; init; }
 
     /// <summary>Told how many records of a batch arrived and where: partition, first offset, count.</summary>
     public Action<int, long, int>? Arrived { get; init; }
@@ -51,99 +64,120 @@ public sealed class RecordSender
         key is { } bytes ? Murmur2.Partition(bytes.Span, _leaders.Length) : _unkeyedPartition;
 
     /// <summary>Adds a record; sends what is there when its batch is full.</summary>
-    public void Add(
-        long timestampMs, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, ReadOnlySpan<RecordHeader> headers = default,
-        int partition = -1)
+    public void Add(long timestampMs, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, ReadOnlySpan<RecordHeader> headers = default)
     {
-        if (partition < 0) partition = PartitionOf(key);
+        int partition = PartitionOf(key);
+        long bytes = (long)(key?.Length ?? 0) + (value?.Length ?? 0) + OverheadBytes;
+        if (bytes > _settings.RecordBytesMax)
+        {
+            Flush();
+            Refuse(new RefusedRecord(partition, key?.Length ?? -1, value?.Length ?? -1, TooLarge(bytes)));
+            return;
+        }
+
         if (!_batches.TryGetValue(partition, out PartitionBatch? batch))
             _batches[partition] = batch = new PartitionBatch(partition, _settings.Codec, _producer, _transaction is not null);
-        if (batch.Count > 0 && batch.Bytes + (key?.Length ?? 0) + (value?.Length ?? 0) > _settings.BatchBytes) Flush();
         batch.Add(timestampMs, key, value, headers);
+        if (batch.Bytes + bytes > _settings.BatchBytes) Flush();
     }
 
     /// <summary>Sends all that is there and waits until it has arrived or is refused.</summary>
     public void Flush()
     {
-        List<PartitionBatch> due = [.. _batches.Values.Where(static batch => batch.Count > 0)];
-        for (int attempt = 0; due.Count > 0; attempt++)
-        {
-            if (attempt > 0)
-            {
-                Thread.Sleep(_client.Settings.RetryBackoffMs);
-                _leaders = FindLeaders();
-            }
+        _unkeyedBytes += _batches.GetValueOrDefault(_unkeyedPartition)?.Bytes ?? 0;
+        Deliver([.. _batches.Values.Where(static batch => batch.Count > 0)]);
+        if (Environment.TickCount64 >= _nextLookMs) _client.Attempt(FindLeaders);
 
-            due = Send(due, isLast: attempt >= _settings.Retries);
-        }
+        // A few records without keys stay together, and so in order, however slowly they come.
+        if (_unkeyedBytes >= _settings.BatchBytes / 2 || _leaders[_unkeyedPartition] < 0) TakeNextPartition();
+        if (!_hasGivenUp || _producer.Id < 0) return;
 
-        _unkeyedPartition = (_unkeyedPartition + 1) % _leaders.Length;
+        // A batch that was given up may have arrived: the next one with its numbers would be dropped as a repetition.
+        _producer = _producer.Epoch < short.MaxValue - 1 ? (_producer.Id, (short)(_producer.Epoch + 1)) : BecomeProducer();
+        _batches.Clear();
+        _hasGivenUp = false;
     }
 
-    /// <summary>Sends all that is there and ends the transaction.</summary>
+    /// <summary>Sends all that is there and ends the transaction, if there is one.</summary>
     public void Commit()
     {
         Flush();
         _transaction?.Commit();
     }
 
-    /// <summary>Sends batches and gives those that must be sent again.</summary>
-    private List<PartitionBatch> Send(List<PartitionBatch> due, bool isLast)
-    {
-        List<PartitionBatch> again = [];
-        _transaction?.Include(due.Select(static batch => batch.Partition));
-        foreach (IGrouping<int, PartitionBatch> group in due.GroupBy(batch => _leaders[batch.Partition]).ToList())
-        {
-            ProduceRequest request = new()
-            {
-                TransactionalId = _settings.TransactionalId,
-                Acks = _settings.Acks,
-                TimeoutMs = _settings.AckTimeoutMs,
-                TopicData =
-                [
-                    new ProduceRequest.TopicProduceData
-                    {
-                        Name = _topic,
-                        PartitionData =
-                        [
-                            .. group.Select(static batch =>
-                                new ProduceRequest.PartitionProduceData { Index = batch.Partition, Records = batch.Built }),
-                        ],
-                    },
-                ],
-            };
-            Dictionary<int, ProduceResponse.PartitionProduceResponse> answers = Exchange(group.Key, request);
-            foreach (PartitionBatch batch in group)
-            {
-                if (Settle(batch, answers.GetValueOrDefault(batch.Partition), isLast)) batch.Clear();
-                else again.Add(batch);
-            }
-        }
+    private ServerErrorException TooLarge(long bytes) => new(
+        ErrorCode.MessageTooLarge,
+        $"The message is {bytes} bytes when serialized which is larger than {_settings.RecordBytesMax}, which is the value of the "
+        + "max.request.size configuration.");
 
-        return again;
+    private void Refuse(RefusedRecord record)
+    {
+        // A transaction that lacks a record must not be committed.
+        if (_transaction is not null) throw record.Error;
+        Refused(record);
     }
 
-    private Dictionary<int, ProduceResponse.PartitionProduceResponse> Exchange(int leader, ProduceRequest request)
+    private void TakeNextPartition()
     {
-        short highest = _transaction is null ? NamesHighest : TransactionsHighest;
-        try
+        _unkeyedPartition = Enumerable.Range(_unkeyedPartition + 1, _leaders.Length).Select(at => at % _leaders.Length)
+            .FirstOrDefault(at => _leaders[at] >= 0);
+        _unkeyedBytes = 0;
+    }
+
+    private void Deliver(List<PartitionBatch> due)
+    {
+        _transaction?.Include(due.Select(static batch => batch.Partition));
+        long deadline = Environment.TickCount64 + _settings.DeliveryTimeoutMs;
+        for (int retries = 0; ;)
         {
-            ServerConnection server = _client.Broker(leader);
-            if (request.Acks != 0)
+            // Waiting for a leader that cannot be reached is no retry.
+            bool wasSent = false;
+            bool isLate = Environment.TickCount64 >= deadline;
+            foreach (IGrouping<int, PartitionBatch> group in due.ToLookup(batch => _leaders[batch.Partition]))
             {
-                return server.Call<ProduceRequest, ProduceResponse>(request, highest).Responses
-                    .SelectMany(static topic => topic.PartitionResponses).ToDictionary(static one => one.Index);
+                Dictionary<int, ProduceResponse.PartitionProduceResponse>? answers = Exchange(group.Key, group);
+                bool isLast = isLate || (answers is not null && retries >= _settings.Retries);
+                foreach (PartitionBatch batch in group)
+                {
+                    if (Settle(batch, answers?.GetValueOrDefault(batch.Partition), isLast)) batch.Clear();
+                    else wasSent |= answers is not null;
+                }
             }
 
-            server.Send(request, server.VersionOf(ApiKey.Produce, highest));
-            return request.TopicData[0].PartitionData.ToDictionary(
-                static one => one.Index, static one => new ProduceResponse.PartitionProduceResponse { BaseOffset = -1 });
+            due.RemoveAll(static batch => batch.Count == 0);
+            if (due.Count == 0) return;
+            Thread.Sleep(_client.Settings.RetryBackoffMs * (1 << Math.Min(retries, 3)));
+            if (wasSent) retries++;
+            _client.Attempt(FindLeaders);
         }
-        catch (Exception lost) when (lost is IOException or TimeoutException)
+    }
+
+    /// <summary>The answers by partition; none when they were lost, null when nothing could be sent.</summary>
+    private Dictionary<int, ProduceResponse.PartitionProduceResponse>? Exchange(int leader, IEnumerable<PartitionBatch> batches)
+    {
+        if (leader < 0) return null;
+        ProduceRequest.PartitionProduceData[] data =
+            [.. batches.Select(static batch => new ProduceRequest.PartitionProduceData { Index = batch.Partition, Records = batch.Built })];
+        ProduceRequest request = new()
         {
-            _client.Forget();
-            return [];
-        }
+            TransactionalId = _settings.TransactionalId,
+            Acks = _settings.Acks,
+            TimeoutMs = _settings.AckTimeoutMs,
+            TopicData = [new() { Name = _topic, PartitionData = data }],
+        };
+        Dictionary<int, ProduceResponse.PartitionProduceResponse>? answers = null;
+        _client.Attempt(() =>
+        {
+            ServerConnection server = _client.Broker(leader);
+            short version = server.VersionOf(ApiKey.Produce, _transaction is null ? NamesHighest : TransactionsHighest);
+            answers = [];
+            server.Send(request, version);
+            answers = request.Acks == 0
+                ? data.ToDictionary(static one => one.Index, static _ => new ProduceResponse.PartitionProduceResponse { BaseOffset = -1 })
+                : server.Receive<ProduceRequest, ProduceResponse>(version).Responses
+                    .SelectMany(static topic => topic.PartitionResponses).ToDictionary(static one => one.Index);
+        });
+        return answers;
     }
 
     /// <summary>Whether the batch is done with: arrived, or refused for good.</summary>
@@ -159,42 +193,35 @@ public sealed class RecordSender
 
         if (error == ErrorCode.MessageTooLarge && batch.Count > 1)
         {
-            foreach (PartitionBatch half in batch.Split()) SendAlone(half, batch);
+            foreach (PartitionBatch half in batch.Split())
+            {
+                half.Sequence = batch.Sequence;
+                half.Rebuild();
+                Deliver([half]);
+                batch.Sequence = half.Sequence;
+            }
+
             return true;
         }
 
         if (error.IsRetriable() && !isLast) return false;
+
+        // The other half of a split batch must not take the numbers of one that may have arrived.
+        if (error.IsRetriable()) batch.Advance();
+        _hasGivenUp = true;
+        _nextLookMs = 0;
         ServerErrorException refusal = new(error, answer?.ErrorMessage);
-        batch.VisitSizes((key, value) =>
-        {
-            Refused?.Invoke(key, value, refusal);
-            RefusedIn?.Invoke(batch.Partition, refusal);
-        });
+        batch.VisitSizes((key, value) => Refuse(new RefusedRecord(batch.Partition, key, value, refusal)));
         return true;
     }
 
-    private void SendAlone(PartitionBatch half, PartitionBatch whole)
+    private void FindLeaders()
     {
-        half.Sequence = whole.Sequence;
-        half.Rebuild();
-        for (int attempt = 0; Send([half], isLast: attempt >= _settings.Retries).Count > 0; attempt++)
-            Thread.Sleep(_client.Settings.RetryBackoffMs);
-        whole.Sequence = half.Sequence;
-    }
-
-    private int[] FindLeaders()
-    {
-        long deadline = Environment.TickCount64 + _settings.TopicTimeoutMs;
-        while (true)
-        {
-            MetadataResponse.MetadataResponseTopic topic = _client.Metadata(CallName, [_topic], mayCreate: true).Topics[0];
-            if (topic.ErrorCode == ErrorCode.None && topic.Partitions.Length > 0 && topic.Partitions.All(static one => one.LeaderId >= 0))
-                return [.. topic.Partitions.OrderBy(static one => one.PartitionIndex).Select(static one => one.LeaderId)];
-            if (topic.ErrorCode != ErrorCode.None && !topic.ErrorCode.IsRetriable()) throw new ServerErrorException(topic.ErrorCode);
-            if (Environment.TickCount64 >= deadline)
-                throw new TimeoutException($"Topic {_topic} not present in metadata after {_settings.TopicTimeoutMs} ms.");
-            Thread.Sleep(_client.Settings.RetryBackoffMs);
-        }
+        MetadataResponse.MetadataResponseTopic topic = _client.Metadata(CallName, [_topic], mayCreate: true).Topics[0];
+        if (topic.ErrorCode != ErrorCode.None && !topic.ErrorCode.IsRetriable()) throw KafkaErrors.OfTopic(topic);
+        if (topic.Partitions.Length < Math.Max(1, _leaders.Length)) throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
+        _leaders = [.. topic.Partitions.OrderBy(static one => one.PartitionIndex).Select(static one => one.LeaderId)];
+        _nextLookMs = Environment.TickCount64 + _settings.MetadataAgeMs;
     }
 
     private (long Id, short Epoch) BecomeProducer()

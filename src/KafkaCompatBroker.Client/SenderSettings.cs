@@ -19,6 +19,17 @@ public sealed record SenderSettings
 
     public int Retries { get; init; } = int.MaxValue;
 
+    /// <summary>How long a batch is tried at most.</summary>
+    public int DeliveryTimeoutMs { get; init; } = 120_000;
+
+    /// <summary>A larger record is refused without asking a broker.</summary>
+    public int RecordBytesMax { get; init; } = 1024 * 1024;
+
+    /// <summary>How often it looks for new partitions.</summary>
+    public int MetadataAgeMs { get; init; } = 300_000;
+
+    public bool IsIdempotent { get; init; } = true;
+
     /// <summary>Sends in transactions of this id; null without any.</summary>
     public string? TransactionalId { get; init; }
 

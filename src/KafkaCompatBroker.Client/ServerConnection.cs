@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
@@ -16,15 +17,21 @@ public sealed class ServerConnection : IDisposable
     private const int LengthBytes = 4;
     private const int FrameBytesMax = 256 * 1024 * 1024;
     private const short ApiVersionsVersion = 3;
+    private const short AllFeaturesVersion = 4;
     private const short HandshakeVersion = 1;
     private const short AuthenticateVersion = 2;
     private const string SoftwareName = "kafka-compat-tools";
     private const string SoftwareVersion = "1";
+    private const string ProtocolHint = "Does security.protocol fit its listener?";
+
+    // A listener that wants a log-in answers ApiVersions and closes at the request after it.
+    private const int FirstRequests = 2;
 
     private readonly Socket _socket;
     private readonly Stream _stream;
     private readonly ClientSettings _settings;
     private readonly byte[] _length = new byte[LengthBytes];
+    private byte[] _lent = [];
     private int _lastCorrelationId;
 
     private ServerConnection(DnsEndPoint address, Socket socket, Stream stream, ClientSettings settings)
@@ -36,6 +43,8 @@ public sealed class ServerConnection : IDisposable
     }
 
     public DnsEndPoint Address { get; }
+
+    public bool IsClosed { get; private set; }
 
     /// <summary>What the server serves.</summary>
     public ApiVersionsResponse Served { get; private set; } = new();
@@ -51,11 +60,16 @@ public sealed class ServerConnection : IDisposable
             Stream stream = new NetworkStream(socket, ownsSocket: false) { ReadTimeout = settings.RequestTimeoutMs };
             ServerConnection connection = new(address, socket, settings.Security?.Secure(stream, address.Host) ?? stream, settings);
             connection.LogIn();
-            ApiVersionsRequest question = new() { ClientSoftwareName = SoftwareName, ClientSoftwareVersion = SoftwareVersion };
-            connection.Send(question, ApiVersionsVersion);
+            connection.Send(VersionsQuestion(), ApiVersionsVersion);
             connection.Served = connection.Receive<ApiVersionsRequest, ApiVersionsResponse>(ApiVersionsVersion);
             if (connection.Served.ErrorCode != ErrorCode.None) throw new ServerErrorException(connection.Served.ErrorCode);
             return connection;
+        }
+        catch (IOException cause) when (cause.InnerException is AuthenticationException)
+        {
+            // Trying again would not make a certificate right.
+            socket.Dispose();
+            throw new AuthenticationException($"SSL handshake failed with {address.Host}:{address.Port}: {cause.Message}", cause);
         }
         catch
         {
@@ -63,6 +77,9 @@ public sealed class ServerConnection : IDisposable
             throw;
         }
     }
+
+    /// <summary>Asks again in a newer version: the one that every server knows leaves out features whose lowest level is 0.</summary>
+    public ApiVersionsResponse AskFeatures() => Call<ApiVersionsRequest, ApiVersionsResponse>(VersionsQuestion(), AllFeaturesVersion);
 
     public bool Serves(ApiKey api) => Find(api) is not null;
 
@@ -110,8 +127,10 @@ public sealed class ServerConnection : IDisposable
     }
 
     /// <summary>Waits for the oldest answer that is due.</summary>
+    /// <param name="version">That of the request.</param>
+    /// <param name="isBorrowed">Whether the answer's bytes may be overwritten by the next borrowed one.</param>
     /// <exception cref="TimeoutException">It did not come in time.</exception>
-    public TResponse Receive<TRequest, TResponse>(short version)
+    public TResponse Receive<TRequest, TResponse>(short version, bool isBorrowed = false)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
     {
@@ -120,9 +139,10 @@ public sealed class ServerConnection : IDisposable
             _stream.ReadExactly(_length);
             int size = BinaryPrimitives.ReadInt32BigEndian(_length);
             if (size is < LengthBytes or > FrameBytesMax)
-                throw new IOException($"{Address.Host}:{Address.Port} sent a frame of {size} bytes.");
-            byte[] frame = GC.AllocateUninitializedArray<byte>(size);
-            _stream.ReadExactly(frame);
+                throw new IOException($"{Address.Host}:{Address.Port} sent a frame of {size} bytes. {ProtocolHint}");
+            if (isBorrowed && _lent.Length < size) _lent = GC.AllocateUninitializedArray<byte>(size + (size / 4));
+            Memory<byte> frame = isBorrowed ? _lent.AsMemory(0, size) : GC.AllocateUninitializedArray<byte>(size);
+            _stream.ReadExactly(frame.Span);
             WireReader reader = new(frame);
             ResponseHeader.Read(ref reader, ApiTable.ResponseHeaderVersion(TRequest.ApiKey, version));
             return TResponse.Read(ref reader, version);
@@ -135,6 +155,11 @@ public sealed class ServerConnection : IDisposable
             throw new TimeoutException(
                 $"{Address.Host}:{Address.Port} did not answer {TRequest.ApiKey} in {_settings.RequestTimeoutMs} ms.", cause);
         }
+        catch (IOException cause) when (cause is EndOfStreamException || cause.InnerException is SocketException)
+        {
+            string hint = _lastCorrelationId <= FirstRequests ? $" {ProtocolHint}" : "";
+            throw new IOException($"{Address.Host}:{Address.Port} closed the connection.{hint}", cause);
+        }
         catch (WireFormatException cause)
         {
             throw new IOException($"{Address.Host}:{Address.Port} sent an answer to {TRequest.ApiKey} that is none: {cause.Message}",
@@ -144,6 +169,7 @@ public sealed class ServerConnection : IDisposable
 
     public void Dispose()
     {
+        IsClosed = true;
         _stream.Dispose();
         _socket.Dispose();
     }
@@ -157,6 +183,9 @@ public sealed class ServerConnection : IDisposable
 
         return null;
     }
+
+    private static ApiVersionsRequest VersionsQuestion() =>
+        new() { ClientSoftwareName = SoftwareName, ClientSoftwareVersion = SoftwareVersion };
 
     private static Socket Connect(DnsEndPoint address, int timeoutMs)
     {

@@ -9,20 +9,19 @@ internal static class ToolStreams
 {
     private const int StandardOutput = 1;
 
-    public static ToolContext Open(Func<string, IReadOnlyDictionary<string, string>> readProperties) =>
-        new(Console.OpenStandardInput(), OpenOutput(), Console.OpenStandardError(), readProperties)
+    public static ToolContext Open(Func<string, IReadOnlyDictionary<string, string>> readProperties)
+    {
+        // The console's stream is silent when nobody reads a pipe any more, and a tool would write for ever. A file stream says so; but one
+        // that can seek would write over what others append to the same file.
+        FileStream plain = new(new SafeFileHandle(StandardOutput, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        bool isTerminal = !Console.IsOutputRedirected;
+        bool isPipe = !plain.CanSeek && !isTerminal;
+        return new(Console.OpenStandardInput(), isPipe ? plain : Console.OpenStandardOutput(), Console.OpenStandardError(), readProperties)
         {
-            IsInteractive = !Console.IsInputRedirected && !Console.IsOutputRedirected,
+            IsInteractive = isTerminal && !Console.IsInputRedirected,
+            IsTerminal = isTerminal,
+            ShowsProgress = !isPipe && !Console.IsErrorRedirected,
             LogInFile = NodeProperties.JaasFile(Environment.GetEnvironmentVariable("KAFKA_OPTS")),
         };
-
-    /// <summary>
-    /// The console's stream is silent when nobody reads a pipe any more, and a tool would write for ever. A file stream says so; but one
-    /// that can seek would write over what others append to the same file.
-    /// </summary>
-    private static Stream OpenOutput()
-    {
-        FileStream output = new(new SafeFileHandle(StandardOutput, ownsHandle: false), FileAccess.Write, bufferSize: 0);
-        return output.CanSeek ? Console.OpenStandardOutput() : output;
     }
 }

@@ -16,36 +16,60 @@ internal static class ClientProperties
             throw given.Refuse("Only one of --bootstrap-server or --bootstrap-controller can be specified");
         string servers = controllers ?? given.Required("bootstrap-server");
         return new ClusterClient(
-            Settings(context, servers, FromFile(context, given.Value("command-config")), controllers is not null, timeoutMs));
+            Settings(context, servers, Read(context, given.Value("command-config")), controllers is not null, timeoutMs));
     }
 
-    public static IReadOnlyDictionary<string, string> FromFile(ToolContext context, string? file) =>
-        file is null ? new Dictionary<string, string>() : context.ReadProperties(file);
+    /// <summary>The client of a producer or consumer; its properties get the client id unless they have one.</summary>
+    public static ClusterClient Connect(ToolContext context, string servers, Dictionary<string, string> properties, string clientId)
+    {
+        properties.TryAdd("client.id", clientId);
+        return new ClusterClient(Settings(context, servers, properties));
+    }
+
+    /// <summary>The properties of a file, if one is named, and over them <c>key=value</c> words; a key alone has an empty value.</summary>
+    public static Dictionary<string, string> Read(ToolContext context, string? file, params IEnumerable<string> pairs)
+    {
+        Dictionary<string, string> properties = string.IsNullOrEmpty(file) ? [] : new(context.ReadProperties(file));
+        foreach (string[] parts in pairs.Select(static pair => pair.Split('=', 2)))
+            properties[parts[0]] = parts.ElementAtOrDefault(1) ?? "";
+        return properties;
+    }
+
+    /// <summary>A property that is one of some words, in any case; the first is the default.</summary>
+    /// <exception cref="ToolFailure">It is another.</exception>
+    public static string OneOf(IReadOnlyDictionary<string, string> properties, string name, params string[] words)
+    {
+        string text = properties.GetValueOrDefault(name, words[0]).Trim();
+        return Array.Find(words, word => word.Equals(text, StringComparison.OrdinalIgnoreCase))
+            ?? throw new ToolFailure($"Invalid value {text} for configuration {name}: String must be one of: {string.Join(", ", words)}");
+    }
 
     public static ClientSettings Settings(
         ToolContext context, string servers, IReadOnlyDictionary<string, string> properties, bool areControllers = false,
             int? timeoutMs = null)
     {
         int requestMs = Whole(properties, "request.timeout.ms") ?? 30_000;
+        int apiMs = timeoutMs ?? Whole(properties, "default.api.timeout.ms") ?? Math.Max(60_000, requestMs);
         return new ClientSettings(Addresses(servers))
         {
             AreControllers = areControllers,
             ClientId = properties.GetValueOrDefault("client.id") ?? "adminclient-1",
-            ApiTimeoutMs = timeoutMs ?? Whole(properties, "default.api.timeout.ms") ?? 60_000,
-            RequestTimeoutMs = requestMs,
+            ApiTimeoutMs = apiMs,
+            RequestTimeoutMs = Math.Max(1, Math.Min(requestMs, apiMs)),
             RetryBackoffMs = Whole(properties, "retry.backoff.ms") ?? 100,
             Security = ClientSecurity.Read(context, properties),
-            Unreachable = problem => context.Log("WARN", $"Connection to a server could not be established: {problem}"),
+            Unreachable = problem => context.Log("WARN", $"A connection could not be established or was lost: {problem}"),
         };
     }
 
-    /// <summary>A whole number among the properties of a client.</summary>
+    /// <summary>A whole number among the properties of a client; one that stands for "for ever" is cut to 32 bits.</summary>
     /// <exception cref="ToolFailure">It is none.</exception>
     public static int? Whole(IReadOnlyDictionary<string, string> properties, string name)
     {
         if (!properties.TryGetValue(name, out string? text)) return null;
-        return int.TryParse(text.Trim(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number) ? number
-            : throw new ToolFailure($"Invalid value {text} for configuration {name}: Not a number of type INT");
+        return long.TryParse(text.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out long number)
+            ? (int)Math.Min(number, int.MaxValue)
+            : throw new ToolFailure($"Invalid value {text} for configuration {name}: Not a number of type INT, 0 or more");
     }
 
     /// <summary>Reads <c>host:port,host:port</c>; a name of a protocol before a host is ignored.</summary>

@@ -12,7 +12,7 @@ internal static class Json
     /// <exception cref="ToolFailure">It is no JSON; the message says where.</exception>
     public static JsonElement ReadFile(string file)
     {
-        string text = File.ReadAllText(file);
+        string text = InputFile.ReadText(file);
         try
         {
             using JsonDocument document = JsonDocument.Parse(text, Tolerant);
@@ -38,10 +38,15 @@ internal static class Json
     public static long Whole(this JsonElement element) => element.ValueKind == JsonValueKind.Number && element.TryGetInt64(out long number)
         ? number : throw new ToolFailure($"Expected a number in the JSON file, not {element.GetRawText()}");
 
+    /// <exception cref="ToolFailure">It is no whole number of 32 bits.</exception>
+    public static int Int(this JsonElement element) => element.Whole() is >= int.MinValue and <= int.MaxValue and var number
+        ? (int)number
+        : throw new ToolFailure($"{element.GetRawText()} in the JSON file is out of range");
+
     /// <exception cref="ToolFailure">It is no text.</exception>
     public static string Text(this JsonElement element) => element.ValueKind == JsonValueKind.String ? element.GetString()!
         : throw new ToolFailure($"Expected a text in the JSON file, not {element.GetRawText()}");
 
     /// <summary>A text in quotes.</summary>
-    public static string Quote(string text) => $"\"{JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(text)}\"";
+    public static string Quote(string? text) => text is null ? "null" : $"\"{JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(text)}\"";
 }

@@ -8,11 +8,16 @@ internal sealed class StopSignals : IDisposable
     private const int ExitBase = 128;
 
     private readonly PosixSignalRegistration[] _registrations;
+    private readonly CancellationToken _stop;
     private volatile int _exitCode;
 
-    public StopSignals() => _registrations = [Watch(PosixSignal.SIGINT, 2), Watch(PosixSignal.SIGTERM, 15), Watch(PosixSignal.SIGHUP, 1)];
+    public StopSignals(CancellationToken stop)
+    {
+        _stop = stop;
+        _registrations = [Watch(PosixSignal.SIGINT, 2), Watch(PosixSignal.SIGTERM, 15), Watch(PosixSignal.SIGHUP, 1)];
+    }
 
-    public bool HaveCome => _exitCode != 0;
+    public bool HaveCome => _exitCode != 0 || _stop.IsCancellationRequested;
 
     /// <summary>What a shell expects of a program that a signal ended; 0 when none came.</summary>
     public int ExitCode => _exitCode;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using KafkaCompatBroker.Client;
 
 namespace KafkaCompatBroker.Tools;
 
@@ -8,6 +9,8 @@ public sealed class ToolContext : IDisposable
 {
     private const int BufferBytes = 16 * 1024;
 
+    private readonly Lock _writing = new();
+    private readonly QuietPipe _pipe;
     private readonly StreamWriter _out;
     private readonly StreamWriter _error;
 
@@ -21,7 +24,8 @@ public sealed class ToolContext : IDisposable
         Input = input;
         Output = output;
         ReadProperties = readProperties;
-        _out = new StreamWriter(output, text, BufferBytes) { NewLine = "\n" };
+        _pipe = new QuietPipe(output);
+        _out = new StreamWriter(_pipe, text, BufferBytes) { NewLine = "\n" };
         _error = new StreamWriter(error, text) { NewLine = "\n", AutoFlush = true };
     }
 
@@ -42,15 +46,60 @@ public sealed class ToolContext : IDisposable
     /// <summary>True when a person types the input.</summary>
     public bool IsInteractive { get; init; }
 
+    /// <summary>True when standard output is a terminal.</summary>
+    public bool IsTerminal { get; init; }
+
+    /// <summary>True when standard error is a terminal that no other program of a pipe writes to.</summary>
+    public bool ShowsProgress { get; init; }
+
+    /// <summary>Ends a tool that runs until it is stopped, as a signal does.</summary>
+    public CancellationToken Stop { get; init; }
+
+    /// <summary>True once nobody reads <see cref="Out"/> any more.</summary>
+    public bool IsOutClosed => _pipe.IsClosed;
+
+    public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+
     /// <summary>A file with login modules for clients whose properties have none; null without one.</summary>
     public string? LogInFile { get; init; }
 
-    /// <summary>A log line on standard error.</summary>
+    public string LocalTime(long ms, string format = "yyyy-MM-dd HH:mm:ss,fff")
+    {
+        DateTimeOffset time = DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(ms, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
+        return TimeZoneInfo.ConvertTime(time, Time.LocalTimeZone).ToString(format, CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>A line on standard output at once, from any thread.</summary>
+    public void Say(string line)
+    {
+        lock (_writing)
+        {
+            _out.WriteLine(line);
+            _out.Flush();
+        }
+    }
+
+    /// <summary>A log line on standard error, from any thread.</summary>
     public void Log(string level, string text)
     {
-        _out.Flush();
-        string time = Time.GetLocalNow().ToString("yyyy-MM-dd HH:mm:ss,fff", CultureInfo.InvariantCulture);
-        _error.WriteLine($"[{time}] {level} {text.ReplaceLineEndings(" ")}");
+        lock (_writing)
+        {
+            _out.Flush();
+            _error.WriteLine($"[{LocalTime(NowMs)}] {level} {text.ReplaceLineEndings(" ")}");
+        }
+    }
+
+    /// <summary>Does work whose failure is a log line and does not change the exit code.</summary>
+    public void LogFailure(string heading, Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (Exception problem) when (ToolFailure.Covers(problem))
+        {
+            Log("ERROR", $"{heading}: {KafkaErrors.WithName(problem)}");
+        }
     }
 
     /// <summary>Writes what is still in memory; the streams stay open.</summary>

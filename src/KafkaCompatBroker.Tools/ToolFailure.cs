@@ -1,7 +1,9 @@
+using System.Security.Authentication;
 using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Tools;
 
@@ -13,5 +15,6 @@ internal sealed class ToolFailure(string message) : Exception(message)
 
     /// <summary>Whether a user, a file or a cluster caused it, not a mistake of this program.</summary>
     public static bool Covers(Exception problem) => problem is ToolFailure or ServerErrorException or TimeoutException or IOException
-        or UnauthorizedAccessException or FormatException or FormatFailure or BrokerConfigException or RecordFormatException;
+        or UnauthorizedAccessException or FormatException or FormatFailure or BrokerConfigException or RecordFormatException
+        or WireFormatException or AuthenticationException;
 }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Tools.Cluster;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Configs;
@@ -15,7 +16,10 @@ namespace KafkaCompatBroker.Tools;
 /// <summary>Apache Kafka's command-line tools by their names: "topics" is kafka-topics.sh.</summary>
 public static class Toolbox
 {
-    private const string KafkaVersion = "4.4.0";
+    internal const string KafkaVersion = "4.4.0";
+
+    // What Apache Kafka says when it does not know the commit that it was built from.
+    internal const string KafkaCommit = "unknown";
 
     /// <summary>Runs one tool; null when there is none of this name, else its exit code.</summary>
     public static int? Run(string name, string[] arguments, Func<ToolContext> surroundings)
@@ -28,6 +32,7 @@ public static class Toolbox
         }
         catch (UsageException refusal)
         {
+            context.Out.Flush();
             context.Error.WriteLine(refusal.Message);
             context.Error.Write(refusal.Options.Help());
         }
@@ -39,7 +44,7 @@ public static class Toolbox
         catch (Exception problem) when (ToolFailure.Covers(problem))
         {
             context.Out.Flush();
-            context.Error.WriteLine(problem.Message);
+            context.Error.WriteLine(KafkaErrors.WithName(problem));
         }
 
         return 1;
@@ -70,6 +75,16 @@ public static class Toolbox
         "consumer-perf-test" => ConsumerPerfTool.Run,
         "verifiable-producer" => VerifiableProducerTool.Run,
         "e2e-latency" => EndToEndLatencyTool.Run,
+        "share-groups" => ShareGroupsTool.Run,
+        "streams-groups" => StreamsGroupsTool.Run,
+        "streams-application-reset" => StreamsResetTool.Run,
+        "delegation-tokens" => DelegationTokensTool.Run,
+        "console-share-consumer" => ConsoleShareConsumerTool.Run,
+        "verifiable-consumer" => VerifiableConsumerTool.Run,
+        "verifiable-share-consumer" => VerifiableShareConsumerTool.Run,
+        "share-consumer-perf-test" => ShareConsumerPerfTool.Run,
+        "replica-verification" => ReplicaVerificationTool.Run,
+        "metadata-shell" => MetadataShellTool.Run,
         _ => null,
     };
 }

@@ -21,9 +21,9 @@ internal sealed class TopicPattern
         {
             _expression = new Regex($"^(?:{pattern.Replace(',', '|')})$", RegexOptions.CultureInvariant);
         }
-        catch (ArgumentException problem)
+        catch (ArgumentException)
         {
-            throw new ToolFailure($"{text} is an invalid regex: {problem.Message}");
+            throw new ToolFailure($"{text} is an invalid regex.");
         }
     }
 

@@ -9,17 +9,21 @@ internal static class BrokerApiVersionsTool
 {
     private static readonly OptionTable Options = new(
         "This tool helps to retrieve broker version information.",
-        new("bootstrap-server", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
-        new("command-config", "FILE", "Properties of the client, such as security.protocol."));
+        Option.Server,
+        Option.Config);
 
     public static int Run(ToolContext context, string[] arguments)
     {
         GivenOptions given = Options.Parse(arguments);
         given.Required("bootstrap-server");
         using ClusterClient client = ClientProperties.Connect(context, given);
-        DescribeClusterResponse cluster = client.Call<DescribeClusterRequest, DescribeClusterResponse>(
-            "listNodes", new DescribeClusterRequest(), static answer => (answer.ErrorCode, answer.ErrorMessage));
-        foreach (DescribeClusterResponse.DescribeClusterBroker broker in cluster.Brokers)
+        return Print(context, client);
+    }
+
+    public static int Print(ToolContext context, ClusterClient client)
+    {
+        ApiListeners listener = client.Settings.AreControllers ? ApiListeners.Controller : ApiListeners.Broker;
+        foreach (DescribeClusterResponse.DescribeClusterBroker broker in client.Describe().Brokers)
         {
             string fenced = broker.IsFenced ? "true" : "false";
             string node = $"{broker.Host}:{broker.Port} (id: {broker.BrokerId} rack: {broker.Rack ?? "null"} isFenced: {fenced}) -> ";
@@ -27,7 +31,7 @@ internal static class BrokerApiVersionsTool
             {
                 ServerConnection connection = client.Repeat("apiVersions", () => client.Broker(broker.BrokerId));
                 context.Out.WriteLine($"{node}(");
-                context.Out.WriteLine(string.Join(",\n", Lines(connection)));
+                context.Out.WriteLine(string.Join(",\n", Lines(connection, listener)));
                 context.Out.WriteLine(")");
             }
             catch (TimeoutException problem)
@@ -39,10 +43,10 @@ internal static class BrokerApiVersionsTool
         return 0;
     }
 
-    private static IEnumerable<string> Lines(ServerConnection connection)
+    private static IEnumerable<string> Lines(ServerConnection connection, ApiListeners listener)
     {
         Dictionary<short, ApiVersionsResponse.ApiVersion> served = connection.Served.ApiKeys.ToDictionary(static one => one.ApiKey);
-        foreach (ApiInfo api in ApiTable.All.Where(static one => one.Listeners.HasFlag(ApiListeners.Broker)))
+        foreach (ApiInfo api in ApiTable.All.Where(one => one.Listeners.HasFlag(listener)))
         {
             if (!served.Remove((short)api.Key, out ApiVersionsResponse.ApiVersion? range))
             {

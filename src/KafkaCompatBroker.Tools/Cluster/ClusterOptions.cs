@@ -1,6 +1,6 @@
-using System.Globalization;
 using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Cluster;
 
@@ -23,16 +23,11 @@ internal static class ClusterOptions
                 : "You cannot specify both --bootstrap-controller and --bootstrap-server.");
         }
 
-        IReadOnlyDictionary<string, string> properties =
-            ClientProperties.FromFile(context, given.Value(Config.Name) ?? given.Value("config"));
+        Dictionary<string, string> properties = Properties(context, given, "config");
         return new ClusterClient(ClientProperties.Settings(context, servers ?? controllers!, properties, controllers is not null));
     }
 
-    /// <exception cref="ToolFailure">The value is not a whole number.</exception>
-    public static long? Number(CommandArguments given, string name)
-    {
-        if (given.Value(name) is not { } text) return null;
-        return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number) ? number
-            : throw new ToolFailure($"argument --{name}: could not convert '{text}' to a number");
-    }
+    /// <summary>Those in the file of --command-config, or of the option that was in its place.</summary>
+    public static Dictionary<string, string> Properties(ToolContext context, CommandArguments given, string old) =>
+        ClientProperties.Read(context, given.Value(RenamedOptions.Name(context, given, Config.Name, old)));
 }

@@ -8,13 +8,11 @@ namespace KafkaCompatBroker.Tools.Cluster;
 /// <summary>kafka-cluster.sh: the id of a cluster and where its nodes are.</summary>
 internal static class ClusterTool
 {
-    private const sbyte Brokers = 1;
-    private const sbyte Controllers = 2;
-
     private static readonly CommandOption[] Place =
     [
         ClusterOptions.Server with { Letter = 'b' }, ClusterOptions.Controller with { Letter = 'C' },
-        new("config", 'c', "Properties of the client, such as security.protocol."), ClusterOptions.Config,
+        ClusterOptions.Config with { Letter = 'c' },
+        new("config", '\0', "The former name of --command-config."),
     ];
 
     private static readonly SubcommandTable Commands = new(
@@ -22,6 +20,10 @@ internal static class ClusterTool
         new Subcommand("cluster-id", "Get information about the ID of a cluster.", Place, PrintId),
         new Subcommand("unregister", "Unregister a broker.", [new("id", 'i', "The broker's id.") { IsRequired = true }, .. Place],
             Unregister),
+        new Subcommand(
+            "unregister-controller", "Unregister a controller.", [new("id", 'i', "Its node.id.") { IsRequired = true }, .. Place],
+            static (context, given) => UnregisterController(context, given, given.Int("id")!.Value)),
+        new Subcommand("api-versions", "What each node serves.", Place, PrintApiVersions),
         new Subcommand("list-endpoints", "List endpoints.", [
             new("include-fenced-brokers", '\0', "Brokers that do not serve at the moment, too.") { TakesValue = false }, .. Place,
         ], PrintEndpoints))
@@ -31,10 +33,25 @@ internal static class ClusterTool
 
     public static int Run(ToolContext context, string[] arguments) => Commands.Run(context, arguments);
 
+    public static int UnregisterController(ToolContext context, CommandArguments given, int id)
+    {
+        using ClusterClient client = ClusterOptions.Connect(context, given);
+        client.Call<UnregisterControllerRequest, UnregisterControllerResponse>(
+            "unregisterController", new() { ControllerId = id }, static answer => (answer.ErrorCode, answer.ErrorMessage));
+        context.Out.WriteLine($"Controller {id} is no longer registered.");
+        return 0;
+    }
+
+    private static int PrintApiVersions(ToolContext context, CommandArguments given)
+    {
+        using ClusterClient client = ClusterOptions.Connect(context, given);
+        return BrokerApiVersionsTool.Print(context, client);
+    }
+
     private static int PrintId(ToolContext context, CommandArguments given)
     {
         using ClusterClient client = ClusterOptions.Connect(context, given);
-        string? id = Describe(client, false).ClusterId;
+        string? id = client.Describe().ClusterId;
         context.Out.WriteLine(id is null ? "No cluster ID found. The Kafka version is probably too old." : $"Cluster ID: {id}");
         return 0;
     }
@@ -42,7 +59,7 @@ internal static class ClusterTool
     private static int Unregister(ToolContext context, CommandArguments given)
     {
         using ClusterClient client = ClusterOptions.Connect(context, given);
-        int id = (int)ClusterOptions.Number(given, "id")!.Value;
+        int id = given.Int("id")!.Value;
         client.Call<UnregisterBrokerRequest, UnregisterBrokerResponse>(
             "unregisterBroker", new UnregisterBrokerRequest { BrokerId = id }, static answer => (answer.ErrorCode, answer.ErrorMessage));
         context.Out.WriteLine($"Broker {id} is no longer registered.");
@@ -55,31 +72,19 @@ internal static class ClusterTool
         bool isController = client.Settings.AreControllers;
         if (isController && given.Has("include-fenced-brokers"))
             throw new ToolFailure("The option --include-fenced-brokers is only supported with --bootstrap-server option");
-        DescribeClusterResponse.DescribeClusterBroker[] nodes = Describe(client, given.Has("include-fenced-brokers")).Brokers;
-        int rack = nodes.Aggregate(10, static (most, node) => Math.Max(most, node.Rack?.Length ?? 0));
-        TextTable table = isController
-            ? new(new("ID", 10), new("HOST", Width(nodes)), new("PORT", 10), new("RACK", rack), new("ENDPOINT_TYPE", 15))
-            : new(new("ID", 10), new("HOST", Width(nodes)), new("PORT", 10), new("RACK", rack), new("STATE", 10), new("ENDPOINT_TYPE", 15));
+        DescribeClusterResponse.DescribeClusterBroker[] nodes = client.Describe(given.Has("include-fenced-brokers")).Brokers;
+        TextTable table = new(
+            new("ID", 10), new("HOST", 0, Grows: true), new("PORT", 10),
+            new("RACK", nodes.Max(static node => node.Rack?.Length) ?? 10), new("STATE", 10, IsShown: !isController),
+            new("ENDPOINT_TYPE", 15));
         foreach (DescribeClusterResponse.DescribeClusterBroker node in nodes.OrderBy(static one => one.BrokerId))
         {
-            List<string> cells = [$"{node.BrokerId}", node.Host, $"{node.Port}", node.Rack ?? "null"];
-            if (!isController) cells.Add(node.IsFenced ? "fenced" : "unfenced");
-            table.Add([.. cells, isController ? "controller" : "broker"]);
+            table.Add(
+                $"{node.BrokerId}", node.Host, $"{node.Port}", node.Rack ?? "null", node.IsFenced ? "fenced" : "unfenced",
+                isController ? "controller" : "broker");
         }
 
-        table.Write(context.Out);
+        table.Write(context);
         return 0;
     }
-
-    private static int Width(DescribeClusterResponse.DescribeClusterBroker[] nodes) =>
-        nodes.Aggregate(0, static (most, node) => Math.Max(most, node.Host.Length));
-
-    private static DescribeClusterResponse Describe(ClusterClient client, bool withFenced) =>
-        client.Call<DescribeClusterRequest, DescribeClusterResponse>(
-            "listNodes", new DescribeClusterRequest
-            {
-                EndpointType = client.Settings.AreControllers ? Controllers : Brokers,
-                IncludeFencedBrokers = withFenced,
-            },
-            static answer => (answer.ErrorCode, answer.ErrorMessage));
 }

@@ -44,9 +44,10 @@ internal static class FeaturesTool
 
     private static int Describe(ToolContext context, CommandArguments given)
     {
+        if (given.Int("node-id") is < 0 and var id) throw new ToolFailure($"Invalid node id {id}: must be non-negative.");
         using ClusterClient client = ClusterOptions.Connect(context, given);
-        ApiVersionsResponse served = client.Repeat("describeFeatures", () =>
-            ClusterOptions.Number(given, "node-id") is { } node ? client.Broker((int)node) : client.Any()).Served;
+        ApiVersionsResponse served = client.Repeat(
+            "describeFeatures", () => (given.Int("node-id") is { } node ? client.Broker(node) : client.Any()).AskFeatures());
         string epoch = served.FinalizedFeaturesEpoch < 0 ? "-" : $"{served.FinalizedFeaturesEpoch}";
         foreach (ApiVersionsResponse.SupportedFeatureKey feature in served.SupportedFeatures
             .OrderBy(static one => one.Name, StringComparer.Ordinal))
@@ -62,10 +63,11 @@ internal static class FeaturesTool
     }
 
     private static string Level(string feature, short level) =>
-        feature == FeatureNames.MetadataVersion ? FeatureCatalog.NameOf(level) ?? $"UNKNOWN [{level}]" : $"{level}";
+        feature == FeatureNames.MetadataVersion ? FeatureCatalog.NameOf(level) ?? $"UNKNOWN {level}" : $"{level}";
 
     private static int Change(ToolContext context, CommandArguments given, string action, sbyte type)
     {
+        if (given.Has("metadata")) context.Out.WriteLine(" `metadata` flag is deprecated and may be removed in a future release.");
         SortedDictionary<string, short> levels = ReadLevels(given, action);
         if (levels.Count == 0) throw new ToolFailure($"You must specify at least one feature to {action}");
         using ClusterClient client = ClusterOptions.Connect(context, given);
@@ -102,17 +104,19 @@ internal static class FeaturesTool
     private static SortedDictionary<string, short> ReadLevels(CommandArguments given, string action)
     {
         SortedDictionary<string, short> levels = new(StringComparer.Ordinal);
-        string? release = given.Value("release-version") ?? given.Value("metadata");
-        if (release is not null)
+        if (given.Value("release-version") is { } release)
         {
-            if (given.Has("feature")) throw new ToolFailure("Can not specify `release-version` with other feature flags.");
-            short version = ReleaseFeatures.Parse(release, allowUnstable: true);
-            levels[FeatureNames.MetadataVersion] = version;
-            if (given.Has("metadata")) return levels;
-            foreach (string feature in ReleaseFeatures.Known.Where(static one => one != FeatureNames.KRaftVersion))
-                levels[feature] = ReleaseFeatures.DefaultLevel(feature, version);
-            return levels;
+            if (given.Has("feature") || given.Has("metadata"))
+                throw new ToolFailure("Can not specify `release-version` with other feature flags.");
+            short version = levels[FeatureNames.MetadataVersion] = ReleaseFeatures.Parse(release, allowUnstable: true);
+            foreach (string feature in ReleaseFeatures.Known)
+            {
+                short level = ReleaseFeatures.DefaultLevel(feature, version);
+                if (level > 0 || action != "upgrade") levels[feature] = level;
+            }
         }
+
+        if (given.Value("metadata") is { } name) levels[FeatureNames.MetadataVersion] = ReleaseFeatures.Parse(name, allowUnstable: true);
 
         foreach (string text in given.Values("feature"))
         {

@@ -12,8 +12,8 @@ internal static class LeaderElectionTool
 
     private static readonly OptionTable Options = new(
         "This tool attempts to elect a new leader for a set of topic partitions.",
-        new("bootstrap-server", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
-        new("command-config", "FILE", "Properties of the client, such as security.protocol."),
+        Option.Server,
+        Option.Config,
         new("admin.config", "FILE", "The former name of --command-config."),
         new("election-type", "TYPE", "REQUIRED: preferred, or unclean: a replica that is not in sync, where none is; records may be lost."),
         new("topic", "TOPIC", "With --partition: the topic."),
@@ -31,11 +31,11 @@ internal static class LeaderElectionTool
         if (Scopes.Count(given.Has) != 1)
             throw given.Refuse("One and only one of the following options is required: topic, all-topic-partitions, path-to-json-file");
         if (given.Has("topic") != given.Has("partition"))
-            throw given.Refuse("Missing required option(s) with --topic or --partition: both");
-        string? file = RenamedOptions.Value(context, given, "command-config", "admin.config");
+            throw given.Refuse($"Missing required option(s): {(given.Has("topic") ? "partition" : "topic")}");
+        string? file = given.Value(new RenamedOptions(context, given, RenamedOptions.Usual).Name("command-config", "admin.config"));
         List<TopicPartition>? wanted = given.Value("path-to-json-file") is { } path ? Read(path)
             : given.Value("topic") is { } topic ? [new TopicPartition(topic, given.Int("partition")!.Value)] : null;
-        using ClusterClient client = new(ClientProperties.Settings(context, servers, ClientProperties.FromFile(context, file)));
+        using ClusterClient client = new(ClientProperties.Settings(context, servers, ClientProperties.Read(context, file)));
         ElectLeadersRequest request = new()
         {
             ElectionType = type == "UNCLEAN" ? (sbyte)1 : (sbyte)0,
@@ -82,7 +82,7 @@ internal static class LeaderElectionTool
     {
         List<TopicPartition> partitions =
             [.. Json.ReadFile(file).Field("partitions").Items()
-                .Select(static one => new TopicPartition(one.Field("topic").Text(), (int)one.Field("partition").Whole()))];
+                .Select(static one => new TopicPartition(one.Field("topic").Text(), one.Field("partition").Int()))];
         string[] repeated =
             [.. partitions.GroupBy(static one => one).Where(static one => one.Count() > 1).Select(static one => one.Key.ToString())];
         return repeated.Length == 0 ? partitions

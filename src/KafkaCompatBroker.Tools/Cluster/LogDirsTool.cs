@@ -9,8 +9,8 @@ internal static class LogDirsTool
 {
     private static readonly OptionTable Options = new(
         "This tool helps to query log directory usage on the specified brokers.",
-        new("bootstrap-server", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
-        new("command-config", "FILE", "Properties of the client, such as security.protocol."),
+        Option.Server,
+        Option.Config,
         new("describe", null, "REQUIRED: describes the log directories."),
         new("topic-list", "A,B", "Only these topics."),
         new("broker-list", "1,2", "Only these brokers."));
@@ -19,7 +19,7 @@ internal static class LogDirsTool
     {
         GivenOptions given = Options.Parse(arguments);
         given.Required("bootstrap-server");
-        if (!given.Has("describe")) throw given.Refuse("Missing required argument \"[describe]\"");
+        if (!given.Has("describe")) throw given.Missing("describe");
         using ClusterClient client = ClientProperties.Connect(context, given);
         int[] existing = [.. client.Metadata("listNodes", []).Brokers.Select(static one => one.NodeId).Order()];
         int[] asked = given.Value("broker-list") is not { Length: > 0 } list ? existing
@@ -28,10 +28,9 @@ internal static class LogDirsTool
         int[] missing = [.. asked.Except(existing)];
         if (missing.Length > 0)
         {
-            context.Out.WriteLine(
+            throw new ToolFailure(
                 $"ERROR: The given brokers do not exist from --broker-list: {string.Join(',', missing)}. Current existent brokers: "
                 + string.Join(',', existing));
-            return 0;
         }
 
         HashSet<string>? topics = given.Value("topic-list") is { Length: > 0 } names ? [.. names.Split(',')] : null;
@@ -56,7 +55,7 @@ internal static class LogDirsTool
             topic.Partitions.Select(one =>
                 $"{{\"partition\":{Json.Quote($"{topic.Name}-{one.PartitionIndex}")},"
                 + $"\"size\":{one.PartitionSize},\"offsetLag\":{one.OffsetLag},"
-                + $"\"isFuture\":{(one.IsFutureKey ? "true" : "false")}}}"));
+                + $"\"isFuture\":{JavaText.Of(one.IsFutureKey)}}}"));
         string error = directory.ErrorCode == ErrorCode.None ? "null" : Json.Quote(KafkaErrors.ExceptionName(directory.ErrorCode));
         return $"{{\"partitions\":[{string.Join(',', partitions)}],\"error\":{error},\"logDir\":{Json.Quote(directory.LogDir)}}}";
     }

@@ -24,7 +24,9 @@ internal static class MetadataQuorumTool
         new Subcommand("add-controller", "Adds the controller whose properties --command-config has.", [DryRun], AddController),
         new Subcommand("remove-controller", "Removes a controller.", [
             new("controller-id", 'i', "Its node.id.") { IsRequired = true },
-            new("controller-directory-id", 'd', "The id of its metadata directory.") { IsRequired = true }, DryRun,
+            new("controller-directory-id", 'd', "The id of its metadata directory.") { IsRequired = true },
+            new("unregister", '\0', "Also takes it off the list of registered controllers.") { TakesValue = false },
+            DryRun,
         ], RemoveController));
 
     public static int Run(ToolContext context, string[] arguments) => Commands.Run(context, arguments);
@@ -58,9 +60,7 @@ internal static class MetadataQuorumTool
     private static void PrintStatus(
         ToolContext context, ClusterClient client, Quorum quorum, Quorum.PartitionData log, Quorum.ReplicaState leader)
     {
-        string id = client.Call<DescribeClusterRequest, DescribeClusterResponse>(
-            "describeCluster", new DescribeClusterRequest { EndpointType = client.Settings.AreControllers ? (sbyte)2 : (sbyte)1 },
-            static answer => (answer.ErrorCode, answer.ErrorMessage)).ClusterId;
+        string id = client.Describe().ClusterId;
         Quorum.ReplicaState last = log.CurrentVoters.MinBy(static one => one.LogEndOffset)!;
         long lagMs = ReferenceEquals(last, leader) ? 0
             : leader.LastCaughtUpTimestamp < 0 || last.LastCaughtUpTimestamp < 0 ? -1
@@ -75,22 +75,22 @@ internal static class MetadataQuorumTool
     private static string Nodes(Quorum quorum, Quorum.ReplicaState[] replicas) => $"[{string.Join(", ", replicas.Select(one =>
     {
         Quorum.Listener[] listeners = quorum.Nodes.FirstOrDefault(node => node.NodeId == one.ReplicaId)?.Listeners ?? [];
-        string directory = one.ReplicaDirectoryId == Uuid.Zero ? "null" : $"\"{one.ReplicaDirectoryId}\"";
+        string directory = one.ReplicaDirectoryId == Uuid.Zero ? "" : $", \"directoryId\": \"{one.ReplicaDirectoryId}\"";
         string endpoints = listeners.Length == 0 ? ""
             : $", \"endpoints\": [{string.Join(", ", listeners.Select(static at => $"\"{at.Name}://{at.Host}:{at.Port}\""))}]";
-        return $"{{\"id\": {one.ReplicaId}, \"directoryId\": {directory}{endpoints}}}";
+        return $"{{\"id\": {one.ReplicaId}{directory}{endpoints}}}";
     }))}]";
 
     private static void PrintReplication(ToolContext context, Quorum.PartitionData log, Quorum.ReplicaState leader, bool isForPeople)
     {
-        long now = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        long now = context.NowMs;
         TextTable table = new(
             new("NodeId", 0), new("DirectoryId", 0), new("LogEndOffset", 0), new("Lag", 0), new("LastFetchTimestamp", 0),
             new("LastCaughtUpTimestamp", 0), new("Status", 0));
         Add([leader], "Leader");
         Add(log.CurrentVoters.Where(one => one.ReplicaId != log.LeaderId), "Follower");
         Add(log.Observers, "Observer");
-        table.WriteWithTabs(context.Out);
+        table.WriteWithTabs(context);
 
         void Add(IEnumerable<Quorum.ReplicaState> nodes, string status)
         {
@@ -118,6 +118,7 @@ internal static class MetadataQuorumTool
             AddRaftVoterRequest request = new()
             {
                 TimeoutMs = client.Settings.RequestTimeoutMs,
+                ClusterId = null,
                 VoterId = joining.Id,
                 VoterDirectoryId = joining.DirectoryId,
                 Listeners = joining.Listeners,
@@ -132,7 +133,7 @@ internal static class MetadataQuorumTool
 
     private static int RemoveController(ToolContext context, CommandArguments given)
     {
-        int id = (int)ClusterOptions.Number(given, "controller-id")!.Value;
+        int id = given.Int("controller-id")!.Value;
         if (id < 0) throw new ToolFailure($"Invalid negative --controller-id: {id}");
         string directory = given.Value("controller-directory-id")!;
         if (!Uuid.TryParse(directory, out Uuid directoryId))
@@ -145,9 +146,9 @@ internal static class MetadataQuorumTool
 
         using ClusterClient client = ClusterOptions.Connect(context, given);
         client.Call<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(
-            "removeRaftVoter", new RemoveRaftVoterRequest { VoterId = id, VoterDirectoryId = directoryId },
+            "removeRaftVoter", new RemoveRaftVoterRequest { ClusterId = null, VoterId = id, VoterDirectoryId = directoryId },
             static answer => (answer.ErrorCode, answer.ErrorMessage));
-        context.Out.WriteLine($"Removed KRaft controller {id} with directory id {directoryId}");
-        return 0;
+        context.Out.WriteLine($"Removed  KRaft controller {id} with directory id {directoryId}");
+        return given.Has("unregister") ? ClusterTool.UnregisterController(context, given, id) : 0;
     }
 }

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Broker.Formatting;
 
 namespace KafkaCompatBroker.Tools.CommandLine;
 
-/// <summary>The command line of a measuring tool: no commands, help on standard output, and options that take several words.</summary>
+/// <summary>The other family of options, of a tool or of one of its commands: help on standard output, names may be shortened.</summary>
 /// <param name="program">The name in messages.</param>
 /// <param name="about">What it does.</param>
 /// <param name="options">Its options.</param>
@@ -11,21 +11,30 @@ internal sealed class ArgumentTable(string program, string about, params Command
     /// <summary>Options after which several values may stand.</summary>
     public IReadOnlyList<string> Lists { get; init; } = [];
 
+    /// <summary>Whether no words at all ask for help, which then ends with 0.</summary>
+    public bool HelpsWithoutWords { get; init; } = true;
+
+    public int HelpExitCode { get; init; } = 1;
+
     public int Run(ToolContext context, string[] words, Func<ToolContext, CommandArguments, int> run)
     {
         string usage = $"usage: {program} [-h] {string.Join(' ', options.Select(static one => one.Synopsis))}";
         try
         {
-            CommandArguments given = CommandArguments.Parse(words.Length == 0 ? ["--help"] : Repeated(words), options);
+            CommandArguments given = CommandArguments.Parse(words is [] && HelpsWithoutWords ? ["--help"] : Repeated(words), options);
             if (!given.WantsHelp) return run(context, given);
             context.Out.WriteLine($"{usage}\n\n{about}\n\n  -h, --help");
             foreach (CommandOption option in options) context.Out.WriteLine($"  --{option.Name,-28} {option.Help}");
-            return words.Length == 0 ? 0 : 1;
+            return words.Length == 0 ? 0 : HelpExitCode;
         }
         catch (UsageFailure failure)
         {
+            string? near = words.Where(word => failure.Message == $"unrecognized arguments: '{word}'")
+                .Select(word => Spelling.Nearest(word.TrimStart('-').Split('=')[0], options.Select(one => one.Name))).FirstOrDefault();
+            string hint = near is null ? "" : $"; did you mean --{near}?";
+            context.Out.Flush();
             context.Error.WriteLine(usage);
-            context.Error.WriteLine($"{program}: error: {failure.Message}");
+            context.Error.WriteLine($"{program.Split(' ')[0]}: error: {failure.Message}{hint}");
             return 1;
         }
     }

@@ -23,7 +23,19 @@ internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, 
         [.. given.Where(one => one.Key == name && one.Value is not null).Select(static one => one.Value!)];
 
     /// <exception cref="UsageException">It was not given.</exception>
-    public string Required(string name) => Value(name) ?? throw Refuse($"Missing required argument \"[{name}]\"");
+    public string Required(string name) => Value(name) ?? throw Missing(name);
+
+    /// <summary>The values of an option, cut at commas.</summary>
+    public string[] Items(string name) =>
+        string.Join(',', Values(name)).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    /// <exception cref="UsageException">Both were given, or neither.</exception>
+    public void RequireOne(string name, string other)
+    {
+        if (Has(name) == Has(other)) throw Refuse($"Exactly one of the following arguments is required: [{name}], [{other}]");
+    }
+
+    public UsageException Missing(string name) => Refuse($"Missing required argument \"[{name}]\"");
 
     public int? Int(string name) => (int?)Whole(name, int.MinValue, int.MaxValue);
 

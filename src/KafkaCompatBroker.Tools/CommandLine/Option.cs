@@ -6,5 +6,9 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 /// <param name="Help">What it is for.</param>
 internal sealed record Option(string Name, string? Value, string Help)
 {
+    public static readonly Option Server = new("bootstrap-server", "SERVERS", "REQUIRED: where to connect, as host:port,host:port.");
+    public static readonly Option Config = new("command-config", "FILE", "Properties of the client, such as security.protocol.");
+    public static readonly Option Property = new("command-property", "NAME=VALUE", "A property of the client, over those of the file.");
+
     public bool MayLackValue => Value is null || Value[0] == '[';
 }

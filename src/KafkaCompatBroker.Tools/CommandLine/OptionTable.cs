@@ -34,7 +34,8 @@ internal sealed class OptionTable(string about, params Option[] options)
             if (value is null && option.Value is not null && i + 1 < words.Count && (!option.MayLackValue || !IsOption(words[i + 1])))
                 value = words[++i];
             if (value is null && !option.MayLackValue) throw new UsageException(this, $"Option {name} requires an argument");
-            if (value is not null && option.Value is null) throw new UsageException(this, $"Option {name} takes no argument");
+            if (value is not null && option.Value is null && value != "true")
+                throw new UsageException(this, $"Option {name} takes no argument");
             given.Add(new(name, value));
         }
 
@@ -72,7 +73,7 @@ internal sealed class OptionTable(string about, params Option[] options)
         return text.ToString();
     }
 
-    private static bool IsOption(string word) => word.Length > 1 && word[0] == '-';
+    private static bool IsOption(string word) => word is not ("" or "-" or "--") && word[0] == '-';
 
     private UsageException Unknown(string name)
     {

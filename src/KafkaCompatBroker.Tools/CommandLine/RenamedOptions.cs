@@ -1,38 +1,44 @@
+using KafkaCompatBroker.Broker.Formatting;
+
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>Options that have another name by now: the old one works and says so, on standard output as Apache Kafka's tools do.</summary>
-internal static class RenamedOptions
+/// <param name="context">Where that is said.</param>
+/// <param name="given">The command line.</param>
+/// <param name="wording">Makes the line of the old and the new name. Scripts filter it out, and it differs between tools.</param>
+internal sealed class RenamedOptions(ToolContext context, GivenOptions given, Func<string, string, string> wording)
 {
+    private const string Fate = "deprecated and will be removed in a future version";
+
+    public static string Usual(string old, string name) => $"Option --{old} has been {Fate}. Use --{name} instead.";
+
+    public static string OfConsumers(string old, string name) => $"Option --{old} is {Fate}. Use --{name} instead.";
+
+    public static string OfProducer(string old, string name) => $"Warning: --{old} is {Fate}. Use --{name} instead.";
+
+    public static string Brief(string old, string name) => $"Warning: --{old} is deprecated. Use --{name} instead.";
+
+    /// <summary>The name under which a tool of the other family was given an option.</summary>
+    /// <exception cref="UsageFailure">Both names were given.</exception>
+    public static string Name(ToolContext context, CommandArguments given, string name, string old)
+    {
+        if (!given.Has(old)) return name;
+        if (given.Has(name)) throw new UsageFailure($"--{old} and --{name} cannot be specified together.");
+        context.Out.WriteLine(Usual(old, name));
+        return old;
+    }
+
+    /// <summary>The name under which an option was given.</summary>
     /// <exception cref="UsageException">Both names were given.</exception>
-    public static string? Value(ToolContext context, GivenOptions given, string name, string old)
+    public string Name(string name, string old)
     {
-        Warn(context, given, name, old);
-        return given.Value(name) ?? given.Value(old);
+        if (!given.Has(old)) return name;
+        if (given.Has(name)) throw given.Refuse($"Options --{old} and --{name} cannot be specified together.");
+        context.Out.WriteLine(wording(old, name));
+        return old;
     }
 
-    /// <exception cref="UsageException">Both names were given.</exception>
-    public static IReadOnlyList<string> Values(ToolContext context, GivenOptions given, string name, string old)
-    {
-        Warn(context, given, name, old);
-        return given.Has(name) ? given.Values(name) : given.Values(old);
-    }
-
-    /// <summary>Reads <c>key=value</c> words; what follows the first sign is the value.</summary>
-    /// <exception cref="UsageException">One has no sign.</exception>
-    public static void Add(Dictionary<string, string> properties, GivenOptions given, IEnumerable<string> words)
-    {
-        foreach (string word in words)
-        {
-            int equals = word.IndexOf('=', StringComparison.Ordinal);
-            if (equals <= 0) throw given.Refuse($"Invalid command line properties: {word}");
-            properties[word[..equals]] = word[(equals + 1)..];
-        }
-    }
-
-    private static void Warn(ToolContext context, GivenOptions given, string name, string old)
-    {
-        if (!given.Has(old)) return;
-        given.Exclude(name, old);
-        context.Out.WriteLine($"Warning: --{old} is deprecated and will be removed in a future version. Use --{name} instead.");
-    }
+    /// <summary>The properties of a repeated <c>key=value</c> option, over those in the file of another one.</summary>
+    public Dictionary<string, string> Properties(string pairsOption, string fileOption) =>
+        ClientProperties.Read(context, given.Value(fileOption), given.Values(pairsOption));
 }

@@ -20,30 +20,22 @@ internal sealed class SubcommandTable(string program, CommandOption[] shared, pa
     {
         int at = FindCommand(words);
         if (at < 0)
-            return words.Any(static word => word is "-h" or "--help") ? PrintHelp(context) : Refuse(context, Usage(), "too few arguments");
+            return words.Any(static word => word is "-h" or "--help") ? PrintHelp(context) : Refuse(context, "too few arguments");
         if (Array.Find(commands, one => one.Name == words[at]) is not { } command)
         {
             string? near = Spelling.Nearest(words[at], commands.Select(static one => one.Name));
             return Refuse(
-                context, Usage(),
+                context,
                     $"invalid choice: '{words[at]}' (choose from {string.Join(", ", commands.Select(static one => $"'{one.Name}'"))})"
                 + (near is null ? "" : $"; did you mean {near}?"));
         }
 
-        string usage =
-            $"usage: {program} {command.Name} [-h] {string.Join(' ', command.Options.Concat(shared).Select(static one => one.Synopsis))}";
-        try
+        ArgumentTable table = new($"{program} {command.Name}", command.Help, [.. command.Options, .. shared])
         {
-            CommandArguments given = CommandArguments.Parse([.. words[..at], .. words[(at + 1)..]], [.. command.Options, .. shared]);
-            if (!given.WantsHelp) return command.Run(context, given);
-            context.Out.WriteLine($"{usage}\n\n{command.Help}\n\n  -h, --help");
-            foreach (CommandOption option in command.Options.Concat(shared)) context.Out.WriteLine($"  --{option.Name,-28} {option.Help}");
-            return HelpExitCode;
-        }
-        catch (UsageFailure failure)
-        {
-            return Refuse(context, usage, failure.Message);
-        }
+            HelpsWithoutWords = false,
+            HelpExitCode = HelpExitCode,
+        };
+        return table.Run(context, [.. words[..at], .. words[(at + 1)..]], command.Run);
     }
 
     /// <summary>The first word that is neither an option nor the value of one; -1 when there is none.</summary>
@@ -53,18 +45,17 @@ internal sealed class SubcommandTable(string program, CommandOption[] shared, pa
         {
             string word = words[i];
             if (!word.StartsWith('-')) return i;
-            bool takesNext = !word.Contains('=', StringComparison.Ordinal) && Array.Exists(
-                shared, one => one.TakesValue && (word == "--" + one.Name || (one.Letter != '\0' && word == $"-{one.Letter}")));
-            if (takesNext) i++;
+            // Any option here is taken to have a value: so a mistyped one is told as such.
+            bool isBeforeCommand = i + 1 < words.Length && Array.Exists(commands, one => one.Name == words[i + 1]);
+            if (!word.Contains('=', StringComparison.Ordinal) && !isBeforeCommand && word is not ("-h" or "--help")) i++;
         }
 
         return -1;
     }
 
-    private int Refuse(ToolContext context, string usage, string message)
+    private int Refuse(ToolContext context, string message)
     {
-        context.Out.Flush();
-        context.Error.WriteLine(usage);
+        context.Error.WriteLine(Usage());
         context.Error.WriteLine($"{program}: error: {message}");
         return 1;
     }

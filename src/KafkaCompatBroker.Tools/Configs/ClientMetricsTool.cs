@@ -9,8 +9,8 @@ internal static class ClientMetricsTool
 {
     private static readonly OptionTable Options = new(
         "This tool helps to manipulate and describe client metrics configurations.",
-        new("bootstrap-server", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
-        new("command-config", "FILE", "Properties of the client, such as security.protocol."),
+        Option.Server,
+        Option.Config,
         new("alter", null, "Changes a subscription, or makes one."),
         new("delete", null, "Deletes a subscription."),
         new("describe", null, "Shows subscriptions."),

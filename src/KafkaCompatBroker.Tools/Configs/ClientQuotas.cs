@@ -13,7 +13,7 @@ internal static class ClientQuotas
     private const sbyte AnyName = 2;
 
     private static readonly string[] Quotas =
-        ["producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate"];
+        ["consumer_byte_rate", "request_percentage", "producer_byte_rate", "controller_mutation_rate"];
     private static readonly string[] AddressQuotas = ["connection_creation_rate"];
 
     /// <exception cref="ToolFailure">Something is not a quota or a credential, or both are changed at once.</exception>
@@ -52,19 +52,13 @@ internal static class ClientQuotas
 
     public static void Print(ToolContext context, ClusterClient client, ConfigEntities entities)
     {
-        DescribeClientQuotasRequest request = new()
-        {
-            Strict = true,
-            Components = [.. entities.Types.Select((type, i) => Component(type, i < entities.Names.Count ? entities.Names[i] : null))],
-        };
-        DescribeClientQuotasResponse answer = client.Call<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(
-            "describeClientQuotas", request, static answer => (answer.ErrorCode, answer.ErrorMessage));
-        foreach (DescribeClientQuotasResponse.EntryData entry in answer.Entries ?? [])
+        foreach (DescribeClientQuotasResponse.EntryData entry in Read(client, entities))
         {
             string who = string.Join(", ", new[] { ("user", "user-principal"), ("client-id", "client-id"), ("ip", "ip") }.SelectMany(kind =>
                 entry.Entity.Where(one => one.EntityType == kind.Item1)
                     .Select(one => one.EntityName is null ? $"the default {kind.Item2}" : $"{kind.Item2} '{one.EntityName}'")));
-            string values = string.Join(", ", entry.Values.Select(static one => $"{one.Key}={JavaNumber.Text(one.Value)}"));
+            string values = string.Join(", ", entry.Values.OrderBy(static one => Array.IndexOf(Quotas, one.Key))
+                .Select(static one => $"{one.Key}={JavaNumber.Text(one.Value)}"));
             context.Out.WriteLine($"Quota configs for {who} are {values}");
         }
 
@@ -80,6 +74,9 @@ internal static class ClientQuotas
             return;
         }
 
+        string[] unset = change.Removed.Count == 0 ? []
+            : [.. change.Removed.Except(Read(client, entities).SelectMany(static entry => entry.Values).Select(static one => one.Key))];
+        if (unset.Length > 0) throw new ToolFailure($"Invalid config(s): {string.Join(',', unset)}");
         AlterClientQuotasRequest request = new()
         {
             Entries =
@@ -102,6 +99,18 @@ internal static class ClientQuotas
         };
         client.Call<AlterClientQuotasRequest, AlterClientQuotasResponse>(
             "alterClientQuotas", request, static answer => (answer.Entries[0].ErrorCode, answer.Entries[0].ErrorMessage));
+    }
+
+    private static DescribeClientQuotasResponse.EntryData[] Read(ClusterClient client, ConfigEntities entities)
+    {
+        DescribeClientQuotasRequest request = new()
+        {
+            Strict = true,
+            Components = [.. entities.Types.Select((type, i) => Component(type, i < entities.Names.Count ? entities.Names[i] : null))],
+        };
+        DescribeClientQuotasResponse answer = client.Call<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(
+            "describeClientQuotas", request, static answer => (answer.ErrorCode, answer.ErrorMessage));
+        return answer.Entries ?? [];
     }
 
     private static double ReadValue(string name, string text) =>

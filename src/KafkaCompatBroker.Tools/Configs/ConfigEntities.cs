@@ -82,6 +82,8 @@ internal sealed record ConfigEntities(IReadOnlyList<string> Types, IReadOnlyList
             throw new ToolFailure($"The entity name for {Type} must be a valid integer broker id, but it is: {Name}");
         if (!isChange && Type == Loggers && string.IsNullOrEmpty(Name))
             throw new ToolFailure($"An entity name must be specified with --describe of {Type}");
+        if (!isChange && Type is Topics or Groups or Metrics && Name is "")
+            throw new ToolFailure($"--entity-default must not be specified with --describe of {Type}");
         if (!isChange) return;
         if (Type is Users or Clients or Brokers or Ips && Names.Count < Types.Count)
             throw new ToolFailure("An entity-name or default entity must be specified with --alter of users, clients, brokers or ips");

@@ -6,13 +6,14 @@ namespace KafkaCompatBroker.Tools.Configs;
 /// <summary>kafka-configs.sh: shows and changes the configuration of topics, brokers, groups, users, clients and addresses.</summary>
 internal static class ConfigsTool
 {
-    private const string BadPairs = "Invalid entity config: all configs to be added must be in the format \"key=val\".";
+    private const string BadPairs =
+        "Invalid entity config: all configs to be added must be in the format \"key=val\" or \"key=[val1,val2]\".";
 
     private static readonly OptionTable Options = new(
         "This tool helps to manipulate and describe entity config for a topic, client, user, broker, ip, client-metrics or group",
         new("bootstrap-server", "SERVERS", "The servers to connect to, as host:port,host:port."),
         new("bootstrap-controller", "CONTROLLERS", "Controllers to connect to instead."),
-        new("command-config", "FILE", "Properties of the client, such as security.protocol."),
+        Option.Config,
         new("alter", null, "Changes configuration."),
         new("describe", null, "Shows what is set."),
         new("all", null, "With --describe: defaults, too."),
@@ -77,16 +78,15 @@ internal static class ConfigsTool
             throw new ToolFailure("Only one of --add-config or --add-config-file must be specified");
         if (!given.Has("add-config") && !given.Has("add-config-file") && !given.Has("delete-config"))
             throw new ToolFailure("At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter");
-        Dictionary<string, string> added = new(ClientProperties.FromFile(context, given.Value("add-config-file")));
-        foreach (string pair in Split(given.Value("add-config") ?? "", ','))
+        Dictionary<string, string> added = ClientProperties.Read(context, given.Value("add-config-file"));
+        foreach (string pair in Split(given.Value("add-config")?.TrimEnd(',') ?? "", ','))
         {
             List<string> parts = [.. Split(pair, '=')];
             if (parts.Count != 2) throw new ToolFailure(BadPairs);
             added[parts[0].Trim()] = parts[1].Replace("[", "", StringComparison.Ordinal).Replace("]", "", StringComparison.Ordinal).Trim();
         }
 
-        return new ConfigChange(added, [.. given.Values("delete-config")
-            .SelectMany(static one => one.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))]);
+        return new ConfigChange(added, given.Items("delete-config"));
     }
 
     /// <summary>Cuts at a sign, but not within brackets.</summary>

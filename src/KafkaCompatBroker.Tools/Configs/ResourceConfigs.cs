@@ -18,8 +18,7 @@ internal static class ResourceConfigs
     {
         if (!string.IsNullOrEmpty(entities.Name) && !isAll && !Names(client, entities.Type).Contains(entities.Name))
         {
-            string what = entities.Type == ConfigEntities.Metrics ? "client metric resource" : entities.Singular;
-            context.Out.WriteLine($"The {what} '{entities.Name}' doesn't exist and doesn't have dynamic config.");
+            context.Out.WriteLine($"The {entities.Singular} '{entities.Name}' doesn't exist and doesn't have dynamic config.");
             return;
         }
 
@@ -33,7 +32,7 @@ internal static class ResourceConfigs
                 string synonyms =
                     string.Join(", ", entry.Synonyms.Select(static one => $"{SourceName(one.Source)}:{one.Name}={one.Value ?? "null"}"));
                 context.Out.WriteLine(
-                    $"  {entry.Name}={entry.Value ?? "null"} sensitive={(entry.IsSensitive ? "true" : "false")} synonyms={{{synonyms}}}");
+                    $"  {entry.Name}={entry.Value ?? "null"} sensitive={JavaText.Of(entry.IsSensitive)} synonyms={{{synonyms}}}");
             }
         }
     }
@@ -47,30 +46,26 @@ internal static class ResourceConfigs
             if (unknown.Length > 0) throw new ToolFailure($"Invalid broker logger(s): {string.Join(',', unknown)}");
         }
 
-        IncrementalAlterConfigsRequest request = new()
+        IEnumerable<(string, string?)> removed = change.Removed.Select(static name => (name, (string?)null));
+        Change(client, entities.Type, entities.Name!, [.. change.Added.Select(static one => (one.Key, (string?)one.Value)), .. removed]);
+    }
+
+    /// <summary>Sets properties of one resource; a null value removes one.</summary>
+    public static void Change(ClusterClient client, string type, string name, (string Name, string? Value)[] configs)
+    {
+        IncrementalAlterConfigsRequest.AlterConfigsResource resource = new()
         {
-            Resources =
-            [
-                new IncrementalAlterConfigsRequest.AlterConfigsResource
-                {
-                    ResourceType = (sbyte)TypeOf(entities.Type),
-                    ResourceName = entities.Name!,
-                    Configs =
-                    [
-                        .. change.Added.Select(static one => new IncrementalAlterConfigsRequest.AlterableConfig
-                        {
-                            Name = one.Key, ConfigOperation = Set, Value = one.Value,
-                        }),
-                        .. change.Removed.Select(static name => new IncrementalAlterConfigsRequest.AlterableConfig
-                        {
-                            Name = name, ConfigOperation = Remove, Value = "",
-                        }),
-                    ],
-                },
-            ],
+            ResourceType = (sbyte)TypeOf(type),
+            ResourceName = name,
+            Configs = [.. configs.Select(static one => new IncrementalAlterConfigsRequest.AlterableConfig
+            {
+                Name = one.Name,
+                ConfigOperation = one.Value is null ? Remove : Set,
+                Value = one.Value ?? "",
+            })],
         };
         Ask<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            client, "incrementalAlterConfigs", entities.Type, entities.Name!, request,
+            client, "incrementalAlterConfigs", type, name, new() { Resources = [resource] },
             static answer => (answer.Responses[0].ErrorCode, answer.Responses[0].ErrorMessage));
     }
 
@@ -102,14 +97,15 @@ internal static class ResourceConfigs
             Func<TResponse, (ErrorCode Code, string? Text)> error)
         where TRequest : Protocol.Wire.IRequest<TRequest>
         where TResponse : Protocol.Wire.IMessage<TResponse> =>
-        type is ConfigEntities.Brokers or ConfigEntities.Loggers && name.Length > 0 && !client.Settings.AreControllers
+        name.Length > 0 && (type == ConfigEntities.Loggers
+            || (type == ConfigEntities.Brokers && (!client.Settings.AreControllers || request is DescribeConfigsRequest)))
             ? client.CallBroker(call, int.Parse(name), request, error) : client.Call(call, request, error);
 
     private static List<string> Names(ClusterClient client, string type) => type switch
     {
         ConfigEntities.Topics => TopicsTool.Find(client, null, withoutInternal: false),
-        ConfigEntities.Brokers => [.. client.Metadata("listNodes", []).Brokers.Select(static one => $"{one.NodeId}").Order(), ""],
-        ConfigEntities.Loggers => [.. client.Metadata("listNodes", []).Brokers.Select(static one => $"{one.NodeId}").Order()],
+        ConfigEntities.Brokers => [.. client.Describe().Brokers.Select(static one => $"{one.BrokerId}").Order(), ""],
+        ConfigEntities.Loggers => [.. client.Describe().Brokers.Select(static one => $"{one.BrokerId}").Order()],
         ConfigEntities.Groups =>
             [.. GroupListing.All(client).Select(static one => one.GroupId).Union(Listed(client, ConfigResourceType.Group))
                 .Order(StringComparer.Ordinal)],

@@ -69,7 +69,7 @@ internal sealed record GroupDescription(string Id, string State, string Assignor
         return new GroupDescription(group, found.GroupState, found.ProtocolData, [.. found.Members.Select(static member =>
             new DescribedMember(
                 member.MemberId, member.GroupInstanceId ?? "", member.ClientHost, member.ClientId,
-                RangeAssignment.Read(member.MemberAssignment)))]);
+                ClassicMessages.ReadAssignment(member.MemberAssignment)))]);
     }
 
     private static List<TopicPartition> Partitions(ConsumerGroupDescribeResponse.AssignmentData assignment) =>

@@ -13,8 +13,8 @@ internal static class GroupsTool
 
     private static readonly OptionTable Options = new(
         "This tool helps to list groups of all types.",
-        new("bootstrap-server", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
-        new("command-config", "FILE", "Properties of the client, such as security.protocol."),
+        Option.Server,
+        Option.Config,
         new("list", null, "Lists the groups."),
         new("group-type", "TYPE", "Only groups of this type: classic, consumer, share or streams."),
         new("protocol", "PROTOCOL", "Only groups of this protocol."),

@@ -6,23 +6,26 @@ namespace KafkaCompatBroker.Tools.Groups;
 
 /// <summary>
 /// Offsets in a CSV file: <c>topic,partition,offset</c>, or <c>group,topic,partition,offset</c>. Any cell may stand in quotes.
+/// What spreadsheets make of it is read too: semicolons or tabs, empty rows and columns, a row of these names.
 /// </summary>
 internal static class OffsetPlan
 {
     private const int CellsWithoutGroup = 3;
+    private const string Separators = ",;\t";
+    private const string Heads = "topic,partition,offset";
 
     /// <summary>What the file says of a group.</summary>
     /// <exception cref="ToolFailure">A line is not such a line.</exception>
     public static Dictionary<TopicPartition, long> Read(string file, string group, bool isSingle)
     {
         Dictionary<TopicPartition, long> plan = [];
-        string[] lines = File.ReadAllLines(file);
+        string[] lines = InputFile.ReadText(file).ReplaceLineEndings("\n").Split('\n');
         for (int i = 0; i < lines.Length; i++)
         {
-            if (string.IsNullOrWhiteSpace(lines[i])) continue;
-            List<string> cells = Cells(lines[i]);
+            List<string> cells = Separators.Select(separator => Cells(lines[i], separator))
+                .FirstOrDefault(static found => found.Count is 0 or >= CellsWithoutGroup, [lines[i]]);
+            if (string.Join(',', cells).ToLowerInvariant() is "" or Heads or "group," + Heads) continue;
             bool hasGroup = cells.Count == CellsWithoutGroup + 1;
-            if (hasGroup && cells[0] != group) continue;
             if (!hasGroup && !(isSingle && cells.Count == CellsWithoutGroup))
             {
                 throw new ToolFailure(
@@ -35,7 +38,7 @@ internal static class OffsetPlan
                 throw new ToolFailure($"{file}, line {i + 1}: partition and offset are not numbers: {lines[i]}");
             }
 
-            plan[new TopicPartition(cells[^3], partition)] = offset;
+            if (!hasGroup || cells[0] == group) plan[new TopicPartition(cells[^3], partition)] = offset;
         }
 
         return plan;
@@ -45,7 +48,7 @@ internal static class OffsetPlan
     public static string Quote(string cell) =>
         cell.AsSpan().IndexOfAny(",\" \n") < 0 ? cell : $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
-    private static List<string> Cells(string line)
+    private static List<string> Cells(string line, char separator)
     {
         List<string> cells = [];
         StringBuilder cell = new();
@@ -61,7 +64,7 @@ internal static class OffsetPlan
             {
                 isQuoted = !isQuoted;
             }
-            else if (one == ',' && !isQuoted)
+            else if (one == separator && !isQuoted)
             {
                 cells.Add(cell.ToString().Trim());
                 cell.Clear();
@@ -73,6 +76,7 @@ internal static class OffsetPlan
         }
 
         cells.Add(cell.ToString().Trim());
-        return cells;
+        while (cells is [.., ""]) cells.RemoveAt(cells.Count - 1);
+        return [.. cells.SkipWhile(static one => one.Length == 0)];
     }
 }

@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Tools.Logs;
 /// <summary>The record batches of a segment or snapshot, which a broker may be writing at the same time.</summary>
 internal sealed class BatchFile : IDisposable
 {
-    private const int BufferBytes = 4 * 1024 * 1024;
+    private const int BufferBytes = 256 * 1024;
     private const int HeaderBytes = 61;
 
     private readonly SafeFileHandle _file;
@@ -31,7 +31,7 @@ internal sealed class BatchFile : IDisposable
             ReadOnlySpan<byte> there = Bytes(position, end);
             RecordBatchStatus status = RecordBatchView.TryRead(there, out batch);
             if (status != RecordBatchStatus.NeedMoreBytes) return status == RecordBatchStatus.Ok;
-            if (position + there.Length >= end) return false;
+            if (position + there.Length >= end || _filled < _buffer.Length) return false;
             // Either the buffer ends here, or the batch is larger than it.
             if (_from == position) Array.Resize(ref _buffer, checked(_buffer.Length * 2));
             Fill(position);

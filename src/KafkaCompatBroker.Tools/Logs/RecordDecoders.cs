@@ -108,24 +108,11 @@ internal sealed class MetadataDecoder : IRecordDecoder
             reader.ReadUnsignedVarint();
             short version = (short)reader.ReadUnsignedVarint();
             string data = message is IJsonMessage known ? ControlText.Json(known, version) : "null";
-            return (null, $"{{\"type\":\"{UpperName(message.GetType().Name)}\",\"version\":{version},\"data\":{data}}}");
+            return (null, $"{{\"type\":\"{JavaText.Constant(message.GetType().Name)}\",\"version\":{version},\"data\":{data}}}");
         }
         catch (WireFormatException problem)
         {
             return (null, $"Error at {record.Offset}, skipping. {problem.Message}");
         }
-    }
-
-    /// <summary>TOPIC_RECORD of TopicRecord.</summary>
-    private static string UpperName(string name)
-    {
-        StringBuilder text = new();
-        foreach (char one in name)
-        {
-            if (char.IsUpper(one) && text.Length > 0) text.Append('_');
-            text.Append(char.ToUpperInvariant(one));
-        }
-
-        return text.ToString();
     }
 }

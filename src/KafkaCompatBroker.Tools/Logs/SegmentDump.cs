@@ -23,8 +23,11 @@ internal sealed class SegmentDump(ToolContext context, IRecordDecoder decoder)
         long end = Math.Min(batches.Length, BytesMax);
         long position = 0;
         long last = -1;
+        using ProgressLine progress = new(context, isWanted: !context.IsTerminal);
         while (position < end && batches.TryRead(position, end, out RecordBatchView batch))
         {
+            if (context.IsOutClosed) return;
+            if (progress.IsDue) progress.Show($"{Path.GetFileName(file)}: {position * 100 / end} %");
             PrintBatch(batch, position);
             if (ShowsRecords) PrintRecords(file, batch, ref last);
             position += batch.SizeInBytes;
@@ -64,14 +67,14 @@ internal sealed class SegmentDump(ToolContext context, IRecordDecoder decoder)
             output.Write($"baseOffset: {batch.BaseOffset} lastOffset: {batch.LastOffset} count: {batch.RecordCount}");
             output.Write($" baseSequence: {batch.BaseSequence} lastSequence: {batch.LastSequence} producerId: {batch.ProducerId}");
             output.Write($" producerEpoch: {batch.ProducerEpoch} partitionLeaderEpoch: {batch.PartitionLeaderEpoch}");
-            output.Write($" isTransactional: {Word(batch.IsTransactional)} isControl: {Word(batch.IsControl)}");
+            output.Write($" isTransactional: {JavaText.Of(batch.IsTransactional)} isControl: {JavaText.Of(batch.IsControl)}");
             output.Write($" deleteHorizonMs: {(batch.DeleteHorizonMs is { } horizon ? $"OptionalLong[{horizon}]" : "OptionalLong.empty")}");
         }
 
         string codec = batch.Codec is >= CompressionType.None and <= CompressionType.Zstd ? batch.Codec.ToString().ToLowerInvariant()
             : "unknown";
         output.Write($" position: {position} {TimeName(batch)}: {batch.MaxTimestamp} size: {batch.SizeInBytes} magic: {batch.Magic}");
-        output.WriteLine($" compresscodec: {codec} crc: {batch.Crc} isvalid: {Word(batch.IsCrcValid())}");
+        output.WriteLine($" compresscodec: {codec} crc: {batch.Crc} isvalid: {JavaText.Of(batch.IsCrcValid())}");
     }
 
     private void PrintRecords(string file, RecordBatchView batch, ref long last)
@@ -108,7 +111,7 @@ internal sealed class SegmentDump(ToolContext context, IRecordDecoder decoder)
         }
         else if (batch.Codec == CompressionType.None)
         {
-            context.Out.Write($" isValid: {Word(batch.IsCrcValid())} crc: {batch.Crc}");
+            context.Out.Write($" isValid: {JavaText.Of(batch.IsCrcValid())} crc: {batch.Crc}");
         }
 
         if (batch.IsControl) context.Out.Write(ControlText.Of(record));
@@ -126,8 +129,6 @@ internal sealed class SegmentDump(ToolContext context, IRecordDecoder decoder)
 
         if (value is not null) context.Out.Write($"{start}payload: {value}");
     }
-
-    private static string Word(bool value) => value ? "true" : "false";
 
     private static string TimeName(RecordBatchView batch) => batch.TimestampType switch
     {

@@ -1,14 +1,16 @@
 using System.Globalization;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Topics;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
 /// <summary>kafka-e2e-latency.sh: how long a record takes from its producer to a consumer.</summary>
 internal static class EndToEndLatencyTool
 {
-    private const int WaitMs = 60_000;
+    private const int WaitMs = 15_000;
     private const string Deprecated =
         "WARNING: Positional argument usage is deprecated and will be removed in Apache Kafka 5.0. Please use named arguments instead: "
         + "--bootstrap-server, --topic, --num-records, --producer-acks, --record-size, --command-config";
@@ -18,11 +20,15 @@ internal static class EndToEndLatencyTool
 
     private static readonly OptionTable Options = new(
         "This tool measures end-to-end latency in Kafka by sending messages and timing their reception.",
-        new("bootstrap-server", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
+        Option.Server,
         new("topic", "TOPIC", "REQUIRED: the topic to use."),
         new("num-records", "NUMBER", "REQUIRED: how many records to send."),
         new("producer-acks", "ACKS", "REQUIRED: 1 or all."),
         new("record-size", "BYTES", "REQUIRED: the size of each value."),
+        new("record-key-size", "BYTES", "The size of each key; records have none unless given."),
+        new("num-headers", "NUMBER", "How many headers each record has."),
+        new("record-header-key-size", "BYTES", "The size of each header's key."),
+        new("record-header-size", "BYTES", "The size of each header's value; -1 for null."),
         new("command-config", "FILE", "Properties of both clients."));
 
     public static int Run(ToolContext context, string[] arguments)
@@ -44,42 +50,53 @@ internal static class EndToEndLatencyTool
         GivenOptions given = Options.Parse(arguments);
         string topic = given.Required("topic");
         string acks = given.Required("producer-acks");
-        int count = given.Int("num-records") ?? throw given.Refuse("Missing required argument \"[num-records]\"");
-        int size = given.Int("record-size") ?? throw given.Refuse("Missing required argument \"[record-size]\"");
+        int count = given.Int("num-records") ?? throw given.Missing("num-records");
+        given.Required("record-size");
         if (acks is not ("1" or "all"))
         {
             throw new ToolFailure(
                 "Invalid value for --producer-acks. Latency testing requires synchronous acknowledgement. Please use '1' or 'all'.");
         }
 
-        if (count <= 0 || size < 0)
-            throw new ToolFailure("Value for --num-records must be a positive integer, and --record-size not negative.");
+        if (count <= 0) throw new ToolFailure("Value for --num-records must be a positive integer.");
         using ClusterClient client = ClientProperties.Connect(context, given);
-        Measure(context, client, topic, acks == "1" ? (short)1 : SenderSettings.AllReplicas, new double[count], size);
+        if (client.Partitions([topic]).Count == 0)
+        {
+            context.Say($"Topic \"{topic}\" does not exist. Will create topic with 1 partition(s) and replication factor = 1");
+            TopicsTool.CreateTopic(client, new() { Name = topic, NumPartitions = 1, ReplicationFactor = 1 });
+        }
+
+        SenderSettings settings = new() { Acks = acks == "1" ? (short)1 : SenderSettings.AllReplicas };
+        RecordSender sender = new(client, topic, settings) { Refused = static record => throw record.Error };
+        RecordFetcher fetcher = new(client, new FetcherSettings());
+        fetcher.Seek(client.Partitions([topic]), PartitionOffsets.Latest);
+        Measure(context, given, sender, fetcher, new double[count]);
         return 0;
     }
 
-    private static void Measure(ToolContext context, ClusterClient client, string topic, short acks, double[] latencies, int size)
+    private static int Size(GivenOptions given, string name) => (given.Int(name) ?? 0) is >= 0 and var size
+        ? size
+        : throw new ToolFailure($"Value for --{name} must be a non-negative integer.");
+
+    private static ReadOnlyMemory<byte>? Letters(GivenOptions given, string name) => Payloads.Letters(Random.Shared, Size(given, name));
+
+    private static void Measure(ToolContext context, GivenOptions given, RecordSender sender, RecordFetcher fetcher, double[] latencies)
     {
-        RecordSender sender = new(client, topic, new SenderSettings { Acks = acks });
-        RecordFetcher fetcher = new(client, new FetcherSettings());
-        IEnumerable<TopicPartition> partitions = client.Metadata("metadata", [topic]).Topics[0].Partitions
-            .Select(one => new TopicPartition(topic, one.PartitionIndex));
-        fetcher.Assign(PartitionOffsets.Find(client, partitions, PartitionOffsets.Latest));
-        Random random = new(0);
+        RecordHeader[] headers = [.. Enumerable.Range(0, Size(given, "num-headers")).Select(_ => new RecordHeader(
+            Letters(given, "record-header-key-size")!.Value,
+            given.Int("record-header-size") == -1 ? null : Letters(given, "record-header-size")))];
         for (int i = 0; i < latencies.Length; i++)
         {
-            byte[] value = new byte[size];
-            value.AsSpan().Fill((byte)('A' + random.Next(26)));
+            ReadOnlyMemory<byte>? key = given.Has("record-key-size") ? Letters(given, "record-key-size") : null;
+            byte[] value = Payloads.Letters(Random.Shared, Size(given, "record-size"));
             long start = TimeProvider.System.GetTimestamp();
-            sender.Add(context.Time.GetUtcNow().ToUnixTimeMilliseconds(), null, value);
+            TopicPartition target = new(given.Required("topic"), sender.PartitionOf(key));
+            sender.Add(context.NowMs, key, value, headers);
             sender.Flush();
             bool isSame = false;
-            int read = fetcher.Poll(WaitMs, (_, _, record) =>
-            {
-                isSame = record.Value.SequenceEqual(value);
-                return true;
-            });
+
+            // Only its leader is asked: waiting for idle ones would be measured, too.
+            int read = fetcher.Poll(WaitMs, (_, _, record) => isSame = record.Value.SequenceEqual(value), [target]);
             latencies[i] = TimeProvider.System.GetElapsedTime(start).TotalMilliseconds;
             if (read == 0) throw new ToolFailure($"poll() timed out before finding a result (timeout:[{WaitMs}ms])");
             if (read != 1 || !isSame) throw new ToolFailure($"Only the record sent was expected during this test. We found [{read}]");

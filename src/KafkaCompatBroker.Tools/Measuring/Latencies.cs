@@ -1,24 +1,31 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
 /// <summary>How long records took, as the lines that scripts cut out of the output of performance tests.</summary>
 /// <param name="output">Where they go.</param>
 /// <param name="everyMs">A line for the recent ones every so many ms.</param>
-internal sealed class Latencies(TextWriter output, int everyMs)
+internal sealed class Latencies(TextWriter output, long everyMs)
 {
     private const double MegabyteBytes = 1024 * 1024;
 
-    private readonly long _start = TimeProvider.System.GetTimestamp();
-    private readonly List<int> _all = [];
+    // How many records took each number of ms: memory does not grow with the records.
+    private readonly Dictionary<int, long> _counts = [];
+    private long? _start;
+    private long _count;
     private long _bytes;
     private double _sumMs;
     private Window _recent = new(TimeProvider.System.GetTimestamp());
 
+    public long Count => _count;
+
     public void Add(long start, long end, int bytes)
     {
         double ms = TimeProvider.System.GetElapsedTime(start, end).TotalMilliseconds;
-        _all.Add((int)ms);
+        CollectionsMarshal.GetValueRefOrAddDefault(_counts, (int)ms, out _)++;
+        _start ??= start;
+        _count++;
         _bytes += bytes;
         _sumMs += ms;
         _recent =
@@ -41,17 +48,25 @@ internal sealed class Latencies(TextWriter output, int everyMs)
 
     public void PrintTotal(string kind)
     {
-        if (_all.Count == 0) return;
-        double seconds = TimeProvider.System.GetElapsedTime(_start).TotalSeconds;
-        _all.Sort();
+        double seconds = TimeProvider.System.GetElapsedTime(_start ?? _recent.Start).TotalSeconds;
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{_all.Count}{kind} records sent, {_all.Count / seconds:F6} records/sec ({_bytes / seconds / MegabyteBytes:F2} "
-                + $"MB/sec), {_sumMs / _all.Count:F2} ms avg latency, {(double)_all[^1]:F2} ms max latency, ")
+            $"{_count}{kind} records sent, {_count / seconds:F6} records/sec ({_bytes / seconds / MegabyteBytes:F2} "
+                + $"MB/sec), {_sumMs / _count:F2} ms avg latency, {(double)At(1):F2} ms max latency, ")
             + $"{At(0.5)} ms 50th, {At(0.95)} ms 95th, {At(0.99)} ms 99th, {At(0.999)} ms 99.9th.");
     }
 
-    private int At(double share) => _all[(int)(share * _all.Count)];
+    private int At(double share)
+    {
+        long before = Math.Min(_count - 1, (long)(share * _count));
+        foreach (int ms in _counts.Keys.Order())
+        {
+            before -= _counts[ms];
+            if (before < 0) return ms;
+        }
+
+        return 0;
+    }
 
     private readonly record struct Window(long Start)
     {

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Client;
@@ -33,84 +32,60 @@ internal static class VerifiableProducerTool
     private static int Send(ToolContext context, CommandArguments given)
     {
         string topic = given.Value("topic")!;
-        Dictionary<string, string> properties = ReadProperties(context, given);
-        long most = ClusterOptions.Number(given, "max-messages") is { } limit and >= 0 ? limit : long.MaxValue;
-        double throughput = ClusterOptions.Number(given, "throughput") ?? -1;
-        long? time = ClusterOptions.Number(given, "message-create-time") is { } first and >= 0 ? first : null;
-        string prefix = given.Value("value-prefix") is { } before ? before + "." : "";
-        long? keys = ClusterOptions.Number(given, "repeating-keys");
-
-        using ClusterClient client = new(ClientProperties.Settings(context, given.Value(ClusterOptions.Server.Name)!, properties));
-        using StopSignals signals = new();
-        Print("startup_complete", "");
-        Dictionary<int, Queue<(string? Key, string Value)>> waiting = [];
-        long acked = 0;
-        long start = Environment.TickCount64;
-        RecordSender sender = new(client, topic, ProducerSettings.Read(properties))
+        long most = EventLines.RecordsMax(given);
+        long throughput = given.Number("throughput") ?? -1;
+        long? firstMs = given.Number("message-create-time") is >= 0 and var first ? first : null;
+        string prefix = given.Number("value-prefix") is { } before ? $"{before}." : "";
+        long? keys = given.Number("repeating-keys");
+        Dictionary<string, string> properties = ClusterOptions.Properties(context, given, "producer.config");
+        properties.TryAdd("acks", given.Value("acks") ?? "-1");
+        properties.TryAdd("retries", "0");
+        SenderSettings settings = ProducerSettings.Read(properties);
+        using ClusterClient client = ClientProperties.Connect(context, given.Value(ClusterOptions.Server.Name)!, properties, "producer-1");
+        context.Event("startup_complete");
+        context.Out.Flush();
+        Dictionary<int, Queue<string>> waiting = [];
+        (long sent, long acked, long startMs, long flushedMs) = (0, 0, context.NowMs, context.NowMs);
+        string inTopic = $"\"topic\":{Json.Quote(topic)}";
+        RecordSender sender = new(client, topic, settings)
         {
             Arrived = (partition, offset, count) =>
             {
-                for (int i = 0; i < count; i++)
+                for (int i = 0; i < count; i++, acked++)
                 {
-                    (string? key, string value) = waiting[partition].Dequeue();
-                    acked++;
-                    Print("producer_send_success",
-                        $",{Pair(key, value)},\"partition\":{partition},\"topic\":{Json.Quote(topic)},"
-                        + $"\"offset\":{(offset < 0 ? -1 : offset + i)}");
+                    string place = $"\"partition\":{partition},{inTopic},\"offset\":{(offset < 0 ? -1 : offset + i)}";
+                    context.Event("producer_send_success", waiting[partition].Dequeue(), place);
                 }
             },
-            RefusedIn = (partition, error) =>
-            {
-                (string? key, string value) = waiting[partition].Dequeue();
-                Print("producer_send_error", $",{Pair(key, value)},\"topic\":{Json.Quote(topic)},{Reason(error)}");
-            },
+            Refused = record => context.Event("producer_send_error", waiting[record.Partition].Dequeue(), inTopic, Reason(record.Error)),
         };
-        Pace pace = new(throughput);
-        long sent = 0;
-        for (long lastFlush = start; sent < most && !signals.HaveCome; sent++)
+        using StopSignals signals = new(context.Stop);
+        for (Pace pace = new(throughput, Flush); sent < most && !signals.HaveCome && !context.IsOutClosed; pace.Keep(++sent))
         {
-            string value = prefix + sent.ToString(CultureInfo.InvariantCulture);
-            string? key = keys is > 0 ? (sent % keys.Value).ToString(CultureInfo.InvariantCulture) : null;
-            byte[]? keyBytes = key is null ? null : Encoding.UTF8.GetBytes(key);
+            string value = $"{prefix}{sent}";
+            string? key = keys > 0 ? $"{sent % keys}" : null;
+            ReadOnlyMemory<byte>? keyBytes = key is null ? default(ReadOnlyMemory<byte>?) : Encoding.UTF8.GetBytes(key);
             int partition = sender.PartitionOf(keyBytes);
-            if (!waiting.TryGetValue(partition, out Queue<(string? Key, string Value)>? queue)) waiting[partition] = queue = new();
-            long now = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
-            sender.Add(time is null ? now : time.Value + Environment.TickCount64 - start, keyBytes, Encoding.UTF8.GetBytes(value),
-                partition: partition);
-            queue.Enqueue((key, value));
-            if (Environment.TickCount64 - lastFlush >= FlushEveryMs) Flush();
-            pace.Keep(sent + 1, Flush);
-
-            void Flush()
-            {
-                sender.Flush();
-                context.Out.Flush();
-                lastFlush = Environment.TickCount64;
-            }
+            if (!waiting.TryGetValue(partition, out Queue<string>? queue)) waiting[partition] = queue = new();
+            queue.Enqueue(EventLines.Pair(key, value));
+            sender.Add(firstMs + (sent == 0 ? 0 : context.NowMs - startMs) ?? context.NowMs, keyBytes, Encoding.UTF8.GetBytes(value));
+            if (context.NowMs - flushedMs >= FlushEveryMs) Flush();
         }
 
-        sender.Flush();
-        Print("shutdown_complete", "");
-        double average = 1000.0 * acked / Math.Max(1, Environment.TickCount64 - start);
-        Print("tool_data",
-            $",\"sent\":{sent},\"acked\":{acked},\"target_throughput\":{(long)throughput},\"avg_throughput\":{JavaNumber.Text(average)}");
+        Flush();
+        context.Event("shutdown_complete");
+        string average = JavaNumber.Text(1000.0 * acked / Math.Max(1, context.NowMs - startMs));
+        context.Event("tool_data", $"\"sent\":{sent},\"acked\":{acked},\"target_throughput\":{throughput},\"avg_throughput\":{average}");
         return signals.ExitCode;
 
-        void Print(string name, string more) =>
-            context.Out.WriteLine($"{{\"timestamp\":{context.Time.GetUtcNow().ToUnixTimeMilliseconds()},\"name\":\"{name}\"{more}}}");
-    }
-
-    private static Dictionary<string, string> ReadProperties(ToolContext context, CommandArguments given)
-    {
-        Dictionary<string, string> properties = new() { ["acks"] = given.Value("acks") ?? "-1", ["retries"] = "0" };
-        string? file = given.Value(ClusterOptions.Config.Name) ?? given.Value("producer.config");
-        foreach ((string name, string value) in ClientProperties.FromFile(context, file)) properties[name] = value;
-        return properties;
+        void Flush()
+        {
+            sender.Flush();
+            context.Out.Flush();
+            flushedMs = context.NowMs;
+        }
     }
 
     private static string Reason(ServerErrorException error) =>
         $"\"exception\":{Json.Quote($"class {KafkaErrors.ExceptionName(error.Code)}")},\"message\":{Json.Quote(error.Message)}";
-
-    private static string Pair(string? key, string value) =>
-        $"\"key\":{(key is null ? "null" : Json.Quote(key))},\"value\":{Json.Quote(value)}";
 }

@@ -18,7 +18,9 @@ internal sealed class ClusterMoves(ClusterClient client)
             .Topics.SelectMany(static topic => topic.Partitions.Select(one => (new TopicPartition(topic.Name, one.PartitionIndex), one)))
             .ToDictionary(static one => one.Item1, static one => one.one);
 
-    public MetadataResponse.MetadataResponseBroker[] Brokers() => client.Metadata("listNodes", []).Brokers;
+    /// <summary>None where the servers are controllers: those do not tell.</summary>
+    public MetadataResponse.MetadataResponseBroker[] Brokers() =>
+        client.Settings.AreControllers ? [] : client.Metadata("listNodes", []).Brokers;
 
     /// <summary>The replicas of all partitions of topics.</summary>
     /// <exception cref="ServerErrorException">A topic is not there.</exception>

@@ -25,7 +25,8 @@ internal static class PlanProposal
             if (factor > ring.Count)
             {
                 throw new ToolFailure(
-                    $"The target replication factor of {factor} cannot be reached because only {ring.Count} broker(s) are registered.");
+                    $"The target replication factor of {factor} cannot be reached because only {ring.Count} broker(s) are registered "
+                    + "or some brokers have all their log directories cordoned.");
             }
 
             int start = Random.Shared.Next(ring.Count);

@@ -17,7 +17,7 @@ internal static class ReassignPartitionsTool
         "This tool helps to move topic partitions between replicas.",
         new("bootstrap-server", "SERVERS", "The servers to connect to, as host:port,host:port."),
         new("bootstrap-controller", "CONTROLLERS", "Controllers to connect to instead."),
-        new("command-config", "FILE", "Properties of the client, such as security.protocol."),
+        Option.Config,
         new("generate", null, "Proposes a plan for topics and brokers; nothing is moved."),
         new("execute", null, "Begins to move replicas as a plan says."),
         new("verify", null, "Says how far a plan is, and lifts limits when it is done."),
@@ -48,6 +48,8 @@ internal static class ReassignPartitionsTool
             _ => given.Required("reassignment-json-file"),
         };
         if (action == "generate") given.Required("broker-list");
+        if (given.All.Select(static one => one.Key).FirstOrDefault(option => !Fits(option, action)) is { } stray)
+            throw given.Refuse($"Option \"[{stray}]\" can't be used with action \"[{action}]\"");
         try
         {
             using ClusterClient client = ClientProperties.Connect(context, given);
@@ -69,6 +71,17 @@ internal static class ReassignPartitionsTool
             return 1;
         }
     }
+
+    private static bool Fits(string option, string action) => option switch
+    {
+        "topics-to-move-json-file" or "broker-list" or "disable-rack-aware" => action == "generate",
+        "throttle" or "replica-alter-log-dirs-throttle" or "additional" or "disallow-replication-factor-change" => action == "execute",
+        "preserve-throttles" => action is "verify" or "cancel",
+        "timeout" => action is "execute" or "cancel",
+        "bootstrap-controller" => action is "list" or "cancel",
+        "reassignment-json-file" => action is not ("list" or "generate"),
+        _ => true,
+    };
 
     private static void List(ToolContext context, ClusterMoves moves)
     {
@@ -241,5 +254,5 @@ internal static class ReassignPartitionsTool
         string.Join('\n', ReassignmentPlan.InOrder(errors).Select(static one => $"{one.Key}: {one.Value}"));
 
     private static string Names(IEnumerable<TopicPartition> partitions) => string.Join(
-        ',', partitions.OrderBy(static one => one.Topic, StringComparer.Ordinal).ThenBy(static one => one.Partition));
+        ',', partitions.InOrder());
 }

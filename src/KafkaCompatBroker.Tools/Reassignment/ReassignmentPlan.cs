@@ -25,8 +25,8 @@ internal sealed record ReassignmentPlan(
         Dictionary<ReplicaPlace, string> directories = [];
         foreach (JsonElement one in root.Field("partitions").Items())
         {
-            TopicPartition partition = new(one.Field("topic").Text(), (int)one.Field("partition").Whole());
-            int[] replicas = [.. one.Field("replicas").Items().Select(static id => (int)id.Whole())];
+            TopicPartition partition = new(one.Field("topic").Text(), one.Field("partition").Int());
+            int[] replicas = [.. one.Field("replicas").Items().Select(static id => id.Int())];
             string[] places = one.TryGetProperty("log_dirs", out JsonElement given)
                 ? [.. given.Items().Select(static place => place.Text())]
                 : [.. replicas.Select(static _ => AnyDirectory)];

@@ -7,12 +7,11 @@ namespace KafkaCompatBroker.Tools.Records;
 /// <summary>kafka-console-producer.sh: a record for each line of standard input.</summary>
 internal static class ConsoleProducerTool
 {
-    private const int StandardRetries = 3;
     private const string LineReader = "org.apache.kafka.tools.LineMessageReader";
 
     private static readonly OptionTable Options = new(
         "This tool helps to read data from standard input and publish it to Kafka.",
-        new("bootstrap-server", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
+        Option.Server,
         new("topic", "TOPIC", "REQUIRED: where the records go."),
         new("command-config", "FILE", "Properties of the producer."),
         new("command-property", "NAME=VALUE", "A property of the producer; may be repeated and wins over the file."),
@@ -34,8 +33,16 @@ internal static class ConsoleProducerTool
         new("timeout", "MS", "Accepted; lines are sent as soon as no more of them wait."),
         new("max-memory-bytes", "BYTES", "Accepted; memory is bounded by the batch."),
         new("max-partition-memory-bytes", "BYTES", "The former name of --batch-size."),
-        new("metadata-expiry-ms", "MS", "Accepted; metadata is read again when a leader has changed."),
+        new("metadata-expiry-ms", "MS", "How often it looks for new partitions."),
         new("socket-buffer-size", "BYTES", "Accepted; the system chooses."));
+
+    private static readonly (string Option, string Property)[] Numbers =
+    [
+        ("batch-size", "batch.size"), ("max-partition-memory-bytes", "batch.size"), ("request-timeout-ms", "request.timeout.ms"),
+        ("message-send-max-retries", "retries"), ("retry-backoff-ms", "retry.backoff.ms"), ("max-block-ms", "max.block.ms"),
+        ("timeout", "linger.ms"), ("max-memory-bytes", "buffer.memory"), ("metadata-expiry-ms", "metadata.max.age.ms"),
+        ("socket-buffer-size", "send.buffer.bytes"),
+    ];
 
     public static int Run(ToolContext context, string[] arguments)
     {
@@ -44,66 +51,78 @@ internal static class ConsoleProducerTool
         string servers = given.Required("bootstrap-server");
         if (given.Value("line-reader") is { } reader && reader != LineReader) throw new ToolFailure(JavaOnly.Class(reader));
 
-        Dictionary<string, string> producer =
-            new(ClientProperties.FromFile(context, RenamedOptions.Value(context, given, "command-config", "producer.config")));
-        RenamedOptions.Add(producer, given, RenamedOptions.Values(context, given, "command-property", "producer-property"));
-        Dictionary<string, string> lines = new(ClientProperties.FromFile(context, given.Value("reader-config")));
-        RenamedOptions.Add(lines, given, RenamedOptions.Values(context, given, "reader-property", "property"));
-        context.Out.Flush();
-        producer.TryAdd("client.id", "console-producer");
-        ClientSettings settings = ClientProperties.Settings(context, servers, producer) with
+        RenamedOptions renamed = new(context, given, RenamedOptions.OfProducer);
+        Dictionary<string, string> properties =
+            renamed.Properties(renamed.Name("command-property", "producer-property"), renamed.Name("command-config", "producer.config"));
+        LineParser parser = new(renamed.Properties(renamed.Name("reader-property", "property"), "reader-config"));
+        if (given.Has("max-partition-memory-bytes"))
         {
-            RetryBackoffMs = given.Int("retry-backoff-ms") ?? ClientProperties.Whole(producer, "retry.backoff.ms") ?? 100,
-        };
-        using ClusterClient client = new(settings);
-        Send(context, client, topic, Settings(given, producer), new LineParser(lines), isSync: given.Has("sync"));
+            context.Out.WriteLine(
+                "Warning: --max-partition-memory-bytes is deprecated and will be removed in Apache Kafka 5.0. Use --batch-size instead.");
+        }
+
+        context.Out.Flush();
+        foreach ((string option, string name) in Numbers.Where(one => given.Has(one.Option))) properties[name] = $"{given.Long(option)}";
+        if (given.Value("request-required-acks") is { } acks) properties["acks"] = acks;
+        if (given.Has("compression-codec")) properties["compression.type"] = given.Value("compression-codec") ?? "gzip";
+        properties.TryAdd("retries", "3");
+        using ClusterClient client = ClientProperties.Connect(context, servers, properties, "console-producer");
+        Send(context, client, topic, ProducerSettings.Read(properties), parser, isSync: given.Has("sync"));
         return 0;
     }
 
     private static void Send(
         ToolContext context, ClusterClient client, string topic, SenderSettings settings, LineParser parser, bool isSync)
     {
-        RecordSender sender = new(client, topic, settings)
-        {
-            Refused = (key, value, error) => context.Log(
-                "ERROR", $"Error when sending message to topic {topic} with key: {Size(key)}, value: {Size(value)} with "
-                    + $"error: {error.WithName}"),
-        };
+        // Made for the first record: without one, no topic is created.
+        RecordSender? sender = null;
+        long count = 0;
+        using ProgressLine progress = new(context, isWanted: context.IsTerminal && !context.IsInteractive);
         LineSource lines = new(context.Input, () =>
         {
-            sender.Flush();
-            if (!context.IsInteractive) return;
-            context.Out.Write('>');
-            context.Out.Flush();
+            sender?.Flush();
+            if (progress.IsDue) progress.Show($"{count:N0} lines read");
+            if (context.IsInteractive) context.Output.Write(">"u8);
         });
         try
         {
-            while (lines.TryRead(out ReadOnlyMemory<byte> line))
+            for (; lines.TryRead(out ReadOnlyMemory<byte> line); count++)
             {
                 (ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, RecordHeader[] headers) = parser.Parse(line);
-                sender.Add(context.Time.GetUtcNow().ToUnixTimeMilliseconds(), key, value, headers);
-                if (isSync) sender.Flush();
+                sender ??= Open(key?.Length ?? -1, value?.Length ?? -1);
+                sender?.Add(context.NowMs, key, value, headers);
+                if (isSync) sender?.Flush();
             }
         }
-        finally
+        catch (ToolFailure)
         {
-            sender.Flush();
+            // The lines before a bad one are sent.
+            sender?.Flush();
+            throw;
+        }
+
+        sender?.Flush();
+
+        RecordSender? Open(int keyBytes, int valueBytes)
+        {
+            try
+            {
+                return new RecordSender(client, topic, settings) { Refused = one => Refuse(one.KeyBytes, one.ValueBytes, one.Error) };
+            }
+            catch (Exception problem) when (problem is ServerErrorException or TimeoutException)
+            {
+                Refuse(keyBytes, valueBytes, problem);
+                return null;
+            }
+        }
+
+        void Refuse(int keyBytes, int valueBytes, Exception problem)
+        {
+            if (isSync) throw problem;
+            string record = $"key: {Size(keyBytes)}, value: {Size(valueBytes)}";
+            context.Log("ERROR", $"Error when sending message to topic {topic} with {record} with error: {KafkaErrors.WithName(problem)}");
         }
     }
 
     private static string Size(int bytes) => bytes < 0 ? "null" : $"{bytes} bytes";
-
-    private static SenderSettings Settings(GivenOptions given, Dictionary<string, string> properties)
-    {
-        if (given.Value("request-required-acks") is { } acks) properties["acks"] = acks;
-        if (given.Has("compression-codec")) properties["compression.type"] = given.Value("compression-codec") ?? "gzip";
-        SenderSettings settings = ProducerSettings.Read(properties);
-        return settings with
-        {
-            BatchBytes = given.Int("max-partition-memory-bytes") ?? given.Int("batch-size") ?? settings.BatchBytes,
-            AckTimeoutMs = given.Int("request-timeout-ms") ?? settings.AckTimeoutMs,
-            Retries = given.Int("message-send-max-retries") ?? ClientProperties.Whole(properties, "retries") ?? StandardRetries,
-            TopicTimeoutMs = given.Int("max-block-ms") ?? settings.TopicTimeoutMs,
-        };
-    }
 }

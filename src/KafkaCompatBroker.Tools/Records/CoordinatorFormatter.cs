@@ -18,7 +18,7 @@ internal sealed class CoordinatorFormatter(CoordinatorLog log, Func<short, bool>
 {
     private static readonly JsonWriterOptions Form = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public void Write(IBufferWriter<byte> output, TopicPartition partition, RecordBatchView batch, RecordView record)
+    public void Write(IBufferWriter<byte> output, TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount)
     {
         if (!record.HasKey) return;
         byte[] keyBytes = record.Key.ToArray();

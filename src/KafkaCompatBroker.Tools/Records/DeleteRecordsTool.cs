@@ -11,8 +11,8 @@ internal static class DeleteRecordsTool
 {
     private static readonly OptionTable Options = new(
         "This tool helps to delete records of the given partitions down to the specified offset.",
-        new("bootstrap-server", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
-        new("command-config", "FILE", "Properties of the client, such as security.protocol."),
+        Option.Server,
+        Option.Config,
         new("offset-json-file", "FILE",
             "REQUIRED: {\"partitions\": [{\"topic\": \"foo\", \"partition\": 1, \"offset\": 3}], \"version\": 1}; "
             + "the offset -1 is the end."));
@@ -53,7 +53,7 @@ internal static class DeleteRecordsTool
         List<TopicPartition> repeated = [];
         foreach (JsonElement one in root.Field("partitions").Items())
         {
-            TopicPartition partition = new(one.Field("topic").Text(), (int)one.Field("partition").Whole());
+            TopicPartition partition = new(one.Field("topic").Text(), one.Field("partition").Int());
             if (!offsets.TryAdd(partition, one.Field("offset").Whole())) repeated.Add(partition);
         }
 
@@ -68,10 +68,7 @@ internal static class DeleteRecordsTool
         return client.Repeat("deleteRecords", () =>
         {
             Dictionary<TopicPartition, int> leaders =
-                client.Metadata("deleteRecords", offsets.Keys.Select(static one => one.Topic).Distinct())
-                .Topics.SelectMany(static topic => topic.Partitions
-                    .Select(one => (new TopicPartition(topic.Name!, one.PartitionIndex), one.LeaderId)))
-                .ToDictionary(static one => one.Item1, static one => one.LeaderId);
+                client.Leaders("deleteRecords", offsets.Keys.Select(static one => one.Topic));
             foreach (TopicPartition one in offsets.Keys.Where(one => !leaders.ContainsKey(one)))
                 results[one] = new DeleteRecordsResponse.DeleteRecordsPartitionResult { ErrorCode = ErrorCode.UnknownTopicOrPartition };
             foreach (IGrouping<int, TopicPartition> group in offsets.Keys.Where(one => !results.ContainsKey(one))

@@ -11,8 +11,8 @@ internal static class GetOffsetsTool
 {
     private static readonly OptionTable Options = new(
         "An interactive shell for getting topic-partition offsets.",
-        new("bootstrap-server", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
-        new("command-config", "FILE", "Properties of the client, such as security.protocol."),
+        Option.Server,
+        Option.Config,
         new("topic", "TOPIC", "A regular expression for the topics; all when it is left out."),
         new("partitions", "0,2", "Only these partitions."),
         new("topic-partitions", "a:0-3,b,c:5-", "Topics with partitions: one, a range without its end, or all."),

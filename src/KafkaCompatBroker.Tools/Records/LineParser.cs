@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Tools.Records;
@@ -14,6 +15,7 @@ internal sealed class LineParser
     private readonly byte[] _headersSeparator;
     private readonly byte[] _headerKeySeparator;
     private readonly byte[]? _nullMarker;
+    private readonly Regex? _headersPattern;
     private int _line;
 
     /// <exception cref="ToolFailure">Two separators are the same.</exception>
@@ -27,6 +29,7 @@ internal sealed class LineParser
         _headersSeparator = Bytes("headers.separator", ",")!;
         _headerKeySeparator = Bytes("headers.key.separator", ":")!;
         _nullMarker = Bytes("null.marker", null);
+        _headersPattern = _headersSeparator.Length == 1 ? null : PatternOf(Text(_headersSeparator));
         Differ(_headersDelimiter, _headersSeparator, "headers.delimiter and headers.separator");
         Differ(_headersDelimiter, _headerKeySeparator, "headers.delimiter and headers.key.separator");
         Differ(_headersSeparator, _headerKeySeparator, "headers.separator and headers.key.separator");
@@ -51,6 +54,19 @@ internal sealed class LineParser
         return (Marked(key), Marked(rest), Marked(headers) is { } text ? ReadHeaders(text) : []);
     }
 
+    /// <summary>Of all separators this one is a regular expression, so people write <c>\|</c>; a single sign stands for itself.</summary>
+    private static Regex PatternOf(string separator)
+    {
+        try
+        {
+            return new Regex(separator, RegexOptions.ExplicitCapture);
+        }
+        catch (ArgumentException problem)
+        {
+            throw new ToolFailure($"headers.separator: {problem.Message}");
+        }
+    }
+
     private static void Differ(byte[] one, byte[] other, string names)
     {
         if (one.AsSpan().SequenceEqual(other)) throw new ToolFailure($"{names} may not be equal");
@@ -73,12 +89,9 @@ internal sealed class LineParser
     private RecordHeader[] ReadHeaders(ReadOnlyMemory<byte> text)
     {
         List<RecordHeader> headers = [];
-        for (bool isLast = false; !isLast;)
+        string[] pairs = _headersPattern?.Split(Text(text)) ?? Text(text).Split((char)_headersSeparator[0]);
+        foreach (ReadOnlyMemory<byte> pair in (pairs is [_, .., ""] ? pairs[..^1] : pairs).Select(Encoding.UTF8.GetBytes))
         {
-            int end = text.Span.IndexOf(_headersSeparator);
-            isLast = end < 0;
-            ReadOnlyMemory<byte> pair = isLast ? text : text[..end];
-            if (!isLast) text = text[(end + _headersSeparator.Length)..];
             int at = pair.Span.IndexOf(_headerKeySeparator);
             if (at < 0 && !_ignoresErrors)
                 throw new ToolFailure($"No header key separator found in pair '{Text(pair)}' on line number {_line}");

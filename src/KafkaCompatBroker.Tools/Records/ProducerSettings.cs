@@ -1,3 +1,4 @@
+using System.Globalization;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Records;
 
@@ -9,32 +10,23 @@ internal static class ProducerSettings
     private const int BatchBytes = 64 * 1024;
 
     /// <exception cref="ToolFailure">A value is not allowed.</exception>
-    public static SenderSettings Read(IReadOnlyDictionary<string, string> properties) => new()
+    public static SenderSettings Read(IReadOnlyDictionary<string, string> properties)
     {
-        Acks = ReadAcks(properties.GetValueOrDefault("acks") ?? "all"),
-        Codec = ReadCodec(properties.GetValueOrDefault("compression.type") ?? "none"),
-        BatchBytes = ClientProperties.Whole(properties, "batch.size") ?? BatchBytes,
-        AckTimeoutMs = ClientProperties.Whole(properties, "request.timeout.ms") ?? 30_000,
-        Retries = ClientProperties.Whole(properties, "retries") ?? int.MaxValue,
-        TopicTimeoutMs = ClientProperties.Whole(properties, "max.block.ms") ?? 60_000,
-    };
-
-    private static short ReadAcks(string text) => text switch
-    {
-        "all" or "-1" => SenderSettings.AllReplicas,
-        "0" => 0,
-        "1" => 1,
-        _ => throw new ToolFailure($"Invalid value {text} for configuration acks: String must be one of: all, -1, 0, 1"),
-    };
-
-    private static CompressionType ReadCodec(string text) => text.ToLowerInvariant() switch
-    {
-        "none" => CompressionType.None,
-        "gzip" => CompressionType.Gzip,
-        "snappy" => CompressionType.Snappy,
-        "lz4" => CompressionType.Lz4,
-        "zstd" => CompressionType.Zstd,
-        _ => throw new ToolFailure(
-            $"Invalid value {text} for configuration compression.type: String must be one of: none, gzip, snappy, lz4, zstd"),
-    };
+        SenderSettings standard = new();
+        string acks = ClientProperties.OneOf(properties, "acks", "all", "-1", "0", "1");
+        string codec = ClientProperties.OneOf(properties, "compression.type", "none", "gzip", "snappy", "lz4", "zstd");
+        return new SenderSettings
+        {
+            Acks = acks == "all" ? SenderSettings.AllReplicas : short.Parse(acks, CultureInfo.InvariantCulture),
+            Codec = Enum.Parse<CompressionType>(codec, ignoreCase: true),
+            IsIdempotent = ClientProperties.OneOf(properties, "enable.idempotence", "true", "false") == "true",
+            BatchBytes = ClientProperties.Whole(properties, "batch.size") ?? BatchBytes,
+            RecordBytesMax = ClientProperties.Whole(properties, "max.request.size") ?? standard.RecordBytesMax,
+            AckTimeoutMs = ClientProperties.Whole(properties, "request.timeout.ms") ?? standard.AckTimeoutMs,
+            DeliveryTimeoutMs = ClientProperties.Whole(properties, "delivery.timeout.ms") ?? standard.DeliveryTimeoutMs,
+            Retries = ClientProperties.Whole(properties, "retries") ?? standard.Retries,
+            TopicTimeoutMs = ClientProperties.Whole(properties, "max.block.ms") ?? standard.TopicTimeoutMs,
+            MetadataAgeMs = ClientProperties.Whole(properties, "metadata.max.age.ms") ?? standard.MetadataAgeMs,
+        };
+    }
 }

@@ -9,13 +9,13 @@ namespace KafkaCompatBroker.Tools.Records;
 internal interface IRecordFormatter
 {
     /// <exception cref="ToolFailure">A key or value is not what it was said to be.</exception>
-    void Write(IBufferWriter<byte> output, TopicPartition partition, RecordBatchView batch, RecordView record);
+    void Write(IBufferWriter<byte> output, TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount);
 }
 
 /// <summary>Shows nothing: for counting.</summary>
 internal sealed class SilentFormatter : IRecordFormatter
 {
-    public void Write(IBufferWriter<byte> output, TopicPartition partition, RecordBatchView batch, RecordView record)
+    public void Write(IBufferWriter<byte> output, TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount)
     {
     }
 }
@@ -64,7 +64,7 @@ internal sealed class FieldFormatter : IRecordFormatter
         byte[] Bytes(string name, string standard) => Encoding.UTF8.GetBytes(properties.GetValueOrDefault(name) ?? standard);
     }
 
-    public void Write(IBufferWriter<byte> output, TopicPartition partition, RecordBatchView batch, RecordView record)
+    public void Write(IBufferWriter<byte> output, TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount)
     {
         if (_timestamp)
         {
@@ -87,13 +87,15 @@ internal sealed class FieldFormatter : IRecordFormatter
 
         if (_delivery)
         {
-            output.Write("Delivery:NOT_PRESENT"u8);
+            if (deliveryCount > 0) Number(output, "Delivery:"u8, deliveryCount);
+            else output.Write("Delivery:NOT_PRESENT"u8);
             End(output, _epoch || _headers || _key || _value);
         }
 
         if (_epoch)
         {
-            Number(output, "Epoch:"u8, batch.PartitionLeaderEpoch);
+            // Apache Kafka's console consumers do not hand the epoch to their formatters.
+            output.Write("Epoch:NOT_PRESENT"u8);
             End(output, _headers || _key || _value);
         }
 

@@ -5,105 +5,153 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Tools.Records;
 
 /// <summary>Which records a tool reads.</summary>
-/// <param name="Topics">Chooses topics by name.</param>
-/// <param name="TopicNames">The same as names, where they are known; null asks for all topics.</param>
-internal sealed record SourceSettings(Func<string, bool> Topics, IReadOnlyCollection<string>? TopicNames)
+internal sealed record SourceSettings
 {
-    /// <summary>The group that the reader is a member of; null to read without one.</summary>
-    public string? Group { get; init; }
+    /// <summary>The only topic; null where <see cref="Pattern"/> chooses.</summary>
+    public string? Topic { get; init; }
 
-    /// <summary>Where to begin without a committed offset.</summary>
-    public long StartAt { get; init; } = PartitionOffsets.Latest;
+    public TopicPattern? Pattern { get; init; }
 
-    /// <summary>Whether a member commits what it has read, every 5 s and at its end.</summary>
-    public bool Commits { get; init; } = true;
+    /// <summary>The only partition, and its first offset or, when negative, a time of <see cref="PartitionOffsets"/>.</summary>
+    public (int Partition, long Offset)? Only { get; init; }
 
-    public bool MayCreateTopic { get; init; } = true;
+    /// <summary>Null to read without a group.</summary>
+    public MemberSettings? Member { get; init; }
+
+    /// <summary>How often a member commits by itself, as it does when it gives partitions up; null for never.</summary>
+    public int? CommitEveryMs { get; init; }
+
+    public bool MayCreateTopic { get; init; }
+
+    public bool MatchesInternalTopics { get; init; }
 
     public FetcherSettings Fetch { get; init; } = new();
 }
 
 /// <summary>
-/// The records of topics, as a consumer has them. Without a group no coordinator is asked and nobody is waited for: it reads all
-/// partitions.
+/// The records of topics, as a consumer has them: it outlasts brokers that are away. Without a group no coordinator is asked and nobody is
+/// waited for: it reads all partitions.
 /// </summary>
-internal sealed class RecordSource(ClusterClient client, SourceSettings settings)
+internal sealed class RecordSource
 {
-    private const int CommitEveryMs = 5_000;
     private const int LookForTopicsEveryMs = 5_000;
 
-    private readonly RecordFetcher _fetcher = new(client, settings.Fetch);
-    private readonly GroupMember? _member = settings.Group is null ? null
-        : new GroupMember(client, settings.Group, () => FindTopics(client, settings).Select(static topic => topic.Name!).ToList());
-
-    private Dictionary<TopicPartition, long> _committed = [];
+    private readonly ToolContext _context;
+    private readonly ClusterClient _client;
+    private readonly SourceSettings _settings;
+    private readonly RecordFetcher _fetcher;
+    private List<TopicPartition> _partitions = [];
+    private HashSet<TopicPartition>? _foundAtStart;
+    private string[] _topics = [];
     private long _nextCommitMs;
     private long _nextLookMs;
-    private bool _hasStarted;
+    private bool _commits;
 
-    /// <summary>Told of the partitions that are this reader's from now on.</summary>
-    public Action<IReadOnlyCollection<TopicPartition>>? Assigned { get; init; }
+    public RecordSource(ToolContext context, ClusterClient client, SourceSettings settings)
+    {
+        _context = context;
+        _client = client;
+        _settings = settings;
+        _fetcher = new RecordFetcher(client, settings.Fetch);
+        if (settings.Member is not { } member) return;
+        _commits = settings.CommitEveryMs is not null;
+        Member = member.UsesConsumerProtocol ? new ConsumerMember(client, member) : new ClassicMember(client, member);
+        Member.Revoking += partitions =>
+        {
+            if (_commits) CommitAll();
+            foreach (TopicPartition one in partitions) _fetcher.Drop(one);
+        };
+    }
+
+    public GroupMember? Member { get; }
 
     /// <summary>Gives out records, or waits for the first; how many there were.</summary>
     public int Poll(int waitMs, RecordVisitor visit)
     {
-        if (_member is null) LookForPartitions();
-        else if (_member.KeepUp(() => { if (settings.Commits) Commit(); })) GoOnWhereGroupIs(_member);
-        else if (settings.Commits && Environment.TickCount64 >= _nextCommitMs) Commit();
-        return _fetcher.Poll(waitMs, visit);
+        int count = 0;
+        _client.Attempt(() =>
+        {
+            if (Environment.TickCount64 >= _nextLookMs) LookForTopics();
+            if (_topics.Length > 0) Member?.KeepUp(_topics);
+            if (_commits && Environment.TickCount64 >= _nextCommitMs) CommitAll();
+            Begin([.. (Member?.Assigned ?? _partitions).Where(one => !_fetcher.Positions.ContainsKey(one))]);
+            count = _fetcher.Poll(waitMs, visit);
+        });
+        return count;
     }
 
-    /// <summary>Commits what was given out.</summary>
-    public void Commit()
+    /// <summary>Why the commit failed, or null.</summary>
+    public string? Commit(Dictionary<TopicPartition, CommittedOffset> offsets)
     {
-        _nextCommitMs = Environment.TickCount64 + CommitEveryMs;
-        Dictionary<TopicPartition, long> news = _fetcher.Positions
-            .Where(one => !_committed.TryGetValue(one.Key, out long known) || known != one.Value).ToDictionary();
-        _member?.Commit(news);
-        _committed = _fetcher.Positions.ToDictionary();
+        try
+        {
+            GroupOffsets.Commit(_client, _settings.Member!.Group, offsets, Member, _settings.Member.InstanceId);
+            return null;
+        }
+        catch (Exception problem) when (problem is ServerErrorException or TimeoutException)
+        {
+            if (problem is TimeoutException) _client.Forget();
+            return problem.Message;
+        }
     }
 
     /// <summary>Ends the membership in order.</summary>
-    public void Leave()
+    /// <param name="isAllHandled">False when some of what was given out was lost on its way: then nothing more is committed.</param>
+    public void Leave(bool isAllHandled = true)
     {
-        if (_member is null) return;
-        if (settings.Commits) Commit();
-        _member.Leave();
+        _commits &= isAllHandled;
+
+        // The first try may only find out that a connection has ended.
+        if (Member is not null && !_client.Attempt(Member.Leave)) _client.Attempt(Member.Leave);
     }
 
-    private static IEnumerable<MetadataResponse.MetadataResponseTopic> FindTopics(ClusterClient client, SourceSettings settings) =>
-        client.Metadata("metadata", settings.TopicNames, settings.MayCreateTopic).Topics
-            .Where(topic => topic.ErrorCode == ErrorCode.None && settings.Topics(topic.Name!));
-
-    private void GoOnWhereGroupIs(GroupMember member)
+    private void CommitAll()
     {
-        Dictionary<TopicPartition, long> positions = member.Committed();
-        List<TopicPartition> fresh = [.. member.Assigned.Where(one => !positions.ContainsKey(one))];
-        foreach ((TopicPartition partition, long offset) in PartitionOffsets.Find(client, fresh, settings.StartAt))
-            positions[partition] = offset;
-        _committed = [];
-        _fetcher.Assign(positions);
-        Assigned?.Invoke(member.Assigned);
+        _nextCommitMs = Environment.TickCount64 + _settings.CommitEveryMs!.Value;
+        if (Commit(_fetcher.Positions.ToDictionary()) is { } problem) _context.Log("WARN", $"Offsets could not be committed: {problem}");
     }
 
-    private void LookForPartitions()
+    private void Begin(List<TopicPartition> fresh)
     {
-        if (Environment.TickCount64 < _nextLookMs) return;
-        List<TopicPartition> partitions =
-        [
-            .. FindTopics(client, settings).SelectMany(static topic => topic.Partitions
-                .Select(partition => new TopicPartition(topic.Name!, partition.PartitionIndex))),
-        ];
-        List<TopicPartition> fresh = [.. partitions.Where(one => !_fetcher.Positions.ContainsKey(one))];
-        if (fresh.Count > 0)
+        if (fresh.Count == 0) return;
+        if (_settings.Only is (_, long first))
         {
-            // What appears while somebody reads is new: all of it is wanted.
-            long start = _hasStarted ? PartitionOffsets.Earliest : settings.StartAt;
-            _fetcher.Assign([.. _fetcher.Positions, .. PartitionOffsets.Find(client, fresh, start)]);
-            Assigned?.Invoke(partitions);
+            if (first < 0) _fetcher.Seek(fresh, first);
+            else _fetcher.Seek(fresh[0], new CommittedOffset(first));
+            return;
         }
 
-        _hasStarted |= partitions.Count > 0;
-        _nextLookMs = _hasStarted ? Environment.TickCount64 + LookForTopicsEveryMs : 0;
+        if (_settings.Member is { } member)
+        {
+            Dictionary<TopicPartition, CommittedOffset> committed = GroupOffsets.Committed(_client, member.Group);
+            foreach (TopicPartition one in fresh.Where(committed.ContainsKey)) _fetcher.Seek(one, committed[one]);
+            fresh.RemoveAll(committed.ContainsKey);
+            if (fresh.Count == 0) return;
+        }
+
+        long time = _settings.Fetch.ResetTo
+            ?? throw new ToolFailure($"Undefined offset with no reset policy for partitions: [{string.Join(", ", fresh)}]");
+
+        // What appears while somebody reads is new: all of it is wanted.
+        _fetcher.Seek(fresh.Except(_foundAtStart!), PartitionOffsets.Earliest);
+        _fetcher.Seek(fresh.Intersect(_foundAtStart!), time);
+    }
+
+    private void LookForTopics()
+    {
+        string[]? named = _settings.Topic is null ? null : [_settings.Topic];
+        List<TopicPartition> found = [];
+        foreach (MetadataResponse.MetadataResponseTopic topic in _client.Metadata("metadata", named, _settings.MayCreateTopic).Topics)
+        {
+            if (named is null && (!_settings.Pattern!.Matches(topic.Name!) || (topic.IsInternal && !_settings.MatchesInternalTopics)))
+                continue;
+            if (topic.ErrorCode != ErrorCode.None && !topic.ErrorCode.IsRetriable()) throw KafkaErrors.OfTopic(topic);
+            found.AddRange(PartitionLists.Of(topic.Name!, topic.Partitions.Select(static one => one.PartitionIndex)));
+        }
+
+        _partitions = [.. found.Where(one => one.Partition == (_settings.Only?.Partition ?? one.Partition)).InOrder()];
+        _topics = [.. _partitions.Select(static one => one.Topic).Distinct()];
+        _foundAtStart ??= [.. _partitions];
+        _nextLookMs = Environment.TickCount64 + (_partitions.Count > 0 ? LookForTopicsEveryMs : _client.Settings.RetryBackoffMs);
     }
 }

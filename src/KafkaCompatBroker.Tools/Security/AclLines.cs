@@ -1,20 +1,21 @@
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Tools.Security;
 
 /// <summary>A resource, or a filter for resources.</summary>
-internal readonly record struct AclResource(sbyte Type, string? Name, sbyte Pattern)
+internal readonly record struct AclResource(AclResourceType Type, string? Name, AclPatternType Pattern)
 {
     public override string ToString() =>
-        $"ResourcePattern(resourceType={AclNames.Resources[Type]}, name={Name ?? "<any>"}, patternType={AclNames.Patterns[Pattern]})";
+        $"ResourcePattern(resourceType={AclNames.Of(Type)}, name={Name ?? "<any>"}, patternType={JavaText.Constant($"{Pattern}")})";
 }
 
 /// <summary>Who may, or may not, do what from where.</summary>
-internal readonly record struct AclLine(string Principal, string Host, sbyte Operation, sbyte Permission)
+internal readonly record struct AclLine(string Principal, string Host, AclOperation Operation, AclPermission Permission)
 {
-    public static AclLine Of(DescribeAclsResponse.AclDescription one) => new(one.Principal, one.Host, one.Operation, one.PermissionType);
+    public static AclLine Of(DescribeAclsResponse.AclDescription one) =>
+        new(one.Principal, one.Host, (AclOperation)one.Operation, (AclPermission)one.PermissionType);
 
     public override string ToString() =>
-        $"(principal={Principal}, host={Host}, operation={AclNames.Operations[Operation]}, "
-            + $"permissionType={AclNames.Permissions[Permission]})";
+        $"(principal={Principal}, host={Host}, operation={AclNames.Of(Operation)}, permissionType={JavaText.Constant($"{Permission}")})";
 }

@@ -1,17 +1,16 @@
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Tools.CommandLine;
+using Right = KafkaCompatBroker.Coordination.Security.AclOperation;
 
 namespace KafkaCompatBroker.Tools.Security;
 
 /// <summary>The resources of a command line, and the rights on each; no rights stand for all of them.</summary>
 internal sealed record AclSelection(IReadOnlyList<AclResource> Resources, IReadOnlyList<(AclResource Resource, AclLine[] Lines)> Lines)
 {
-    private const string ClusterName = "kafka-cluster";
-    private const sbyte LiteralPattern = 3;
-
-    private static readonly (string Option, string Resource)[] Named =
+    private static readonly (string Option, AclResourceType Type)[] Named =
     [
-        ("topic", "TOPIC"), ("group", "GROUP"), ("transactional-id", "TRANSACTIONAL_ID"), ("delegation-token", "DELEGATION_TOKEN"),
-        ("user-principal", "USER"),
+        ("topic", AclResourceType.Topic), ("group", AclResourceType.Group), ("transactional-id", AclResourceType.TransactionalId),
+        ("delegation-token", AclResourceType.DelegationToken), ("user-principal", AclResourceType.User),
     ];
 
     /// <exception cref="UsageException">The options do not fit together.</exception>
@@ -19,15 +18,12 @@ internal sealed record AclSelection(IReadOnlyList<AclResource> Resources, IReadO
     public static AclSelection Read(GivenOptions given)
     {
         string word = given.Value("resource-pattern-type") ?? "literal";
-        sbyte pattern = (sbyte)Array.FindIndex(AclNames.Patterns, one => one.Equals(word, StringComparison.OrdinalIgnoreCase));
-        if (pattern <= 0) throw given.Refuse($"Unknown resource-pattern-type: {word}");
+        AclPatternType pattern = ValueOf<AclPatternType>(word);
+        if (pattern == AclPatternType.Unknown) throw given.Refuse($"Unknown resource-pattern-type: {word}");
         List<AclResource> resources =
-        [
-            .. Named.SelectMany(kind => given.Values(kind.Option)
-                .Select(name => new AclResource(TypeOf(kind.Resource), name.Trim(), pattern))),
-        ];
-        AclResource cluster = new(TypeOf("CLUSTER"), ClusterName, LiteralPattern);
-        if (pattern == LiteralPattern && (given.Has("cluster") || given.Has("idempotent"))) resources.Add(cluster);
+            [.. Named.SelectMany(kind => given.Values(kind.Option).Select(name => new AclResource(kind.Type, name.Trim(), pattern)))];
+        if (given.Has("idempotent") || (given.Has("cluster") && pattern == AclPatternType.Literal))
+            resources.Add(new AclResource(AclResourceType.Cluster, AclNames.Cluster, AclPatternType.Literal));
         if (given.Has("list")) return new AclSelection(resources, []);
         if (resources.Count == 0)
         {
@@ -36,62 +32,70 @@ internal sealed record AclSelection(IReadOnlyList<AclResource> Resources, IReadO
                 + "<Delegation Token ID>");
         }
 
-        Dictionary<AclResource, List<AclLine>> lines = [];
-        if (!given.Has("producer") && !given.Has("consumer"))
-        {
-            string[] operations = given.Has("operation") ? [.. given.Values("operation")] : ["ALL"];
-            foreach (AclResource one in resources) Add(one, operations);
-        }
-
-        foreach (AclResource one in resources)
-        {
-            string type = AclNames.Resources[one.Type];
-            if (given.Has("producer") && type == "TOPIC") Add(one, "WRITE", "DESCRIBE", "CREATE");
-            if (given.Has("producer") && type == "TRANSACTIONAL_ID") Add(one, "WRITE", "DESCRIBE");
-            if (given.Has("producer") && given.Has("idempotent") && type == "CLUSTER") Add(one, "IDEMPOTENT_WRITE");
-            if (given.Has("consumer") && type == "TOPIC") Add(one, "READ", "DESCRIBE");
-            if (given.Has("consumer") && type == "GROUP") Add(one, "READ");
-        }
-
-        if (given.Has("add") && pattern < LiteralPattern)
-            throw given.Refuse($"A '--resource-pattern-type' value of '{AclNames.Patterns[pattern]}' is not valid when adding acls.");
-        if (given.Has("add") && lines.Values.Any(static one => one.Count == 0))
+        List<(AclResource Resource, AclLine[] Lines)> lines =
+        [
+            .. from resource in resources.Distinct()
+               let operations = Operations(given, resource.Type)
+               where operations.Length > 0
+               select (resource, operations.SelectMany(one => LinesOf(given, one)).Distinct().ToArray()),
+        ];
+        if (given.Has("add") && pattern is AclPatternType.Any or AclPatternType.Match)
+            throw given.Refuse($"A '--resource-pattern-type' value of '{word.ToUpperInvariant()}' is not valid when adding acls.");
+        if (given.Has("add") && lines.Exists(static one => one.Lines.Length == 0))
             throw given.Refuse("You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.");
-        return new AclSelection(resources, [.. lines.Select(static one => (one.Key, one.Value.Distinct().ToArray()))]);
-
-        void Add(AclResource resource, params string[] operations)
-        {
-            if (!lines.TryGetValue(resource, out List<AclLine>? own)) lines[resource] = own = [];
-            foreach (string operation in operations)
-            {
-                sbyte number = AclNames.Operation(operation);
-                if (!AclNames.SupportedBy(resource.Type).Contains(AclNames.Operations[number]))
-                {
-                    throw given.Refuse(
-                        $"ResourceType {AclNames.Resources[resource.Type]} only supports operations "
-                            + $"[{string.Join(", ", AclNames.SupportedBy(resource.Type))}]");
-                }
-
-                own.AddRange(Rights(given, "allow", number, AclNames.Allow));
-                own.AddRange(Rights(given, "deny", number, AclNames.Deny));
-            }
-        }
+        return new AclSelection(resources, lines);
     }
 
-    private static sbyte TypeOf(string resource) => (sbyte)Array.IndexOf(AclNames.Resources, resource);
+    /// <summary>A word in any case, with or without underscores; Unknown when it is none.</summary>
+    private static T ValueOf<T>(string word)
+        where T : struct, Enum => Array.Find(
+            Enum.GetValues<T>(),
+            one => $"{one}".Equals(word.Trim().Replace("_", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase));
 
-    private static IEnumerable<AclLine> Rights(GivenOptions given, string kind, sbyte operation, sbyte permission)
+    private static Right[] Operations(GivenOptions given, AclResourceType type)
     {
-        IReadOnlyList<string> hosts = given.Has($"{kind}-host") ? given.Values($"{kind}-host") : ["*"];
-        return given.Values($"{kind}-principal").Select(Principal)
-            .SelectMany(principal => hosts.Select(host => new AclLine(principal, host.Trim(), operation, permission)));
+        Right[] producing = given.Has("producer") ? OfProducer(type, given.Has("idempotent")) : [];
+        if (given.Has("consumer")) return [.. producing, .. OfConsumer(type)];
+        if (given.Has("producer")) return producing;
+        Right[] named = [.. given.Values("operation").Select(ValueOf<Right>).DefaultIfEmpty(Right.All)];
+        Right[] supported = [.. SupportedBy(type), Right.All];
+        return !named.Except(supported).Any() ? named : throw given.Refuse(
+            $"ResourceType {AclNames.Of(type)} only supports operations {JavaText.List(supported.Select(AclNames.Of))}");
     }
 
-    private static string Principal(string text)
+    private static Right[] OfProducer(AclResourceType type, bool isIdempotent) => type switch
     {
-        string trimmed = text.Trim();
-        int colon = trimmed.IndexOf(':', StringComparison.Ordinal);
-        return colon > 0 && colon < trimmed.Length - 1 ? trimmed
-            : throw new ToolFailure($"expected a string in format principalType:principalName but got {trimmed}");
-    }
+        AclResourceType.Topic => [Right.Write, Right.Describe, Right.Create],
+        AclResourceType.TransactionalId => [Right.Write, Right.Describe],
+        AclResourceType.Cluster when isIdempotent => [Right.IdempotentWrite],
+        _ => [],
+    };
+
+    private static Right[] OfConsumer(AclResourceType type) => type switch
+    {
+        AclResourceType.Topic => [Right.Read, Right.Describe],
+        AclResourceType.Group => [Right.Read],
+        _ => [],
+    };
+
+    private static Right[] SupportedBy(AclResourceType type) => type switch
+    {
+        AclResourceType.Topic =>
+            [Right.Read, Right.Write, Right.Create, Right.Describe, Right.Delete, Right.Alter, Right.DescribeConfigs, Right.AlterConfigs],
+        AclResourceType.Group => [Right.Read, Right.Describe, Right.Delete, Right.DescribeConfigs, Right.AlterConfigs],
+        AclResourceType.Cluster =>
+        [
+            Right.Create, Right.ClusterAction, Right.DescribeConfigs, Right.AlterConfigs, Right.IdempotentWrite, Right.Alter,
+            Right.Describe,
+        ],
+        AclResourceType.TransactionalId => [Right.Describe, Right.Write, Right.TwoPhaseCommit],
+        AclResourceType.User => [Right.CreateTokens, Right.DescribeTokens],
+        _ => [Right.Describe],
+    };
+
+    private static IEnumerable<AclLine> LinesOf(GivenOptions given, Right operation) =>
+        from side in new[] { (Word: "allow", Permission: AclPermission.Allow), (Word: "deny", Permission: AclPermission.Deny) }
+        from principal in given.Values($"{side.Word}-principal")
+        from host in given.Values($"{side.Word}-host").DefaultIfEmpty(AclNames.Wildcard)
+        select new AclLine($"{PrincipalName.Read(principal)}", host.Trim(), operation, side.Permission);
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Tools.CommandLine;
 
@@ -85,8 +86,7 @@ internal static class AclsTool
     private static void List(ToolContext context, ClusterClient client, GivenOptions given, AclSelection selection)
     {
         List<(AclResource Resource, AclLine[] Lines)> found = [];
-        foreach (AclResource filter in selection.Resources.Count > 0 ? selection.Resources
-            : [new AclResource(AclNames.Any, null, AclNames.Any)])
+        foreach (AclResource filter in selection.Resources.DefaultIfEmpty(new(AclResourceType.Any, null, AclPatternType.Any)))
         {
             found.AddRange(Find(client, filter));
         }
@@ -97,7 +97,7 @@ internal static class AclsTool
             return;
         }
 
-        foreach (string principal in given.Values("principal"))
+        foreach (string principal in given.Values("principal").Select(static one => $"{PrincipalName.Read(one)}"))
         {
             context.Out.WriteLine($"ACLs for principal `{principal}`");
             Print(found.Select(one => (one.Resource, one.Lines.Where(line => line.Principal == principal).ToArray()))
@@ -129,9 +129,9 @@ internal static class AclsTool
             {
                 Creations = [.. fresh.Select(line => new CreateAclsRequest.AclCreation
                 {
-                    ResourceType = resource.Type, ResourceName = resource.Name!, ResourcePatternType = resource.Pattern,
+                    ResourceType = (sbyte)resource.Type, ResourceName = resource.Name!, ResourcePatternType = (sbyte)resource.Pattern,
                         Principal = line.Principal,
-                    Host = line.Host, Operation = line.Operation, PermissionType = line.Permission,
+                    Host = line.Host, Operation = (sbyte)line.Operation, PermissionType = (sbyte)line.Permission,
                 })],
             };
             client.Call<CreateAclsRequest, CreateAclsResponse>(
@@ -162,9 +162,10 @@ internal static class AclsTool
                     [.. (lines.Length == 0 ? [null] : lines.Select(static line => (AclLine?)line))
                         .Select(line => new DeleteAclsRequest.DeleteAclsFilter
                 {
-                    ResourceTypeFilter = resource.Type, ResourceNameFilter = resource.Name, PatternTypeFilter = resource.Pattern,
-                    PrincipalFilter = line?.Principal, HostFilter = line?.Host, Operation = line?.Operation ?? AclNames.Any,
-                    PermissionType = line?.Permission ?? AclNames.Any,
+                    ResourceTypeFilter = (sbyte)resource.Type, ResourceNameFilter = resource.Name,
+                    PatternTypeFilter = (sbyte)resource.Pattern,
+                    PrincipalFilter = line?.Principal, HostFilter = line?.Host, Operation = (sbyte)(line?.Operation ?? AclOperation.Any),
+                    PermissionType = (sbyte)(line?.Permission ?? AclPermission.Any),
                 })],
             };
             client.Call<DeleteAclsRequest, DeleteAclsResponse>(
@@ -178,16 +179,17 @@ internal static class AclsTool
     {
         DescribeAclsRequest request = new()
         {
-            ResourceTypeFilter = filter.Type,
+            ResourceTypeFilter = (sbyte)filter.Type,
             ResourceNameFilter = filter.Name,
-            PatternTypeFilter = filter.Pattern,
+            PatternTypeFilter = (sbyte)filter.Pattern,
             PrincipalFilter = null,
             HostFilter = null,
-            Operation = AclNames.Any,
-            PermissionType = AclNames.Any,
+            Operation = (sbyte)AclOperation.Any,
+            PermissionType = (sbyte)AclPermission.Any,
         };
         return client.Call<DescribeAclsRequest, DescribeAclsResponse>(
             "describeAcls", request, static answer => (answer.ErrorCode, answer.ErrorMessage)).Resources.Select(static one =>
-                (new AclResource(one.ResourceType, one.ResourceName, one.PatternType), one.Acls.Select(AclLine.Of).ToArray()));
+                (new AclResource((AclResourceType)one.ResourceType, one.ResourceName, (AclPatternType)one.PatternType),
+                    one.Acls.Select(AclLine.Of).ToArray()));
     }
 }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Reassignment;
 using DescribedTopic = KafkaCompatBroker.Protocol.Messages.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
 using Ongoing = KafkaCompatBroker.Protocol.Messages.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
 using Partition = KafkaCompatBroker.Protocol.Messages.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;
@@ -37,6 +38,7 @@ internal static class TopicDescriptions
             if (!wantsHealth && (!onlyOwn || own.Length > 0)) PrintTopic(context.Out, topic, own, moving);
             if (onlyOwn) continue;
             int needed = int.Parse(configs[topic.Name!].First(static one => one.Name == "min.insync.replicas").Value ?? "1");
+            List<string[]> rows = [];
             foreach (Partition partition in topic.Partitions)
             {
                 Ongoing? change = moving.GetValueOrDefault(new TopicPartition(topic.Name!, partition.PartitionIndex));
@@ -44,8 +46,10 @@ internal static class TopicDescriptions
                     || (given.Has("unavailable-partitions") && !alive.Contains(partition.LeaderId))
                     || (given.Has("under-min-isr-partitions") && (partition.LeaderId < 0 || partition.IsrNodes.Length < needed))
                     || (given.Has("at-min-isr-partitions") && partition.IsrNodes.Length == needed);
-                if (!wantsHealth || isIll) PrintPartition(context.Out, topic.Name!, partition, change);
+                if (!wantsHealth || isIll) rows.Add(Fields(topic.Name!, partition, change));
             }
+
+            PrintPartitions(context, rows);
         }
     }
 
@@ -126,12 +130,7 @@ internal static class TopicDescriptions
     {
         try
         {
-            return client.Call<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(
-                "listPartitionReassignments", new ListPartitionReassignmentsRequest { TimeoutMs = client.Settings.RequestTimeoutMs },
-                static answer => (answer.ErrorCode, answer.ErrorMessage))
-                .Topics.SelectMany(static topic => topic.Partitions
-                    .Select(one => (Key: new TopicPartition(topic.Name, one.PartitionIndex), one)))
-                .ToDictionary(static pair => pair.Key, static pair => pair.one);
+            return new ClusterMoves(client).Ongoing();
         }
         catch (ServerErrorException refusal) when (refusal.Code is ErrorCode.UnsupportedVersion or ErrorCode.ClusterAuthorizationFailed)
         {
@@ -157,14 +156,25 @@ internal static class TopicDescriptions
             + $"\tConfigs: {string.Join(',', own.Select(static one => $"{one.Name}={one.Value ?? "null"}"))}");
     }
 
-    private static void PrintPartition(TextWriter output, string topic, Partition partition, Ongoing? change)
+    private static string[] Fields(string topic, Partition partition, Ongoing? change)
     {
-        string leader = partition.LeaderId < 0 ? "none" : $"{partition.LeaderId}";
-        output.Write($"\tTopic: {topic}\tPartition: {partition.PartitionIndex}\tLeader: {leader}");
-        output.Write($"\tReplicas: {Ids(partition.ReplicaNodes)}\tIsr: {Ids(partition.IsrNodes)}");
-        if (change is not null)
-            output.Write($"\tAdding Replicas: {Ids(change.AddingReplicas)}\tRemoving Replicas: {Ids(change.RemovingReplicas)}");
-        output.WriteLine($"\tElr: {Ids(partition.EligibleLeaderReplicas)}\tLastKnownElr: {Ids(partition.LastKnownElr)}");
+        string[] moving =
+            change is null ? [] : [$"Adding Replicas: {Ids(change.AddingReplicas)}", $"Removing Replicas: {Ids(change.RemovingReplicas)}"];
+        return
+        [
+            $"Topic: {topic}", $"Partition: {partition.PartitionIndex}",
+            $"Leader: {(partition.LeaderId < 0 ? "none" : partition.LeaderId)}",
+            $"Replicas: {Ids(partition.ReplicaNodes)}", $"Isr: {Ids(partition.IsrNodes)}", .. moving,
+            $"Elr: {Ids(partition.EligibleLeaderReplicas)}", $"LastKnownElr: {Ids(partition.LastKnownElr)}",
+        ];
+    }
+
+    private static void PrintPartitions(ToolContext context, List<string[]> rows)
+    {
+        Dictionary<int, int> widths = (context.IsTerminal ? rows : []).SelectMany(static row => row.Index())
+            .AggregateBy(static one => one.Index, 0, static (widest, one) => Math.Max(widest, one.Item.Length)).ToDictionary();
+        foreach (string[] row in rows)
+            context.Out.WriteLine(string.Concat(row.Select((field, i) => "\t" + field.PadRight(widths.GetValueOrDefault(i)))));
     }
 
     private static string Ids(int[]? brokers) => brokers is null ? "N/A" : string.Join(',', brokers);

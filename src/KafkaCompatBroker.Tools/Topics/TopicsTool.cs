@@ -16,8 +16,8 @@ internal static class TopicsTool
 
     private static readonly OptionTable Options = new(
         "This tool helps to create, delete, describe, or change a topic.",
-        new("bootstrap-server", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
-        new("command-config", "FILE", "Properties of the client, such as security.protocol."),
+        Option.Server,
+        Option.Config,
         new(List, null, "Names all topics."),
         new(Create, null, "Creates a topic."),
         new(Delete, null, "Deletes topics."),
@@ -47,10 +47,10 @@ internal static class TopicsTool
         string action = actions.Count(given.Has) == 1 ? Array.Find(actions, given.Has)!
             : throw given.Refuse("Command must include exactly one action: --list, --describe, --create, --alter or --delete");
         Check(given, action);
-        if (given.Has("delete-config")) context.Error.WriteLine("WARNING: --delete-config has no effect; use kafka-configs.sh.");
+        if (given.Has("delete-config")) context.Error.WriteLine("--delete-config is deprecated and has no effect; use kafka-configs.sh.");
+        using ClusterClient client = ClientProperties.Connect(context, given);
         try
         {
-            using ClusterClient client = ClientProperties.Connect(context, given);
             switch (action)
             {
                 case List:
@@ -59,15 +59,15 @@ internal static class TopicsTool
                 case Describe: TopicDescriptions.Print(context, client, given); break;
                 case Create: CreateTopic(context, client, given); break;
                 case Alter: AddPartitions(client, given); break;
-                default: DeleteTopics(client, given); break;
+                default: DeleteTopics(client, FindOrFail(client, given)); break;
             }
 
             return 0;
         }
-        catch (Exception problem) when (ToolFailure.Covers(problem))
+        catch (Exception problem) when (problem is UsageException || ToolFailure.Covers(problem))
         {
             context.Out.WriteLine($"Error while executing topic command : {problem.Message}");
-            context.Log("ERROR", problem is ServerErrorException refusal ? refusal.WithName : problem.Message);
+            context.Log("ERROR", KafkaErrors.WithName(problem));
             return 1;
         }
     }
@@ -92,13 +92,20 @@ internal static class TopicsTool
             : throw new ToolFailure($"Topic '{given.Value("topic")}' does not exist as expected");
     }
 
+    public static void CreateTopic(ClusterClient client, CreateTopicsRequest.CreatableTopic topic) =>
+        client.Call<CreateTopicsRequest, CreateTopicsResponse>(
+            "createTopics", new CreateTopicsRequest { TimeoutMs = client.Settings.RequestTimeoutMs, Topics = [topic] },
+            static answer => (answer.Topics[0].ErrorCode, answer.Topics[0].ErrorMessage));
+
     private static void Check(GivenOptions given, string action)
     {
         given.Required("bootstrap-server");
         if (action is not (List or Describe)) given.Required("topic");
+        if (action == Describe && given.Has("if-exists") && !given.Has("topic") && !given.Has("topic-id"))
+            throw given.Refuse("--topic or --topic-id is required to describe a topic");
         if (action == Alter)
         {
-            given.Exclude("config", Alter);
+            if (given.Has("config")) throw given.Refuse("Option \"[config]\" can't be used with option \"[alter]\": use kafka-configs.sh");
             given.Required("partitions");
         }
 
@@ -137,29 +144,18 @@ internal static class TopicsTool
 
         if (replicas is < 1 or > short.MaxValue) throw new ToolFailure("The replication factor must be between 1 and 32767 inclusive");
         if (partitions < 1) throw new ToolFailure("The partitions must be greater than 0");
-        CreateTopicsRequest request = new()
+        CreateTopicsRequest.CreatableTopic topic = new()
         {
-            TimeoutMs = client.Settings.RequestTimeoutMs,
-            Topics =
-            [
-                new CreateTopicsRequest.CreatableTopic
-                {
-                    Name = name,
-                    NumPartitions = partitions ?? -1,
-                    ReplicationFactor = (short)(replicas ?? -1),
-                    Configs = configs,
-                    Assignments =
-                    [
-                        .. assignment.Select(static (brokers, index) =>
-                            new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = brokers }),
-                    ],
-                },
-            ],
+            Name = name,
+            NumPartitions = partitions ?? -1,
+            ReplicationFactor = (short)(replicas ?? -1),
+            Configs = [.. configs.GroupBy(static one => one.Name).Select(static same => same.Last())],
+            Assignments = [.. assignment.Select(static (brokers, index) =>
+                new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = brokers })],
         };
         try
         {
-            client.Call<CreateTopicsRequest, CreateTopicsResponse>(
-                "createTopics", request, static answer => (answer.Topics[0].ErrorCode, answer.Topics[0].ErrorMessage));
+            CreateTopic(client, topic);
             context.Out.WriteLine($"Created topic {name}.");
         }
         catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.TopicAlreadyExists && given.Has("if-not-exists"))
@@ -197,9 +193,8 @@ internal static class TopicsTool
                 ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
     }
 
-    private static void DeleteTopics(ClusterClient client, GivenOptions given)
+    public static void DeleteTopics(ClusterClient client, List<string> names)
     {
-        List<string> names = FindOrFail(client, given);
         if (names.Count == 0) return;
         DeleteTopicsRequest request = new()
         {

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.Cluster;
+using KafkaCompatBroker.Tools.CommandLine;
 using Producer = KafkaCompatBroker.Protocol.Messages.DescribeProducersResponse.ProducerState;
 
 namespace KafkaCompatBroker.Tools.Transactions;
@@ -21,15 +22,17 @@ internal static class HangingTransactions
             throw new ToolFailure("The `find-hanging` command requires either --topic or --broker-id to limit the scope of the search");
         if (given.Has("partition") && !given.Has("topic"))
             throw new ToolFailure("The --partition argument requires --topic to be provided");
-        long limitMs = (ClusterOptions.Number(given, "max-transaction-timeout") ?? TimeoutMinutes) * MinuteMs;
-        int? broker = (int?)ClusterOptions.Number(given, "broker-id");
+        long limitMs = (given.Number("max-transaction-timeout") ?? TimeoutMinutes) * MinuteMs;
+        int? broker = given.Int("broker-id");
         using ClusterClient client = ClusterOptions.Connect(context, given);
         List<TopicPartition> partitions = given.Has("partition") ? [TransactionsTool.ReadPartition(given)]
             : [.. client.Metadata("describeTopics", given.Value("topic") is { } topic ? [topic] : null).Topics
                 .SelectMany(one => one.Partitions
                 .Where(partition => broker is null || partition.ReplicaNodes.Contains(broker.Value))
                 .Select(partition => new TopicPartition(one.Name!, partition.PartitionIndex)))];
-        long now = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        if (given.Value("topic") is { } name && client.Partitions([name]).Count == 0)
+            throw new ToolFailure($"Failed to describe topic {name}: {KafkaErrors.Text(ErrorCode.UnknownTopicOrPartition)}");
+        long now = context.NowMs;
         List<(TopicPartition Partition, Producer Producer)> open =
         [
             .. TransactionsTool.Producers(client, partitions, broker).SelectMany(one => one.Value
@@ -48,7 +51,7 @@ internal static class HangingTransactions
                 $"{one.CurrentTxnStartOffset}", $"{one.LastTimestamp}", $"{(now - one.LastTimestamp) / MinuteMs}");
         }
 
-        table.WriteWithTabs(context.Out);
+        table.WriteWithTabs(context);
         return 0;
     }
 

@@ -16,7 +16,10 @@ internal static class TransactionsTool
     private static readonly CommandOption Broker = new("broker-id", '\0', "The broker to ask or to search.");
 
     private static readonly SubcommandTable Commands = new(
-        "kafka-transactions.sh", [ClusterOptions.Server, ClusterOptions.Config],
+        "kafka-transactions.sh", [
+            ClusterOptions.Server with { IsRequired = true }, ClusterOptions.Config,
+            new("version", 'v', "As the first word: shows the release of Apache Kafka that this tool follows.") { TakesValue = false },
+        ],
         new Subcommand("list", "list transactions", [
             new("duration-filter", '\0', "Only those that last longer than so many ms."),
             new("transactional-id-pattern", '\0', "Only those whose id matches this regular expression (RE2)."),
@@ -43,8 +46,12 @@ internal static class TransactionsTool
         HelpExitCode = 1,
     };
 
-    public static int Run(ToolContext context, string[] arguments) =>
-        arguments is ["-v" or "--version", ..] ? throw new VersionWantedException() : Commands.Run(context, arguments);
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        if (arguments is not ["-v" or "--version", ..]) return Commands.Run(context, arguments);
+        context.Out.WriteLine($"{Toolbox.KafkaVersion} (Commit:{Toolbox.KafkaCommit})");
+        return 0;
+    }
 
     /// <summary>All transactions of all coordinators, with the broker that told of them.</summary>
     public static IEnumerable<(int Broker, ListTransactionsResponse.TransactionStateData State)> ListAll(
@@ -60,10 +67,7 @@ internal static class TransactionsTool
         return client.Repeat("describeProducers", () =>
         {
             Dictionary<TopicPartition, int> leaders =
-                client.Metadata("describeProducers", partitions.Select(static one => one.Topic).Distinct())
-                .Topics.SelectMany(static topic => topic.Partitions
-                    .Select(one => (new TopicPartition(topic.Name!, one.PartitionIndex), one.LeaderId)))
-                .ToDictionary(static one => one.Item1, static one => one.LeaderId);
+                client.Leaders("describeProducers", partitions.Select(static one => one.Topic));
             Dictionary<TopicPartition, Producer[]> found = [];
             foreach (IGrouping<int, TopicPartition> group in partitions.GroupBy(one => broker ?? leaders.GetValueOrDefault(one, -1)))
             {
@@ -91,20 +95,20 @@ internal static class TransactionsTool
     }
 
     public static TopicPartition ReadPartition(CommandArguments given) =>
-        new(given.Value("topic")!, (int)ClusterOptions.Number(given, "partition")!.Value);
+        new(given.Value("topic")!, given.Int("partition")!.Value);
 
     private static int List(ToolContext context, CommandArguments given)
     {
         using ClusterClient client = ClusterOptions.Connect(context, given);
         ListTransactionsRequest request = new()
         {
-            DurationFilter = ClusterOptions.Number(given, "duration-filter") ?? -1,
+            DurationFilter = given.Number("duration-filter") ?? -1,
             TransactionalIdPattern = given.Value("transactional-id-pattern"),
         };
         TextTable table = new(new("TransactionalId", 0), new("Coordinator", 0), new("ProducerId", 0), new("TransactionState", 0));
         foreach ((int broker, ListTransactionsResponse.TransactionStateData one) in ListAll(client, request))
             table.Add(one.TransactionalId, $"{broker}", $"{one.ProducerId}", one.TransactionState);
-        table.WriteWithTabs(context.Out);
+        table.WriteWithTabs(context);
         return 0;
     }
 
@@ -132,9 +136,9 @@ internal static class TransactionsTool
         table.Add(
             $"{client.Coordinator(CoordinatorKind.Transaction, id).NodeId}", id, $"{state.ProducerId}", $"{state.ProducerEpoch}",
             state.TransactionState, $"{state.TransactionTimeoutMs}", start < 0 ? "None" : $"{start}",
-            start < 0 ? "None" : $"{context.Time.GetUtcNow().ToUnixTimeMilliseconds() - start}",
+            start < 0 ? "None" : $"{context.NowMs - start}",
             string.Join(',', state.Topics.SelectMany(static topic => topic.Partitions.Select(one => $"{topic.Topic}-{one}"))));
-        table.WriteWithTabs(context.Out);
+        table.WriteWithTabs(context);
         return 0;
     }
 
@@ -146,22 +150,22 @@ internal static class TransactionsTool
             new("ProducerId", 0), new("ProducerEpoch", 0), new("LatestCoordinatorEpoch", 0), new("LastSequence", 0),
                 new("LastTimestamp", 0),
             new("CurrentTransactionStartOffset", 0));
-        foreach (Producer one in Producers(client, [partition], (int?)ClusterOptions.Number(given, "broker-id"))[partition])
+        foreach (Producer one in Producers(client, [partition], given.Int("broker-id"))[partition])
         {
             table.Add(
                 $"{one.ProducerId}", $"{one.ProducerEpoch}", $"{one.CoordinatorEpoch}", $"{one.LastSequence}", $"{one.LastTimestamp}",
                 one.CurrentTxnStartOffset < 0 ? "None" : $"{one.CurrentTxnStartOffset}");
         }
 
-        table.WriteWithTabs(context.Out);
+        table.WriteWithTabs(context);
         return 0;
     }
 
     private static int Abort(ToolContext context, CommandArguments given)
     {
         TopicPartition partition = ReadPartition(given);
-        long? start = ClusterOptions.Number(given, "start-offset");
-        long? id = ClusterOptions.Number(given, "producer-id");
+        long? start = given.Number("start-offset");
+        long? id = given.Number("producer-id");
         if (start is null && id is null)
         {
             throw new ToolFailure(
@@ -176,10 +180,10 @@ internal static class TransactionsTool
             {
                 ProducerId = id!.Value,
                 ProducerEpoch =
-                    (int)(ClusterOptions.Number(given, "producer-epoch")
+                    (int)(given.Number("producer-epoch")
                         ?? throw new ToolFailure("Missing required argument --producer-epoch")),
                 CoordinatorEpoch =
-                    (int)(ClusterOptions.Number(given, "coordinator-epoch")
+                    (int)(given.Number("coordinator-epoch")
                         ?? throw new ToolFailure("Missing required argument --coordinator-epoch")),
             }
             : Array.Find(Producers(client, [partition], null)[partition], one => one.CurrentTxnStartOffset == start)
@@ -201,8 +205,9 @@ internal static class TransactionsTool
             ],
         };
         int leader =
-            client.Metadata("writeTxnMarkers",
-                [partition.Topic]).Topics[0].Partitions.First(one => one.PartitionIndex == partition.Partition).LeaderId;
+            client.Leaders("writeTxnMarkers", [partition.Topic]).TryGetValue(partition, out int known)
+            ? known
+            : throw new ServerErrorException(ErrorCode.UnknownTopicOrPartition);
         client.CallBroker<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(
             "writeTxnMarkers", leader, request, static answer => (answer.Markers[0].Topics[0].Partitions[0].ErrorCode, null));
         return 0;

@@ -46,6 +46,16 @@ case ${class##*.} in
   ConsumerPerformance) tool=consumer-perf-test ;;
   VerifiableProducer) tool=verifiable-producer ;;
   EndToEndLatency) tool=e2e-latency ;;
+  ShareGroupCommand) tool=share-groups ;;
+  StreamsGroupCommand) tool=streams-groups ;;
+  StreamsResetter) tool=streams-application-reset ;;
+  DelegationTokenCommand) tool=delegation-tokens ;;
+  ConsoleShareConsumer) tool=console-share-consumer ;;
+  VerifiableConsumer) tool=verifiable-consumer ;;
+  VerifiableShareConsumer) tool=verifiable-share-consumer ;;
+  ShareConsumerPerformance) tool=share-consumer-perf-test ;;
+  ReplicaVerificationTool) tool=replica-verification ;;
+  MetadataShell) tool=metadata-shell ;;
   *)
     echo "$class is Java code and is not part of this folder: use the kafka-run-class.sh of the Apache Kafka download, https://kafka.apache.org/downloads." >&2
     exit 1 ;;

@@ -1,0 +1,61 @@
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Client;
+
+/// <summary>The ways in which the leader of a classic group divides partitions, by their names in the protocol.</summary>
+public static class ClassicAssignors
+{
+    public const string Range = "range";
+    public const string RoundRobin = "roundrobin";
+    public const string Sticky = "sticky";
+    public const string CooperativeSticky = "cooperative-sticky";
+
+    /// <summary>The share of each member, in their order.</summary>
+    public static List<TopicPartition>[] Divide(string assignor, ClassicSubscription[] members, IEnumerable<TopicPartition> partitions)
+    {
+        List<TopicPartition>[] shares = [.. members.Select(static _ => new List<TopicPartition>())];
+        bool isSticky = assignor is Sticky or CooperativeSticky;
+        foreach (IGrouping<string, TopicPartition> topic in partitions.GroupBy(static one => one.Topic))
+        {
+            int[] readers = Readers(members, topic.Key);
+            if (assignor == Range)
+            {
+                IEnumerable<int> owners = topic.Select((_, i) => readers[i % readers.Length]).Order();
+                foreach ((TopicPartition one, int owner) in topic.Zip(owners)) shares[owner].Add(one);
+                continue;
+            }
+
+            foreach (TopicPartition one in topic)
+                shares[readers.MinBy(reader => isSticky && members[reader].Former.Contains(one) ? -1 : shares[reader].Count)].Add(one);
+        }
+
+        if (isSticky) Balance(members, shares);
+        if (assignor != CooperativeSticky) return shares;
+
+        // Nobody gets what another member still reads.
+        HashSet<TopicPartition> owned = [.. members.SelectMany(static one => one.Owned)];
+        return [.. shares.Select((share, i) => share.FindAll(one => !owned.Contains(one) || members[i].Owned.Contains(one)))];
+    }
+
+    private static int[] Readers(ClassicSubscription[] members, string topic) =>
+        [.. Enumerable.Range(0, members.Length).Where(i => members[i].Topics.Contains(topic))];
+
+    private static void Balance(ClassicSubscription[] members, List<TopicPartition>[] shares)
+    {
+        for (bool hasMoved = true; hasMoved;)
+        {
+            hasMoved = false;
+            foreach ((ClassicSubscription member, List<TopicPartition> share) in members.Zip(shares))
+            {
+                foreach (TopicPartition one in share.OrderBy(one => member.Former.Contains(one)).ToList())
+                {
+                    List<TopicPartition> smallest = shares[Readers(members, one.Topic).MinBy(reader => shares[reader].Count)];
+                    if (share.Count - smallest.Count < 2) continue;
+                    share.Remove(one);
+                    smallest.Add(one);
+                    hasMoved = true;
+                }
+            }
+        }
+    }
+}

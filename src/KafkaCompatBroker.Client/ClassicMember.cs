@@ -1,0 +1,122 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Client;
+
+/// <summary>A member of a consumer group of the classic protocol, which divides the partitions itself when it leads.</summary>
+public sealed class ClassicMember(ClusterClient client, MemberSettings settings) : GroupMember
+{
+    private const string ProtocolType = "consumer";
+
+    private readonly bool _isCooperative = settings.Assignors.All(static name => name == ClassicAssignors.CooperativeSticky);
+    private bool _mustJoin = true;
+    private long _nextHeartbeatMs;
+    private string[] _topics = [];
+    private List<TopicPartition> _lastAssigned = [];
+
+    // Only a leader has these: it starts a new round when the topics of any member get other partitions.
+    private string[] _topicsOfAll = [];
+    private List<TopicPartition> _divided = [];
+
+    public override void KeepUp(string[] topics)
+    {
+        if (!_mustJoin && Environment.TickCount64 >= _nextHeartbeatMs) Beat();
+        _mustJoin |= !topics.SequenceEqual(_topics);
+        _topics = topics;
+        while (_mustJoin)
+        {
+            if (!_isCooperative) GiveUp(Assigned);
+            if (Join() is not { } joined || Sync(joined) is not { } assigned) continue;
+
+            // What a cooperative member gives up reaches its new owner in a second round.
+            _mustJoin = Assigned.Except(assigned).Any();
+            _nextHeartbeatMs = Environment.TickCount64 + settings.HeartbeatMs;
+            Take(_lastAssigned = assigned);
+        }
+    }
+
+    public override void Leave()
+    {
+        GiveUp(Assigned);
+        if (Id.Length == 0 || settings.InstanceId is not null) return;
+        LeaveGroupRequest request = new() { GroupId = settings.Group, Members = [new() { MemberId = Id }] };
+        client.CallCoordinator<LeaveGroupRequest, LeaveGroupResponse>("leaveGroup", CoordinatorKind.Group, settings.Group, request);
+    }
+
+    private static (ErrorCode, string?) UnlessRejoin(ErrorCode code) =>
+        code is ErrorCode.MemberIdRequired or ErrorCode.RebalanceInProgress or ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration
+            ? default : (code, null);
+
+    private void Beat()
+    {
+        HeartbeatRequest request = new()
+        {
+            GroupId = settings.Group,
+            GenerationId = Epoch,
+            MemberId = Id,
+            GroupInstanceId = settings.InstanceId,
+        };
+        ErrorCode error = client.CallCoordinator<HeartbeatRequest, HeartbeatResponse>(
+            "heartbeat", CoordinatorKind.Group, settings.Group, request, static answer => UnlessRejoin(answer.ErrorCode)).ErrorCode;
+        _nextHeartbeatMs = Environment.TickCount64 + settings.HeartbeatMs;
+        _mustJoin = !IsAccepted(error) || !client.Partitions(_topicsOfAll).SequenceEqual(_divided);
+    }
+
+    private bool IsAccepted(ErrorCode error)
+    {
+        if (error is ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration) GiveUp(Assigned);
+        if (error == ErrorCode.UnknownMemberId) Id = "";
+        return error == ErrorCode.None;
+    }
+
+    private JoinGroupResponse? Join()
+    {
+        JoinGroupRequest request = new()
+        {
+            GroupId = settings.Group,
+            SessionTimeoutMs = settings.SessionTimeoutMs,
+            RebalanceTimeoutMs = settings.RebalanceTimeoutMs,
+            MemberId = Id,
+            GroupInstanceId = settings.InstanceId,
+            ProtocolType = ProtocolType,
+            Protocols = [.. settings.Assignors.Select(name => new JoinGroupRequest.JoinGroupRequestProtocol
+            {
+                Name = name,
+                Metadata = ClassicMessages.WriteSubscription(name, new ClassicSubscription(_topics, Assigned, _lastAssigned), Epoch),
+            })],
+        };
+        JoinGroupResponse joined = client.CallCoordinator<JoinGroupRequest, JoinGroupResponse>(
+            "joinGroup", CoordinatorKind.Group, settings.Group, request, static answer => UnlessRejoin(answer.ErrorCode));
+        if (joined.ErrorCode is ErrorCode.None or ErrorCode.MemberIdRequired) Id = joined.MemberId;
+        if (!IsAccepted(joined.ErrorCode)) return null;
+        Epoch = joined.GenerationId;
+        return joined;
+    }
+
+    private List<TopicPartition>? Sync(JoinGroupResponse joined)
+    {
+        JoinGroupResponse.JoinGroupResponseMember[] members =
+            [.. joined.Members.OrderBy(static one => one.GroupInstanceId ?? one.MemberId, StringComparer.Ordinal)];
+        ClassicSubscription[] wishes = [.. members.Select(one => ClassicMessages.ReadSubscription(joined.ProtocolName!, one.Metadata))];
+        _topicsOfAll = [.. wishes.SelectMany(static one => one.Topics).Distinct()];
+        _divided = client.Partitions(_topicsOfAll);
+        List<TopicPartition>[] shares = joined.SkipAssignment ? [] : ClassicAssignors.Divide(joined.ProtocolName!, wishes, _divided);
+        SyncGroupRequest request = new()
+        {
+            GroupId = settings.Group,
+            GenerationId = Epoch,
+            MemberId = Id,
+            GroupInstanceId = settings.InstanceId,
+            ProtocolType = ProtocolType,
+            ProtocolName = joined.ProtocolName,
+            Assignments = [.. shares.Select((share, i) => new SyncGroupRequest.SyncGroupRequestAssignment
+            {
+                MemberId = members[i].MemberId,
+                Assignment = ClassicMessages.WriteAssignment(share),
+            })],
+        };
+        SyncGroupResponse synced = client.CallCoordinator<SyncGroupRequest, SyncGroupResponse>(
+            "syncGroup", CoordinatorKind.Group, settings.Group, request, static answer => UnlessRejoin(answer.ErrorCode));
+        return IsAccepted(synced.ErrorCode) ? ClassicMessages.ReadAssignment(synced.Assignment) : null;
+    }
+}

@@ -1,0 +1,70 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
+
+namespace KafkaCompatBroker.Client;
+
+/// <summary>Asks the leaders of partitions for records, all at the same time, round after round.</summary>
+internal sealed class FetchRounds(ClusterClient client)
+{
+    // A round takes as long as its slowest leader, so an idle one must not be waited for long.
+    private const int SharedWaitMs = 100;
+    private const int IdleMs = 25;
+
+    private Dictionary<TopicPartition, int> _leaders = [];
+    private bool _wasRefused;
+
+    /// <summary>Whether the last round brought records: then the next waits for no leader of several.</summary>
+    public bool HadRecords { get; set; }
+
+    /// <summary>Cuts the next whole batch off what was fetched.</summary>
+    /// <exception cref="ServerErrorException">It is damaged.</exception>
+    public static bool TryTake(scoped ref ReadOnlySpan<byte> rest, TopicPartition partition, out RecordBatchView batch)
+    {
+        if (RecordBatchView.TryRead(rest, out batch) != RecordBatchStatus.Ok) return false;
+        if (!batch.IsCrcValid()) throw new ServerErrorException(ErrorCode.CorruptMessage, $"The records of {partition} are damaged.");
+        rest = rest[batch.SizeInBytes..];
+        return true;
+    }
+
+    /// <summary>One round; its records are good until the next. Partitions without a leader are left out.</summary>
+    public List<(ServerConnection Leader, TResponse Answer)> Ask<TRequest, TResponse>(
+        IReadOnlyCollection<TopicPartition> partitions, int waitMs, short highest,
+        Func<ServerConnection, IEnumerable<TopicPartition>, int, TRequest> question)
+        where TRequest : IRequest<TRequest>
+        where TResponse : IMessage<TResponse>
+    {
+        if (_wasRefused && !HadRecords) Thread.Sleep(client.Settings.RetryBackoffMs);
+        if (_wasRefused || partitions.Any(one => _leaders.GetValueOrDefault(one, -1) < 0))
+            _leaders = client.Leaders("fetch", partitions.Select(static one => one.Topic));
+
+        // Stays so when a connection fails on the way: the leaders are then looked for again.
+        _wasRefused = true;
+        List<(ServerConnection Leader, IGrouping<int, TopicPartition> Partitions)> asked =
+        [
+            .. partitions.GroupBy(one => _leaders.GetValueOrDefault(one, -1)).Where(static group => group.Key >= 0)
+                .Select(group => (client.Broker(group.Key), group)),
+        ];
+        if (asked.Count == 0) Thread.Sleep(Math.Min(waitMs, partitions.Count == 0 ? IdleMs : SharedWaitMs));
+        if (asked.Count > 1) waitMs = HadRecords ? 0 : Math.Min(waitMs, SharedWaitMs);
+        foreach ((ServerConnection leader, IGrouping<int, TopicPartition> own) in asked)
+            leader.Send(question(leader, own, Math.Min(waitMs, client.Settings.RequestTimeoutMs / 2)), Version(leader));
+        List<(ServerConnection, TResponse)> answers =
+            [.. asked.Select(one => (one.Leader, one.Leader.Receive<TRequest, TResponse>(Version(one.Leader), isBorrowed: true)))];
+        _wasRefused = false;
+        return answers;
+
+        short Version(ServerConnection leader) => leader.VersionOf(TRequest.ApiKey, highest);
+    }
+
+    /// <summary>False for an error that the next round may be without.</summary>
+    /// <exception cref="ServerErrorException">The error lasts.</exception>
+    public bool Passes(ErrorCode error, string? text = null)
+    {
+        if (error == ErrorCode.None) return true;
+        if (!error.IsRetriable() || error == ErrorCode.CorruptMessage) throw new ServerErrorException(error, text);
+        _wasRefused = true;
+        return false;
+    }
+}

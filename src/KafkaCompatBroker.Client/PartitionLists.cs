@@ -1,0 +1,16 @@
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Client;
+
+/// <summary>Between lists of partitions and the topics with numbers that messages have.</summary>
+public static class PartitionLists
+{
+    public static IEnumerable<TopicPartition> Of(string topic, IEnumerable<int> numbers) =>
+        numbers.Select(number => new TopicPartition(topic, number));
+
+    public static T[] ByTopic<T>(this IEnumerable<TopicPartition> partitions, Func<string, int[], T> make) =>
+        [.. partitions.GroupBy(static one => one.Topic, static one => one.Partition).Select(topic => make(topic.Key, [.. topic]))];
+
+    public static IEnumerable<TopicPartition> InOrder(this IEnumerable<TopicPartition> partitions) =>
+        partitions.OrderBy(static one => one.Topic, StringComparer.Ordinal).ThenBy(static one => one.Partition);
+}

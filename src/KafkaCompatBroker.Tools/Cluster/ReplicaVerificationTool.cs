@@ -1,0 +1,139 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Reassignment;
+using KafkaCompatBroker.Tools.Topics;
+
+namespace KafkaCompatBroker.Tools.Cluster;
+
+/// <summary>kafka-replica-verification.sh: reads all replicas of partitions and says where they differ and how far they lag.</summary>
+internal static class ReplicaVerificationTool
+{
+    // With this id any replica answers, not only the leader.
+    private const int AnyReplica = -2;
+    private const int PauseMsMax = 250;
+
+    private static readonly OptionTable Options = new(
+        "Compares the replicas of partitions, batch by batch, until it is stopped.",
+        new("broker-list", "SERVERS", "REQUIRED: the servers to connect to, as host:port,host:port."),
+        Option.Config,
+        new("topics-include", "REGEX", "The topics; all unless given."),
+        new("time", "TIME", "Where to begin: -1, the default, is the end, -2 the start; otherwise ms since 1970."),
+        new("fetch-size", "BYTES", "How much of a partition is asked for at once."),
+        new("max-wait-ms", "MS", "The longest pause when there is nothing new."),
+        new("report-interval-ms", "MS", "How often the lag is told; 30000 unless given."));
+
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        GivenOptions given = Options.Parse(arguments);
+        using ClusterClient client = ClientProperties.Connect(
+            context, given.Required("broker-list"), ClientProperties.Read(context, given.Value("command-config")), "replica-verification");
+        Dictionary<TopicPartition, int[]> replicas =
+            new ClusterMoves(client).Replicas(TopicsTool.Find(client, given.Value("topics-include"), withoutInternal: false));
+        if (replicas.Count == 0) throw new ToolFailure("No topics found: --topics-include matches none, or there is none.");
+        RecordFetcher start = new(client, new FetcherSettings());
+        start.Seek(replicas.Keys, given.Long("time") ?? PartitionOffsets.Latest);
+        Dictionary<TopicPartition, long> offsets = start.Positions.ToDictionary(static one => one.Key, static one => one.Value.Offset);
+        long everyMs = given.Long("report-interval-ms") ?? 30_000;
+        using StopSignals signals = new(context.Stop);
+        Say(context, "verification process is started");
+        for (long reportedMs = context.NowMs; !signals.HaveCome;)
+        {
+            ILookup<TopicPartition, Copy> copies = Fetch(client, replicas, offsets, given.Int("fetch-size") ?? 1024 * 1024);
+            long before = offsets.Values.Sum();
+            foreach (TopicPartition partition in replicas.Keys)
+            {
+                if (Compare(context, partition, [.. copies[partition]], offsets[partition]) is not { } next) return 1;
+                offsets[partition] = next;
+            }
+
+            if (context.NowMs - reportedMs >= everyMs)
+            {
+                (TopicPartition last, long lag) = copies
+                    .Select(static all => (all.Key, Lag: all.Max(one => one.HighWatermark) - all.Min(one => one.HighWatermark)))
+                    .MaxBy(static one => one.Lag);
+                Say(context, $"max lag is {lag} for partition {last} at offset {offsets[last]} among {offsets.Count} partitions");
+                reportedMs = context.NowMs;
+            }
+
+            if (offsets.Values.Sum() == before) Thread.Sleep(Math.Clamp(given.Int("max-wait-ms") ?? PauseMsMax, 1, PauseMsMax));
+        }
+
+        return signals.ExitCode;
+    }
+
+    private static void Say(ToolContext context, string text) => context.Say($"{context.LocalTime(context.NowMs)}: {text}");
+
+    /// <summary>A replica that does not answer counts as one that has nothing.</summary>
+    private static ILookup<TopicPartition, Copy> Fetch(
+        ClusterClient client, Dictionary<TopicPartition, int[]> replicas, Dictionary<TopicPartition, long> offsets, int bytes)
+    {
+        Dictionary<ReplicaPlace, Copy> copies = replicas.SelectMany(static one => one.Value.Select(id => new ReplicaPlace(one.Key, id)))
+            .ToDictionary(static place => place, static place => new Copy(place.Broker, 0, default));
+        foreach (IGrouping<int, TopicPartition> broker in copies.Keys.ToLookup(static one => one.Broker, static one => one.Partition))
+        {
+            FetchRequest request = new() { ReplicaId = AnyReplica, Topics = RecordFetcher.Wanted(broker, one => offsets[one], bytes) };
+            FetchResponse answer = new();
+            client.Attempt(() => answer = client.Broker(broker.Key).Call<FetchRequest, FetchResponse>(request, RecordFetcher.NamesHighest));
+            foreach (FetchResponse.FetchableTopicResponse topic in answer.Responses)
+            {
+                foreach (FetchResponse.PartitionData data in topic.Partitions)
+                {
+                    if (data.ErrorCode == ErrorCode.TopicAuthorizationFailed) throw new ServerErrorException(data.ErrorCode);
+                    copies[new(new(topic.Topic, data.PartitionIndex), broker.Key)] =
+                        new Copy(broker.Key, Math.Max(0, data.HighWatermark), data.Records.GetValueOrDefault());
+                }
+            }
+        }
+
+        return copies.ToLookup(static one => one.Key.Partition, static one => one.Value);
+    }
+
+    /// <summary>The offset up to which all copies are compared; null when they do not even have the same offsets.</summary>
+    private static long? Compare(ToolContext context, TopicPartition partition, Copy[] copies, long next)
+    {
+        List<(long Last, long Checksum)>[] batches = [.. copies.Select(static one => one.Batches())];
+        int count = batches.Min(static one => one.Count);
+        for (int at = 0; at < count; at++)
+        {
+            (long last, long checksum) = batches[0][at];
+            for (int i = 1; i < copies.Length; i++)
+            {
+                (long otherLast, long otherChecksum) = batches[i][at];
+                if (otherLast != last)
+                {
+                    Say(context, $"partition {partition}: {Whose(0)} offset {last} doesn't match {Whose(i)} offset {otherLast}");
+                    return null;
+                }
+
+                if (otherChecksum == checksum) continue;
+                Say(context, $"partition {partition} has unmatched checksum at offset {last}; {Whose(0)} checksum {checksum}; "
+                    + $"{Whose(i)} checksum {otherChecksum}");
+            }
+
+            next = last + 1;
+        }
+
+        return next;
+
+        string Whose(int i) => $"replica {copies[i].Broker}'s";
+    }
+
+    private sealed record Copy(int Broker, long HighWatermark, ReadOnlyMemory<byte> Bytes)
+    {
+        public List<(long Last, long Checksum)> Batches()
+        {
+            List<(long, long)> found = [];
+            ReadOnlySpan<byte> rest = Bytes.Span;
+            while (RecordBatchView.TryRead(rest, out RecordBatchView batch) == RecordBatchStatus.Ok && batch.LastOffset < HighWatermark)
+            {
+                found.Add((batch.LastOffset, batch.Crc));
+                rest = rest[batch.SizeInBytes..];
+            }
+
+            return found;
+        }
+    }
+}

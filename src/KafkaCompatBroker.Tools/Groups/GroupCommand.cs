@@ -1,0 +1,147 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.CommandLine;
+
+namespace KafkaCompatBroker.Tools.Groups;
+
+/// <summary>One run of kafka-consumer-groups, kafka-share-groups or kafka-streams-groups: what they have in common.</summary>
+/// <param name="Context">Where it prints.</param>
+/// <param name="Client">The cluster.</param>
+/// <param name="Given">The command line.</param>
+/// <param name="Kind">consumer, share or streams.</param>
+internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, GivenOptions Given, string Kind)
+{
+    public const string Consumer = "consumer";
+    public const string Share = "share";
+    public const string Streams = "streams";
+
+    public static readonly string[] Actions = ["list", "describe", "delete", "reset-offsets", "delete-offsets"];
+
+    public static readonly Option[] Options =
+    [
+        Option.Server,
+        Option.Config,
+        new("list", null, "Lists groups."),
+        new("describe", null, "Shows a group: its offsets, members or state."),
+        new("delete", null, "Deletes groups without members."),
+        new("reset-offsets", null, "Moves the offsets of a group without members. --dry-run shows them, --execute moves them."),
+        new("delete-offsets", null, "Forgets the offsets of topics."),
+        new("group", "GROUP", "The group; may be repeated."),
+        new("all-groups", null, "All groups of this kind."),
+        new("offsets", null, "With --describe: offsets and lag, which is the default."),
+        new("members", null, "With --describe: the members."),
+        new("state", "[STATES]", "With --describe the state; with --list the states, or only groups in one of these."),
+        new("verbose", null, "With --describe: more of it."),
+        new("dry-run", null, "Shows the new offsets only."),
+        new("execute", null, "Commits the new offsets."),
+        new("export", null, "Prints the new offsets as CSV, for --from-file."),
+        new("timeout", "MS", "How long a call may take; 30000 unless given."),
+        .. OffsetTargets.Options,
+    ];
+
+    private const int TimeoutMs = 30_000;
+
+    private static readonly string[] Views = ["members", "offsets", "state", "topology"];
+
+    public bool IsVerbose => Given.Has("verbose");
+
+    /// <summary>False when it failed; scripts look for the line that says so.</summary>
+    public static bool TryRun(ToolContext context, GivenOptions given, string kind, Action<GroupCommand> run)
+    {
+        try
+        {
+            using ClusterClient client = ClientProperties.Connect(context, given, given.Int("timeout") ?? TimeoutMs);
+            run(new GroupCommand(context, client, given, kind));
+            return true;
+        }
+        catch (Exception problem) when (ToolFailure.Covers(problem))
+        {
+            string text = problem is IOException ? $"java.io.IOException: {problem.Message}"
+                : given.Has("reset-offsets") && problem is not TimeoutException ? problem.Message
+                : given.Has("list") || given.Has("delete-offsets") ? KafkaErrors.AsCause(problem)
+                : KafkaErrors.WithName(problem);
+            context.Out.WriteLine($"\nError: Executing {kind} group command failed due to {text}");
+            context.Log("ERROR", KafkaErrors.WithName(problem));
+            return false;
+        }
+    }
+
+    /// <exception cref="UsageException">The options do not fit the action.</exception>
+    public static void Check(GivenOptions given, string action, string kind)
+    {
+        string topic = kind == Streams ? "input-topic" : "topic";
+        given.Required("bootstrap-server");
+        given.Exclude("group", "all-groups", "list");
+        given.Exclude(topic, "list", "describe");
+        if (action is "describe" or "delete" or "reset-offsets" && !given.Has("group") && !given.Has("all-groups"))
+            throw given.Refuse($"Option [{action}] takes one of these options: [all-groups], [group]");
+        if (action == "describe" && Views.Count(given.Has) > 1)
+            throw given.Refuse("Option [describe] takes at most one of these options: [members], [offsets], [state]");
+        if (action == "describe" && given.Value("state") is not null)
+            throw given.Refuse("Option [describe] does not take a value for [state]");
+        if (action == "delete" && given.Has(topic))
+            throw given.Refuse($"Option [delete] does not support topic-specific offset deletion: use [delete-offsets] with [{topic}]");
+        if (action == "delete-offsets" && !(given.Has("group") && (given.Has(topic) || given.Has("all-input-topics"))))
+            throw given.Refuse($"Option [delete-offsets] takes the following options: [group], [{topic}]");
+        if (action != "reset-offsets") return;
+        given.Exclude("dry-run", "execute");
+        OffsetTargets.Check(given);
+        if (kind != Consumer && !given.Has("dry-run") && !given.Has("execute"))
+            throw given.Refuse("Option [reset-offsets] takes the option: [execute] or [dry-run]");
+    }
+
+    /// <summary>Null for a group that is not there.</summary>
+    public static T? UnlessMissing<T>(Func<T> describe)
+        where T : class
+    {
+        try
+        {
+            return describe();
+        }
+        catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.GroupIdNotFound)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>topic:0,1;other:2</summary>
+    public static string Assignment(IEnumerable<TopicPartition> partitions) =>
+        string.Join(';', partitions.InOrder().ByTopic(static (topic, numbers) => $"{topic}:{string.Join(',', numbers)}"));
+
+    public List<ListGroupsResponse.ListedGroup> Listed(string[]? states = null) =>
+        Kind == Consumer ? GroupListing.OfConsumers(Client, states) : GroupListing.All(Client, states, [Kind]);
+
+    /// <summary>The groups that are meant, in order.</summary>
+    public IEnumerable<string> Chosen() =>
+        (Given.Has("all-groups") ? Listed().Select(static group => group.GroupId) : Given.Values("group"))
+            .Distinct().Order(StringComparer.Ordinal);
+
+    /// <summary>The states that --state names.</summary>
+    public string[] States(string[] valid) =>
+    [
+        .. Given.Items("state").Select(word => Array.Find(valid, state => state.Equals(word, StringComparison.OrdinalIgnoreCase))
+            ?? throw Given.Refuse($"Invalid state list '{Given.Value("state")}'. Valid states are: {string.Join(", ", valid)}")),
+    ];
+
+    /// <summary>--list of share and streams groups.</summary>
+    public void List(string[] validStates)
+    {
+        TextTable table = new(Column.Names("GROUP"), new("STATE", 0));
+        foreach (ListGroupsResponse.ListedGroup group in Listed(States(validStates)))
+        {
+            if (Given.Has("state")) table.Add(group.GroupId, group.GroupState);
+            else Context.Out.WriteLine(group.GroupId);
+        }
+
+        if (Given.Has("state")) table.Write(Context);
+    }
+
+    public string CoordinatorOf(string group)
+    {
+        FindCoordinatorResponse.Coordinator node = Client.Coordinator(CoordinatorKind.Group, group);
+        return $"{node.Host}:{node.Port}{(Kind == Streams ? " " : "  ")}({node.NodeId})";
+    }
+
+    public void PrintError(string text) => Context.Out.WriteLine($"\nError: {text}");
+}

@@ -1,0 +1,101 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Tools.Groups;
+
+/// <summary>--delete and --delete-offsets of the tools for groups.</summary>
+internal static class GroupDeletion
+{
+    private const short TextsHighest = 2;
+
+    /// <summary>Deletes the chosen groups and says how it went; those that are gone.</summary>
+    public static List<string> DeleteGroups(GroupCommand command)
+    {
+        string kind = command.Kind;
+        Dictionary<string, string>? states = kind == GroupCommand.Consumer ? null
+            : command.Listed().ToDictionary(static one => one.GroupId, static one => one.GroupState);
+        List<string> deleted = [];
+        List<string> failed = [];
+        foreach (string group in command.Chosen())
+        {
+            string? problem = (states is null ? null : Obstacle(kind, group, states.GetValueOrDefault(group))) ?? Delete(command, group);
+            if (problem is null) deleted.Add(group);
+            else failed.Add($"* Group '{group}' could not be deleted due to: {problem}");
+        }
+
+        string names = deleted.Count == 0 && kind != GroupCommand.Streams ? "" : $"'{string.Join("', '", deleted)}'";
+        TextWriter output = command.Context.Out;
+        if (failed.Count == 0) output.WriteLine($"Deletion of requested {kind} groups ({names}) was successful.");
+        else command.PrintError($"Deletion of some {kind} groups failed:\n{string.Join('\n', failed)}");
+        if (failed.Count > 0 && deleted.Count > 0)
+            output.WriteLine($"\nThese {kind} groups were deleted successfully: {names}{(kind == GroupCommand.Streams ? "." : "")}");
+        return deleted;
+    }
+
+    /// <summary>Forgets committed offsets. A partition of -1 stands for a topic that is not there.</summary>
+    public static void DeleteOffsets(GroupCommand command, List<TopicPartition> partitions)
+    {
+        string group = command.Given.Required("group");
+        OffsetDeleteRequest request = new()
+        {
+            GroupId = group,
+            Topics = partitions.Where(static one => one.Partition >= 0).ByTopic(static (topic, numbers) =>
+                new OffsetDeleteRequest.OffsetDeleteRequestTopic
+                {
+                    Name = topic,
+                    Partitions = [.. numbers.Select(one => new OffsetDeleteRequest.OffsetDeleteRequestPartition { PartitionIndex = one })],
+                }),
+        };
+        Dictionary<TopicPartition, ErrorCode> results;
+        try
+        {
+            results = command.Client.CallCoordinator<OffsetDeleteRequest, OffsetDeleteResponse>(
+                    "deleteConsumerGroupOffsets", CoordinatorKind.Group, group, request, static answer => (answer.ErrorCode, null))
+                .Topics.SelectMany(static topic => topic.Partitions
+                    .Select(one => (new TopicPartition(topic.Name, one.PartitionIndex), one.ErrorCode))).ToDictionary();
+            command.Context.Out.WriteLine(results.Values.All(static error => error == ErrorCode.None)
+                ? $"Request succeeded for deleting offsets from group {group}."
+                : "\nError: Encountered some partition-level error, see the follow-up details.");
+        }
+        catch (ServerErrorException refusal)
+        {
+            command.PrintError(refusal.Message);
+            results = partitions.Where(static one => one.Partition >= 0).ToDictionary(static one => one, _ => refusal.Code);
+        }
+
+        TextTable table = new(Column.Names("TOPIC"), new("PARTITION", 10), new("STATUS", 15));
+        foreach (TopicPartition one in partitions.OrderBy(static one => $"{one.Topic}{one.Partition}", StringComparer.Ordinal))
+        {
+            ErrorCode error = results.GetValueOrDefault(one, ErrorCode.UnknownTopicOrPartition);
+            string status = error == ErrorCode.None ? "Successful" : $"Error: {new ServerErrorException(error).WithName}";
+            table.Add(one.Topic, TextTable.CellUnlessNegative(one.Partition), status);
+        }
+
+        table.WriteAfterEmptyLine(command.Context);
+    }
+
+    /// <summary>A broker deletes a group of any kind; the tools for share and streams groups keep to their own.</summary>
+    private static string? Obstacle(string kind, string group, string? state) => state switch
+    {
+        "Empty" => null,
+        null => $"java.lang.IllegalArgumentException: Group '{group}' {(kind == GroupCommand.Streams ? "does not exist or " : "")}"
+            + $"is not a {kind} group.",
+        _ => new ServerErrorException(ErrorCode.NonEmptyGroup, $"{GroupListing.NameOf(kind)} group '{group}' is not EMPTY.").WithName,
+    };
+
+    private static string? Delete(GroupCommand command, string group)
+    {
+        try
+        {
+            command.Client.CallCoordinator<DeleteGroupsRequest, DeleteGroupsResponse>(
+                "deleteConsumerGroups", CoordinatorKind.Group, group, new DeleteGroupsRequest { GroupsNames = [group] },
+                static answer => (answer.Results[0].ErrorCode, null), TextsHighest);
+            return null;
+        }
+        catch (Exception problem) when (problem is ServerErrorException or TimeoutException)
+        {
+            return KafkaErrors.WithName(problem);
+        }
+    }
+}

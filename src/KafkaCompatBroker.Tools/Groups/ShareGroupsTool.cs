@@ -1,0 +1,172 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.CommandLine;
+using Described = KafkaCompatBroker.Protocol.Messages.ShareGroupDescribeResponse.DescribedGroup;
+using Progress = KafkaCompatBroker.Protocol.Messages.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
+
+namespace KafkaCompatBroker.Tools.Groups;
+
+/// <summary>kafka-share-groups.sh: lists and describes share groups, deletes them, and moves their start. A failure ends with 0.</summary>
+internal static class ShareGroupsTool
+{
+    private static readonly string[] States = ["Empty", "Dead", "Stable"];
+
+    private static readonly OptionTable Options = new(
+        "Lists, describes and deletes share groups, and moves their offsets.",
+        [.. GroupCommand.Options, .. ConsumerGroupsTool.TopicOptions]);
+
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        GivenOptions given = Options.Parse(arguments);
+        string action = given.Action(GroupCommand.Actions);
+        GroupCommand.Check(given, action, GroupCommand.Share);
+        GroupCommand.TryRun(context, given, GroupCommand.Share, action switch
+        {
+            "list" => static command => command.List(States),
+            "describe" => Describe,
+            "delete" => static command => GroupDeletion.DeleteGroups(command),
+            "reset-offsets" => Reset,
+            _ => DeleteOffsets,
+        });
+        return 0;
+    }
+
+    private static Described Read(ClusterClient client, string group) =>
+        client.CallCoordinator<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(
+            "describeShareGroups", CoordinatorKind.Group, group, new ShareGroupDescribeRequest { GroupIds = [group] },
+            static answer => (answer.Groups[0].ErrorCode, answer.Groups[0].ErrorMessage)).Groups[0];
+
+    private static Dictionary<TopicPartition, Progress> ReadOffsets(ClusterClient client, string group) =>
+        client.CallCoordinator<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
+                "listShareGroupOffsets", CoordinatorKind.Group, group, new() { Groups = [new() { GroupId = group, Topics = null }] },
+                static answer => (answer.Groups[0].ErrorCode, answer.Groups[0].ErrorMessage))
+            .Groups[0].Topics.SelectMany(static topic => topic.Partitions.Where(static one => one.ErrorCode == ErrorCode.None)
+                .Select(one => (new TopicPartition(topic.TopicName, one.PartitionIndex), one))).ToDictionary();
+
+    private static void Describe(GroupCommand command)
+    {
+        foreach (Described group in command.Chosen().Select(group => Read(command.Client, group)).ToList())
+        {
+            if (!command.Given.Has("members") && !command.Given.Has("state"))
+            {
+                PrintOffsets(command, group.GroupId);
+                continue;
+            }
+
+            command.Context.Out.Flush();
+            if (group.Members.Length == 0) command.Context.Error.WriteLine($"\nShare group '{group.GroupId}' has no active members.");
+            if (command.Given.Has("state")) PrintState(command, group);
+            else if (group.Members.Length > 0) PrintMembers(command, group);
+        }
+    }
+
+    private static void PrintOffsets(GroupCommand command, string group)
+    {
+        Dictionary<TopicPartition, Progress> offsets = ReadOffsets(command.Client, group);
+        TextTable table = new(
+            Column.Names("GROUP"), Column.Names("TOPIC"), new("PARTITION", 10), new("LEADER-EPOCH", 13, IsShown: command.IsVerbose),
+            new("START-OFFSET", 13), new("LAG", 0));
+        foreach (TopicPartition one in offsets.Keys.InOrder())
+        {
+            Progress? known = offsets[one].StartOffset < 0 ? null : offsets[one];
+            table.Add(
+                group, one.Topic, $"{one.Partition}", TextTable.CellUnlessNegative(known?.LeaderEpoch), TextTable.Cell(known?.StartOffset),
+                TextTable.CellUnlessNegative(known?.Lag));
+        }
+
+        if (offsets.Count == 0) command.Context.Out.WriteLine($"\nShare group '{group}' has no offset information.");
+        else table.WriteAfterEmptyLine(command.Context);
+    }
+
+    private static void PrintState(GroupCommand command, Described group)
+    {
+        TextTable table = new(
+            Column.Names("GROUP"), new("COORDINATOR (ID)", 25, Grows: true), new("STATE", 15),
+            new("GROUP-EPOCH", 12, IsShown: command.IsVerbose), new("ASSIGNMENT-EPOCH", 17, IsShown: command.IsVerbose),
+            new("#MEMBERS", 0));
+        table.Add(
+            group.GroupId, command.CoordinatorOf(group.GroupId), group.GroupState, $"{group.GroupEpoch}", $"{group.AssignmentEpoch}",
+            $"{group.Members.Length}");
+        table.WriteAfterEmptyLine(command.Context);
+    }
+
+    private static void PrintMembers(GroupCommand command, Described group)
+    {
+        TextTable table = new(
+            Column.Names("GROUP"), Column.Names("CONSUMER-ID"), Column.Names("HOST"), Column.Names("CLIENT-ID"), new("#PARTITIONS", 12),
+            new("MEMBER-EPOCH", 13, IsShown: command.IsVerbose), new("ASSIGNMENT", 0));
+        foreach (ShareGroupDescribeResponse.Member member in group.Members.OrderBy(static one => one.MemberId, StringComparer.Ordinal))
+        {
+            TopicPartition[] assigned =
+                [.. member.Assignment.TopicPartitions.SelectMany(static one => PartitionLists.Of(one.TopicName, one.Partitions))];
+            table.Add(
+                group.GroupId, member.MemberId, member.ClientHost, member.ClientId, $"{assigned.Length}", $"{member.MemberEpoch}",
+                GroupCommand.Assignment(assigned));
+        }
+
+        table.WriteAfterEmptyLine(command.Context);
+    }
+
+    private static void Reset(GroupCommand command)
+    {
+        string group = command.Given.Required("group");
+        Described? known = GroupCommand.UnlessMissing(() => Read(command.Client, group));
+        if (known is { Members.Length: > 0 }) throw command.Given.Refuse($"Share group '{group}' is not empty.");
+        OffsetReset reset = new(command);
+        Dictionary<TopicPartition, long> offsets = reset.Plan(
+            group,
+            known is null ? [] : ReadOffsets(command.Client, group).ToDictionary(one => one.Key, one => one.Value.StartOffset));
+        AlterShareGroupOffsetsRequest request = new()
+        {
+            GroupId = group,
+            Topics = offsets.Keys.ByTopic((topic, numbers) => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic
+            {
+                TopicName = topic,
+                Partitions = [.. numbers.Select(one => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
+                {
+                    PartitionIndex = one,
+                    StartOffset = offsets[new TopicPartition(topic, one)],
+                })],
+            }),
+        };
+        if (command.Given.Has("execute") && offsets.Count > 0)
+        {
+            command.Client.CallCoordinator<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
+                "alterShareGroupOffsets", CoordinatorKind.Group, group, request,
+                static answer => answer.Responses.SelectMany(topic => topic.Partitions).Select(one => (one.ErrorCode, one.ErrorMessage))
+                    .Prepend((answer.ErrorCode, answer.ErrorMessage)).FirstOrDefault(one => one.ErrorCode != ErrorCode.None));
+        }
+
+        reset.Print();
+    }
+
+    private static void DeleteOffsets(GroupCommand command)
+    {
+        string group = command.Given.Required("group");
+        string[] topics = [.. command.Given.Values("topic").Distinct().Order(StringComparer.Ordinal)];
+        DeleteShareGroupOffsetsRequest request = new()
+        {
+            GroupId = group,
+            Topics = [.. topics.Select(one => new DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic { TopicName = one })],
+        };
+        Dictionary<string, ServerErrorException> errors;
+        try
+        {
+            errors = command.Client.CallCoordinator<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(
+                    "deleteShareGroupOffsets", CoordinatorKind.Group, group, request, answer => (answer.ErrorCode, answer.ErrorMessage))
+                .Responses.Where(static one => one.ErrorCode != ErrorCode.None)
+                .ToDictionary(static one => one.TopicName, static one => new ServerErrorException(one.ErrorCode, one.ErrorMessage));
+        }
+        catch (ServerErrorException refusal)
+        {
+            command.PrintError(refusal.Message);
+            errors = topics.ToDictionary(static one => one, _ => refusal);
+        }
+
+        TextTable table = new(Column.Names("TOPIC"), new("STATUS", 0));
+        foreach (string one in topics)
+            table.Add(one, errors.GetValueOrDefault(one) is { } error ? $"Error: {error.Message}" : "Successful");
+        table.WriteAfterEmptyLine(command.Context);
+    }
+}

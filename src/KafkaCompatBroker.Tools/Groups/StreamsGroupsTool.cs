@@ -1,0 +1,129 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Topics;
+using Described = KafkaCompatBroker.Protocol.Messages.StreamsGroupDescribeResponse.DescribedGroup;
+
+namespace KafkaCompatBroker.Tools.Groups;
+
+/// <summary>kafka-streams-groups.sh: lists and describes streams groups, deletes them, and moves their offsets.</summary>
+internal static class StreamsGroupsTool
+{
+    private const string AllInternal = "delete-all-internal-topics";
+    private const string OneInternal = "delete-internal-topic";
+
+    private static readonly string[] States = ["NotReady", "Stable", "Dead", "Assigning", "Empty", "Reconciling"];
+
+    private static readonly OptionTable Options = new(
+        "Lists, describes and deletes streams groups, and moves their offsets.",
+        [
+            .. GroupCommand.Options,
+            new("topology", null, "With --describe: the processors, where the broker keeps them."),
+            new("input-topic", "TOPIC", "A topic that the group reads, or some of its partitions as topic:0,1; may be repeated."),
+            new("all-input-topics", null, "All topics that the group reads."),
+            new(OneInternal, "TOPIC", "With --reset-offsets --execute: deletes this internal topic; may be repeated."),
+            new(AllInternal, null, "With --delete or --reset-offsets --execute: deletes the changelog and repartition topics."),
+        ]);
+
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        GivenOptions given = Options.Parse(arguments);
+        string action = given.Action(GroupCommand.Actions);
+        GroupCommand.Check(given, action, GroupCommand.Streams);
+        given.Exclude(AllInternal, "list", "describe", "delete-offsets", "dry-run");
+        given.Exclude(OneInternal, "list", "describe", "delete-offsets", "delete");
+        if (action != "reset-offsets") given.Exclude(action, "dry-run", "execute");
+        bool isDone = GroupCommand.TryRun(context, given, GroupCommand.Streams, action switch
+        {
+            "list" => static command => command.List(States),
+            "describe" => Describe,
+            "delete" => Delete,
+            "reset-offsets" => Reset,
+            _ => DeleteOffsets,
+        });
+        return isDone ? 0 : 1;
+    }
+
+    private static Described Read(GroupCommand command, string group) =>
+        command.Client.CallCoordinator<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
+            "describeStreamsGroups", CoordinatorKind.Group, group,
+            new StreamsGroupDescribeRequest { GroupIds = [group], IncludeTopologyDescription = command.Given.Has("topology") },
+            static answer => (answer.Groups[0].ErrorCode, answer.Groups[0].ErrorMessage)).Groups[0];
+
+    private static void Describe(GroupCommand command)
+    {
+        foreach (string group in command.Chosen()) StreamsReports.Print(command, Read(command, group));
+    }
+
+    private static void Delete(GroupCommand command)
+    {
+        // Only a group that is still there can tell its topics.
+        Dictionary<string, string[]> topics = (command.Given.Has(AllInternal) ? command.Chosen() : [])
+            .ToDictionary(static group => group, group => InternalTopics(command, GroupCommand.UnlessMissing(() => Read(command, group))));
+        List<string> owners = GroupDeletion.DeleteGroups(command).FindAll(group => topics.GetValueOrDefault(group, []).Length > 0);
+        if (owners.Count == 0) return;
+        TopicsTool.DeleteTopics(command.Client, [.. owners.SelectMany(group => topics[group]).Distinct()]);
+        command.Context.Out.WriteLine(
+            $"Deletion of associated internal topics of the streams groups ('{string.Join("', '", owners)}') was successful.");
+    }
+
+    private static void Reset(GroupCommand command)
+    {
+        (_, ClusterClient client, GivenOptions given, _) = command;
+        OffsetReset reset = new(command);
+        foreach (string group in command.Chosen())
+        {
+            Described? known = GroupCommand.UnlessMissing(() => Read(command, group));
+            if (!reset.IsInactive(group, known?.GroupState)) continue;
+            Dictionary<TopicPartition, long> current = InputOffsets(command, known);
+            if (given.Values("input-topic").Select(static one => one.Split(':')[0]).Except(current.Keys.Select(one => one.Topic)).Any())
+            {
+                command.PrintError($"One or more topics are not part of the group '{group}'.");
+                continue;
+            }
+
+            string[] own = given.Has(AllInternal) || given.Has(OneInternal) ? InternalTopics(command, known) : [];
+            if (given.Values(OneInternal).Except(own).FirstOrDefault() is { } foreign)
+                throw new ToolFailure($"'{foreign}' is not an internal topic of the group '{group}'.");
+            Dictionary<TopicPartition, long> offsets = reset.Plan(group, current);
+            if (!given.Has("execute")) continue;
+            GroupOffsets.Alter(client, group, offsets);
+            TopicsTool.DeleteTopics(client, [.. given.Has(AllInternal) ? own : own.Intersect(given.Values(OneInternal))]);
+        }
+
+        reset.Print();
+    }
+
+    private static void DeleteOffsets(GroupCommand command) => GroupDeletion.DeleteOffsets(
+        command,
+        command.Given.Has("all-input-topics")
+            ? [.. InputOffsets(command, Read(command, command.Given.Required("group"))).Keys]
+            : OffsetReset.Named(command, "input-topic"));
+
+    private static HashSet<string> InputTopics(Described group) =>
+        [.. (group.Topology?.Subtopologies ?? []).SelectMany(static one => one.SourceTopics)];
+
+    private static Dictionary<TopicPartition, long> InputOffsets(GroupCommand command, Described? group)
+    {
+        if (group is null) return [];
+        HashSet<string> inputs = InputTopics(group);
+        return GroupOffsets.Of(command.Client, group.GroupId).Where(one => inputs.Contains(one.Key.Topic)).ToDictionary();
+    }
+
+    /// <summary>Those that are there and that Kafka Streams has named. A changelog may be a user's own topic: that one stays.</summary>
+    private static string[] InternalTopics(GroupCommand command, Described? group)
+    {
+        if (group is null) return [];
+        ILookup<bool, string> isInternal = (group.Topology?.Subtopologies ?? [])
+            .SelectMany(static one => one.RepartitionSourceTopics.Concat(one.StateChangelogTopics)).Select(static one => one.Name)
+            .Except(InputTopics(group)).ToLookup(topic => StreamsResetTool.IsInternal(topic, group.GroupId));
+        foreach (string topic in isInternal[false])
+        {
+            command.PrintError(
+                $"The internal topic '{topic}' is not inferred as internal and thus will not be deleted with the group '{group.GroupId}'.");
+        }
+
+        return [.. command.Client.Partitions(isInternal[true]).Select(static one => one.Topic).Distinct()];
+    }
+}

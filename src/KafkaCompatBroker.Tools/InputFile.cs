@@ -1,0 +1,19 @@
+namespace KafkaCompatBroker.Tools;
+
+/// <summary>Text files that a command line names.</summary>
+internal static class InputFile
+{
+    /// <summary>UTF-8, or what a byte-order mark says.</summary>
+    /// <exception cref="IOException">It cannot be read.</exception>
+    public static string ReadText(string file)
+    {
+        try
+        {
+            return File.ReadAllText(file);
+        }
+        catch (Exception problem) when (problem is FileNotFoundException or DirectoryNotFoundException or ArgumentException)
+        {
+            throw new IOException($"Unable to read file {file}", problem);
+        }
+    }
+}

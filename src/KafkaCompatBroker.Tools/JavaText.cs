@@ -1,0 +1,14 @@
+namespace KafkaCompatBroker.Tools;
+
+/// <summary>Values as Java prints them.</summary>
+internal static class JavaText
+{
+    public static string List<T>(IEnumerable<T> items) => $"[{string.Join(", ", items)}]";
+
+    public static string Of(bool value) => value ? "true" : "false";
+
+    public static string Optional(string? value) => value is null ? "Optional.empty" : $"Optional[{value}]";
+
+    /// <summary>TOPIC_RECORD of TopicRecord.</summary>
+    public static string Constant(string name) => System.Text.Json.JsonNamingPolicy.SnakeCaseUpper.ConvertName(name);
+}

@@ -1,0 +1,115 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Records;
+
+namespace KafkaCompatBroker.Tools.Measuring;
+
+/// <summary>What a consumer had read at a time.</summary>
+internal readonly record struct Tally(long AtMs, long Records = 0, long Bytes = 0)
+{
+    public double Megabytes => Bytes / (1024.0 * 1024);
+}
+
+/// <summary>What the performance tests of consumers share: their options, the loop and the form of their numbers.</summary>
+internal sealed class ConsumerMeasurement
+{
+    public static readonly Option[] Options =
+    [
+        Option.Server,
+        new("topic", "TOPIC", "The topic to read."),
+        new("num-records", "NUMBER", "REQUIRED: how many records to read."),
+        new("messages", "NUMBER", "The former name of --num-records."),
+        new("timeout", "[MS]", "Ends when no record comes for so long; 10000 unless given."),
+        new("fetch-size", "BYTES", "How much is asked for at once."),
+        new("socket-buffer-size", "BYTES", "Accepted; the system chooses."),
+        new("show-detailed-stats", null, "A line for each interval."),
+        new("reporting-interval", "MS", "The interval; 5000 unless given."),
+        new("hide-header", null, "Without the first line."),
+        new("date-format", "FORMAT", "How times are written; yyyy-MM-dd HH:mm:ss:SSS unless given."),
+        new("print-metrics", null, "Ends with the totals that this client counts."),
+        Option.Config,
+        Option.Property,
+        new("consumer.config", "FILE", "The former name of --command-config."),
+    ];
+
+    private const int WaitMs = 100;
+
+    private readonly ToolContext _context;
+    private readonly GivenOptions _given;
+    private readonly long _wanted;
+    private readonly long _timeoutMs;
+    private readonly long _everyMs;
+    private long _readByAll;
+
+    public ConsumerMeasurement(ToolContext context, GivenOptions given)
+    {
+        (_context, _given) = (context, given);
+        Servers = given.Required("bootstrap-server");
+        given.RequireOne("messages", "num-records");
+        RenamedOptions renamed = new(context, given, RenamedOptions.Brief);
+        _wanted = given.Long(renamed.Name("num-records", "messages"))!.Value;
+        Properties = renamed.Properties("command-property", renamed.Name("command-config", "consumer.config"));
+        if (given.Value("group") is { } group) Properties["group.id"] = group;
+        _timeoutMs = given.Long("timeout") ?? 10_000;
+        _everyMs = given.Long("reporting-interval") ?? 5_000;
+        if (_everyMs <= 0) throw new ToolFailure("Reporting interval must be greater than 0.");
+        Start = new Tally(context.NowMs);
+    }
+
+    public string Servers { get; }
+
+    public Dictionary<string, string> Properties { get; }
+
+    public Tally Start { get; }
+
+    /// <summary>Megabytes and records a second between two tallies.</summary>
+    public static (double Megabytes, double Records) Rates(Tally from, Tally to)
+    {
+        double seconds = Math.Max(1, to.AtMs - from.AtMs) / 1000.0;
+        return ((to.Megabytes - from.Megabytes) / seconds, (to.Records - from.Records) / seconds);
+    }
+
+    public string Time(Tally tally) =>
+        _context.LocalTime(tally.AtMs, (_given.Value("date-format") ?? "yyyy-MM-dd HH:mm:ss:SSS").Replace('S', 'f'));
+
+    /// <summary>Reads until all who call this, each on its thread, have enough together.</summary>
+    /// <param name="poll">Gives out records.</param>
+    /// <param name="interval">Makes the line for the time between two tallies.</param>
+    public Tally Read(Func<int, RecordVisitor, int> poll, Func<Tally, Tally, string> interval)
+    {
+        (long records, long bytes) = (0, 0);
+        RecordVisitor count = (_, _, record) =>
+        {
+            bytes += record.Key.Length + record.Value.Length;
+            return !ConsumerSettings.EndsLastPoll(++records, _wanted);
+        };
+        for (Tally last = Start, reported = Start; Interlocked.Read(ref _readByAll) < _wanted && _context.NowMs - last.AtMs <= _timeoutMs;)
+        {
+            if (poll(WaitMs, count) == 0) continue;
+            Interlocked.Add(ref _readByAll, records - last.Records);
+            last = new Tally(_context.NowMs, records, bytes);
+            if (last.AtMs - reported.AtMs < _everyMs || !_given.Has("show-detailed-stats")) continue;
+            _context.Say(interval(reported, last));
+            reported = last;
+        }
+
+        return new Tally(_context.NowMs, records, bytes);
+    }
+
+    /// <summary>Prints the last lines.</summary>
+    public void Finish(IEnumerable<string> lines, Tally total, string metricGroup)
+    {
+        if (total.Records < _wanted)
+        {
+            _context.Out.WriteLine(
+                $"WARNING: Exiting before consuming the expected number of records: timeout ({_timeoutMs} ms) exceeded. "
+                + "You can use the --timeout option to increase the timeout.");
+        }
+
+        foreach (string line in lines) _context.Out.WriteLine(line);
+        if (!_given.Has("print-metrics")) return;
+        MetricLines.Print(
+            _context, metricGroup, Properties["client.id"], ("bytes-consumed-total", total.Bytes),
+            ("records-consumed-rate", Rates(Start, total).Records), ("records-consumed-total", total.Records));
+    }
+}

@@ -1,0 +1,100 @@
+using KafkaCompatBroker.Broker.Formatting;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Cluster;
+using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Records;
+
+namespace KafkaCompatBroker.Tools.Measuring;
+
+/// <summary>kafka-verifiable-consumer.sh: tells of assignments, records and commits, a JSON object a line.</summary>
+internal static class VerifiableConsumerTool
+{
+    private const int WaitMs = 250;
+
+    private static readonly ArgumentTable Arguments = new(
+        "verifiable-consumer",
+        "Reads a topic as a member of a group and prints what happens as JSON.",
+        [
+            .. EventLines.ConsumerOptions,
+            new("group-protocol", '\0', "classic, which is the default, or consumer."),
+            new("group-remote-assignor", '\0', "For the consumer protocol: uniform or range."),
+            new("assignment-strategy", '\0', "For the classic protocol: the class of one of Apache Kafka's four assignors."),
+            new("group-instance-id", '\0', "Makes it a static member."),
+            new("session-timeout", '\0', "For the classic protocol, in ms."),
+            new("enable-autocommit", '\0', "Commits now and then, without an event.") { TakesValue = false },
+            new("reset-policy", '\0', "Without a committed offset: earliest, which is the default, latest or none."),
+            new("close-timeout", '\0', "Accepted; leaving the group is tried twice and never waited for."),
+            new("consumer.config", '\0', "The former name of --command-config."),
+        ]);
+
+    private static readonly (string Option, string Property)[] AsProperties =
+    [
+        ("group-id", "group.id"), ("group-protocol", "group.protocol"), ("group-remote-assignor", "group.remote.assignor"),
+        ("assignment-strategy", "partition.assignment.strategy"), ("group-instance-id", "group.instance.id"),
+        ("session-timeout", "session.timeout.ms"),
+    ];
+
+    public static int Run(ToolContext context, string[] arguments) => Arguments.Run(context, arguments, Consume);
+
+    private static int Consume(ToolContext context, CommandArguments given)
+    {
+        Dictionary<string, string> properties = ClusterOptions.Properties(context, given, "consumer.config");
+        foreach ((string option, string property) in AsProperties.Where(one => given.Has(one.Option)))
+            properties[property] = given.Value(option)!;
+        properties["enable.auto.commit"] = given.Has("enable-autocommit") ? "true" : "false";
+        properties["auto.offset.reset"] = given.Value("reset-policy") ?? "earliest";
+        long left = EventLines.RecordsMax(given);
+        using ClusterClient client = ClientProperties.Connect(
+            context, given.Value(ClusterOptions.Server.Name)!, properties, $"consumer-{properties["group.id"]}-1");
+        RecordSource source = new(context, client, ConsumerSettings.Read(context, properties, given.Value("topic"), null));
+        source.Member!.Gained += partitions => Tell("partitions_assigned", partitions);
+        source.Member.Revoking += partitions => Tell("partitions_revoked", partitions);
+        using StopSignals signals = new(context.Stop);
+        context.Event("startup_complete");
+        context.LogFailure("Error during processing, terminating consumer process", () =>
+        {
+            while (left > 0 && !signals.HaveCome) left -= Poll(context, given, source, left);
+        });
+        bool wasStopped = signals.HaveCome;
+        if (wasStopped) context.Event("shutdown_requested");
+        context.LogFailure("The group could not be left", () => source.Leave());
+        context.Event("shutdown_complete");
+        if (!wasStopped) context.Event("shutdown_requested");
+        return signals.ExitCode;
+
+        void Tell(string name, IReadOnlyList<TopicPartition> partitions)
+        {
+            context.Event(name, EventLines.Objects("partitions", partitions.Select(EventLines.Place)));
+            context.Out.Flush();
+        }
+    }
+
+    private static int Poll(ToolContext context, CommandArguments given, RecordSource source, long left)
+    {
+        context.Out.Flush();
+        bool isVerbose = given.Has("verbose");
+        Dictionary<TopicPartition, (int Count, long First, long Last)> taken = [];
+        long seen = 0;
+        int count = source.Poll(WaitMs, (partition, _, record) =>
+        {
+            if (++seen <= left)
+            {
+                (int before, long first, long _) = taken.GetValueOrDefault(partition, (0, record.Offset, 0));
+                taken[partition] = (before + 1, first, record.Offset);
+                if (isVerbose) context.RecordEvent(partition, record);
+            }
+
+            return !ConsumerSettings.EndsLastPoll(seen, left);
+        });
+        if (count == 0) return 0;
+        context.Event("records_consumed", $"\"count\":{count}", EventLines.Objects("partitions", taken.Select(static one =>
+            $"{EventLines.Place(one.Key)},\"count\":{one.Value.Count},\"minOffset\":{one.Value.First},\"maxOffset\":{one.Value.Last}")));
+        context.Out.Flush();
+        if (given.Has("enable-autocommit")) return count;
+        string? error = source.Commit(taken.ToDictionary(static one => one.Key, static one => new CommittedOffset(one.Value.Last + 1)));
+        IEnumerable<string> offsets = taken.Select(static one => $"{EventLines.Place(one.Key)},\"offset\":{one.Value.Last + 1}");
+        context.Event("offsets_committed", EventLines.Objects("offsets", offsets), EventLines.Outcome(error));
+        return count;
+    }
+}

@@ -1,0 +1,95 @@
+using KafkaCompatBroker.Broker.Formatting;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Cluster;
+using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Configs;
+using KafkaCompatBroker.Tools.Records;
+
+namespace KafkaCompatBroker.Tools.Measuring;
+
+/// <summary>kafka-verifiable-share-consumer.sh: tells of records and acknowledgements, a JSON object a line.</summary>
+internal static class VerifiableShareConsumerTool
+{
+    private const int WaitMs = 250;
+
+    private static readonly ArgumentTable Arguments = new(
+        "verifiable-share-consumer",
+        "Reads a topic as a member of a share group and prints what happens as JSON.",
+        [
+            .. EventLines.ConsumerOptions,
+            new("acknowledgement-mode", '\0', "auto, sync or async; in each, records are acknowledged before the next are fetched."),
+            new("ack-pattern", '\0', "A list of accept, release and reject, which offsets take in turn."),
+            new("offset-reset-strategy", '\0', "earliest or latest: sets the group's share.auto.offset.reset first."),
+        ]);
+
+    public static int Run(ToolContext context, string[] arguments) => Arguments.Run(context, arguments, Consume);
+
+    private static int Consume(ToolContext context, CommandArguments given)
+    {
+        if (given.Value("acknowledgement-mode")?.ToLowerInvariant() is not (null or "auto" or "sync" or "async"))
+            throw new UsageFailure("argument --acknowledgement-mode: must be auto, sync or async");
+        AcknowledgeType[] pattern = [.. (given.Value("ack-pattern") ?? "accept").Split(',').Select(ReadVerdict)];
+        long left = EventLines.RecordsMax(given);
+        string group = given.Value("group-id")!;
+        Dictionary<string, string> properties = ClientProperties.Read(context, given.Value(ClusterOptions.Config.Name));
+        using ClusterClient client =
+            ClientProperties.Connect(context, given.Value(ClusterOptions.Server.Name)!, properties, $"consumer-{group}-1");
+        ShareReader reader = new(client, group, given.Value("topic")!, ConsumerSettings.ReadFetch(properties));
+        using StopSignals signals = new(context.Stop);
+        context.Event("startup_complete");
+        context.LogFailure("Error during processing, terminating share consumer process", () =>
+        {
+            if (given.Value("offset-reset-strategy") is { Length: > 0 } strategy)
+            {
+                ResourceConfigs.Change(client, ConfigEntities.Groups, group, [("share.auto.offset.reset", strategy)]);
+                context.Event("offset_reset_strategy_set", $"\"offsetResetStrategy\":{Json.Quote(strategy)}");
+            }
+
+            while (left > 0 && !signals.HaveCome) left -= Poll(context, reader, pattern, given.Has("verbose"));
+        });
+        context.LogFailure("The group could not be left", reader.Leave);
+        context.Event("shutdown_complete");
+        return signals.ExitCode;
+    }
+
+    private static AcknowledgeType ReadVerdict(string word) => word.Trim().ToLowerInvariant() switch
+    {
+        "accept" => AcknowledgeType.Accept,
+        "release" => AcknowledgeType.Release,
+        "reject" => AcknowledgeType.Reject,
+        _ => throw new UsageFailure($"argument --ack-pattern: '{word}' is not accept, release or reject"),
+    };
+
+    /// <summary>How many records were acknowledged.</summary>
+    private static int Poll(ToolContext context, ShareReader reader, AcknowledgeType[] pattern, bool isVerbose)
+    {
+        context.Out.Flush();
+        List<(TopicPartition Partition, long Offset)> taken = [];
+        reader.Poll(WaitMs, (partition, _, record) =>
+        {
+            taken.Add((partition, record.Offset));
+            reader.Verdict = pattern[record.Offset % pattern.Length];
+            if (isVerbose) context.RecordEvent(partition, record);
+            return true;
+        });
+        if (taken.Count > 0) context.Event("records_consumed", Summary(taken));
+        context.Out.Flush();
+        Dictionary<int, ErrorCode> errors = reader.Acknowledge();
+        var byError = taken.ToLookup(one => errors.GetValueOrDefault(one.Partition.Partition));
+        foreach (var records in byError)
+        {
+            string? error = records.Key == ErrorCode.None ? null : KafkaErrors.Text(records.Key);
+            context.Event("offsets_acknowledged", Summary([.. records]), EventLines.Outcome(error));
+        }
+
+        return byError[ErrorCode.None].Count();
+    }
+
+    private static string Summary(List<(TopicPartition Partition, long Offset)> records) =>
+        $"\"count\":{records.Count}," + EventLines.Objects(
+            "partitions",
+            records.GroupBy(static one => one.Partition, static one => one.Offset)
+                .Select(static one => $"{EventLines.Place(one.Key)},\"count\":{one.Count()},\"offsets\":[{string.Join(',', one)}]"));
+}

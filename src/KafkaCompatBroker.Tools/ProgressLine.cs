@@ -1,0 +1,28 @@
+namespace KafkaCompatBroker.Tools;
+
+/// <summary>One line on a terminal that says how far long work is, and is wiped when the work ends. Short work never shows it.</summary>
+/// <param name="context">Its standard error has the line.</param>
+/// <param name="isWanted">False where the terminal is busy with the tool's own input or output.</param>
+internal sealed class ProgressLine(ToolContext context, bool isWanted) : IDisposable
+{
+    private const string Wipe = "\r\e[K";
+    private const int QuietMs = 1_000;
+    private const int EveryMs = 200;
+
+    private long _nextMs = context.NowMs + QuietMs;
+    private bool _isShown;
+
+    public bool IsDue => isWanted && context.ShowsProgress && context.NowMs >= _nextMs;
+
+    public void Show(string text)
+    {
+        context.Error.Write(Wipe + text);
+        (_isShown, _nextMs) = (true, context.NowMs + EveryMs);
+    }
+
+    public void Dispose()
+    {
+        if (_isShown) context.Error.Write(Wipe);
+        _isShown = false;
+    }
+}

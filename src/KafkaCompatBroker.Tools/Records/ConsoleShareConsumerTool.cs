@@ -1,0 +1,58 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.CommandLine;
+
+namespace KafkaCompatBroker.Tools.Records;
+
+/// <summary>kafka-console-share-consumer.sh: shows the records that a share group gives this member.</summary>
+internal static class ConsoleShareConsumerTool
+{
+    private const string Name = "console-share-consumer";
+
+    private static readonly OptionTable Options = new(
+        "Reads a topic as a member of a share group and writes its records to standard output.",
+        [
+            .. RecordPrinter.Options,
+            new("group", "GROUP", $"The share group to join; {Name} unless given."),
+            new("reject", null, "Rejects each record: nobody gets it again."),
+            new("release", null, "Releases each record: it is delivered again."),
+            new("reject-message-on-error", null, "Rejects a record that cannot be shown, and goes on."),
+            new("consumer-config", "FILE", "The former name of --command-config."),
+        ]);
+
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        GivenOptions given = Options.Parse(arguments);
+        string topic = given.Value("topic") ?? throw given.Refuse("--topic is a required argument");
+        string servers = given.Required("bootstrap-server");
+        if (given.Has("reject") && given.Has("release")) throw given.Refuse("At most one of --reject and --release may be specified.");
+        bool rejectsOnError = given.Has("reject-message-on-error");
+        AcknowledgeType verdict =
+            given.Has("reject") ? AcknowledgeType.Reject : given.Has("release") ? AcknowledgeType.Release : AcknowledgeType.Accept;
+        RecordPrinter printer = new(context, given, "consumer-config", rejectsOnError);
+        Dictionary<string, string> properties = printer.Properties;
+        using ClusterClient client = ClientProperties.Connect(context, servers, properties, Name);
+        ShareReader reader = new(client, properties.GetValueOrDefault("group.id", Name), topic, ConsumerSettings.ReadFetch(properties));
+        return printer.Run(Poll, reader.Leave);
+
+        int Poll(int waitMs)
+        {
+            int count = reader.Poll(waitMs, Show);
+
+            // Nothing is accepted before it is written.
+            printer.Flush();
+            foreach ((int partition, ErrorCode error) in printer.IsOutputOpen ? reader.Acknowledge() : [])
+                context.Log("WARN", $"Records of {topic}-{partition} may be delivered again: {KafkaErrors.Text(error)}");
+            return count;
+        }
+
+        bool Show(TopicPartition partition, RecordBatchView batch, RecordView record)
+        {
+            reader.Verdict = printer.Show(partition, batch, record, reader.DeliveryCount) ? verdict
+                : rejectsOnError ? AcknowledgeType.Reject : AcknowledgeType.Release;
+            return printer.WantsMore;
+        }
+    }
+}

@@ -1,0 +1,136 @@
+using System.Buffers;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.CommandLine;
+
+namespace KafkaCompatBroker.Tools.Records;
+
+/// <summary>What the console consumers share: options, and records on standard output until there were enough or none comes.</summary>
+internal sealed class RecordPrinter
+{
+    public static readonly Option[] Options =
+    [
+        Option.Server,
+        new("topic", "TOPIC", "The topic to read."),
+        new("max-messages", "NUMBER", "Ends after so many records."),
+        new("timeout-ms", "MS", "Ends when no record comes for so long."),
+        new("formatter", "CLASS", "The form of the records, by the name of Apache Kafka's class."),
+        new("formatter-property", "NAME=VALUE",
+            "print.timestamp, print.partition, print.offset, print.delivery, print.epoch, print.headers, print.key, print.value, "
+            + "key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer, "
+            + "headers.deserializer."),
+        new("formatter-config", "FILE", "Such properties in a file."),
+        new("property", "NAME=VALUE", "The former name of --formatter-property."),
+        new("key-deserializer", "CLASS", "How keys are read."),
+        new("value-deserializer", "CLASS", "How values are read."),
+        new("enable-systest-events", null, "Says on standard output when it has shut down."),
+        Option.Config,
+        Option.Property,
+        new("consumer-property", "NAME=VALUE", "The former name of --command-property."),
+    ];
+
+    private const int WaitMs = 500;
+    private const int ChunkBytes = 64 * 1024;
+
+    private readonly ToolContext _context;
+    private readonly GivenOptions _given;
+    private readonly IRecordFormatter _formatter;
+    private readonly ArrayBufferWriter<byte> _text = new();
+    private readonly long _most;
+    private readonly long _patienceMs;
+    private readonly bool _outlastsErrors;
+    private long _count;
+    private bool _hasFailed;
+
+    /// <param name="context">Where records go.</param>
+    /// <param name="given">The command line.</param>
+    /// <param name="oldConfig">The tool's former name of --command-config.</param>
+    /// <param name="outlastsErrors">Whether it goes on after a record that cannot be shown.</param>
+    public RecordPrinter(ToolContext context, GivenOptions given, string oldConfig, bool outlastsErrors)
+    {
+        (_context, _given, _outlastsErrors) = (context, given, outlastsErrors);
+        _most = given.Int("max-messages") is { } limit and >= 0 ? limit : long.MaxValue;
+        _patienceMs = given.Long("timeout-ms") is { } timeout and >= 0 ? timeout : long.MaxValue;
+        RenamedOptions renamed = new(context, given, RenamedOptions.OfConsumers);
+        Properties = renamed.Properties(renamed.Name("command-property", "consumer-property"), renamed.Name("command-config", oldConfig));
+        if (given.Value("group") is { } group && !Properties.TryAdd("group.id", group) && Properties["group.id"] != group)
+        {
+            throw given.Refuse(
+                "The group ids provided in different places (directly using '--group', via '--command-property', or via "
+                + $"'--command-config') do not match. Detected group ids: '{group}', '{Properties["group.id"]}'");
+        }
+
+        Dictionary<string, string> form = renamed.Properties(renamed.Name("formatter-property", "property"), "formatter-config");
+        if (given.Value("key-deserializer") is { } key) form["key.deserializer"] = key;
+        if (given.Value("value-deserializer") is { } value) form["value.deserializer"] = value;
+        _formatter = Formatters.Find(given.Value("formatter"), form);
+    }
+
+    /// <summary>Those of the consumer.</summary>
+    public Dictionary<string, string> Properties { get; }
+
+    /// <summary>Whether standard output has taken everything so far.</summary>
+    public bool IsOutputOpen { get; private set; } = true;
+
+    public bool WantsMore => _count < _most && IsOutputOpen && !_hasFailed;
+
+    /// <summary>False when the record cannot be shown. A delivery count of 0 is none.</summary>
+    public bool Show(TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount = 0)
+    {
+        _count++;
+        try
+        {
+            _formatter.Write(_text, partition, batch, record, deliveryCount);
+            if (_text.WrittenCount >= ChunkBytes) Flush();
+            return true;
+        }
+        catch (ToolFailure problem)
+        {
+            _context.Log("ERROR", $"Error processing message{(_outlastsErrors ? ", skipping this message" : "")}: {problem.Message}");
+            _hasFailed = !_outlastsErrors;
+            return false;
+        }
+    }
+
+    public void Flush()
+    {
+        try
+        {
+            if (IsOutputOpen) _context.Output.Write(_text.WrittenSpan);
+        }
+        catch (IOException)
+        {
+            _context.Error.WriteLine("Unable to write to standard out, closing consumer.");
+            IsOutputOpen = false;
+        }
+
+        _text.ResetWrittenCount();
+    }
+
+    /// <summary>Polls, with the time to wait at most, then leaves; the exit code. What a cluster refuses is a log line and 0.</summary>
+    public int Run(Func<int, int> poll, Action leave)
+    {
+        _context.Out.Flush();
+        using StopSignals signals = new(_context.Stop);
+        _context.LogFailure("Error processing message, terminating consumer process", () => Poll(poll, signals));
+        Flush();
+        _context.LogFailure("The group could not be left", leave);
+        _context.Error.WriteLine($"Processed a total of {_count} messages");
+        if (_given.Has("enable-systest-events")) _context.Out.WriteLine("shutdown_complete");
+        return _hasFailed ? 1 : signals.ExitCode;
+    }
+
+    private void Poll(Func<int, int> poll, StopSignals signals)
+    {
+        using ProgressLine progress = new(_context, isWanted: !_context.IsTerminal);
+        for (long lastMs = Environment.TickCount64, idleMs = 0; WantsMore && !signals.HaveCome;)
+        {
+            int count = poll((int)Math.Clamp(_patienceMs - idleMs, 0, WaitMs));
+            Flush();
+            if (progress.IsDue) progress.Show($"{_count:N0} records read");
+            if (count > 0) lastMs = Environment.TickCount64;
+            idleMs = Environment.TickCount64 - lastMs;
+            if (count == 0 && idleMs >= _patienceMs) throw new TimeoutException($"No record came for {_patienceMs} ms.");
+        }
+    }
+}

@@ -1,0 +1,121 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Tools.CommandLine;
+using Token = KafkaCompatBroker.Protocol.Messages.DescribeDelegationTokenResponse.DescribedDelegationToken;
+
+namespace KafkaCompatBroker.Tools.Security;
+
+/// <summary>kafka-delegation-tokens.sh: makes, renews, ends and shows tokens with which a program logs in for its owner.</summary>
+internal static class DelegationTokensTool
+{
+    private const string DateForm = "yyyy-MM-dd'T'HH:mm";
+    private const string Owner = "owner-principal";
+    private const string Renewer = "renewer-principal";
+    private const string Lifetime = "max-life-time-period";
+    private const string RenewTime = "renew-time-period";
+    private const string ExpiryTime = "expiry-time-period";
+
+    private static readonly OptionTable Options = new(
+        "Creates, renews, expires and describes delegation tokens.",
+        Option.Server,
+        new("command-config", "FILE", "REQUIRED: properties of the client, with a log-in that is not by a token."),
+        new("create", null, "Makes a token."),
+        new("renew", null, "Lets a token live longer."),
+        new("expire", null, "Ends a token."),
+        new("describe", null, "Shows the tokens that you may see."),
+        new(Owner, "PRINCIPAL", "For whom a token is made, or whose tokens are shown, as User:name."),
+        new(Renewer, "PRINCIPAL", "With --create: who else may renew it; may be repeated."),
+        new(Lifetime, "MS", "With --create: how long it can be renewed; -1 for the broker's limit."),
+        new(RenewTime, "MS", "With --renew: how long it lives from now on; -1 for the broker's default."),
+        new(ExpiryTime, "MS", "With --expire: how long it lives from now on; -1 ends it at once."),
+        new("hmac", "HMAC", "With --renew and --expire: the token's secret."));
+
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        GivenOptions given = Options.Parse(arguments);
+        string action = given.Action("create", "renew", "expire", "describe");
+        given.Required("bootstrap-server");
+        given.Required("command-config");
+        given.Exclude("create", "hmac", RenewTime, ExpiryTime);
+        given.Exclude("renew", Renewer, Lifetime, ExpiryTime, Owner);
+        given.Exclude("expire", Lifetime, RenewTime, Owner);
+        given.Exclude("describe", "hmac", Lifetime, RenewTime, ExpiryTime);
+        using ClusterClient client = ClientProperties.Connect(context, given);
+        if (action == "create") Create(context, client, given);
+        else if (action == "describe") Describe(context, client, given);
+        else ChangeExpiry(context, client, given, action);
+        return 0;
+    }
+
+    private static void Create(ToolContext context, ClusterClient client, GivenOptions given)
+    {
+        PrincipalName[] renewers = [.. given.Values(Renewer).Select(PrincipalName.Read)];
+        PrincipalName? owner = given.Value(Owner) is { } text ? PrincipalName.Read(text) : null;
+        CreateDelegationTokenRequest request = new()
+        {
+            OwnerPrincipalType = owner?.Type,
+            OwnerPrincipalName = owner?.Name,
+            MaxLifetimeMs = given.Long(Lifetime) ?? throw given.Missing(Lifetime),
+            Renewers = [.. renewers.Select(static one =>
+                new CreateDelegationTokenRequest.CreatableRenewers { PrincipalType = one.Type, PrincipalName = one.Name })],
+        };
+        context.Say($"Calling create token operation with renewers :{JavaText.List(renewers)} , {Lifetime} :{request.MaxLifetimeMs}");
+        CreateDelegationTokenResponse made = client.Call<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(
+            "createDelegationToken", request, static answer => (answer.ErrorCode, null));
+        context.Out.WriteLine($"Created delegation token with tokenId : {made.TokenId}");
+        TextTable table = Table();
+        table.Add(
+            made.TokenId, Convert.ToBase64String(made.Hmac.Span), $"{made.PrincipalType}:{made.PrincipalName}",
+            $"{made.TokenRequesterPrincipalType}:{made.TokenRequesterPrincipalName}", JavaText.List(renewers),
+            Date(context, made.IssueTimestampMs), Date(context, made.ExpiryTimestampMs), Date(context, made.MaxTimestampMs));
+        table.WriteSpaced(context);
+    }
+
+    private static void Describe(ToolContext context, ClusterClient client, GivenOptions given)
+    {
+        PrincipalName[] owners = [.. given.Values(Owner).Select(PrincipalName.Read)];
+        context.Say($"Calling describe token operation for {(owners.Length == 0 ? "current user." : $"owners: {JavaText.List(owners)}")}");
+        DescribeDelegationTokenRequest request = new()
+        {
+            Owners = owners.Length == 0 ? null : [.. owners.Select(static one =>
+                new DescribeDelegationTokenRequest.DescribeDelegationTokenOwner { PrincipalType = one.Type, PrincipalName = one.Name })],
+        };
+        Token[] tokens = client.Call<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>(
+            "describeDelegationToken", request, static answer => (answer.ErrorCode, null)).Tokens;
+        context.Out.Write($"Total number of tokens : {tokens.Length}");
+        TextTable table = Table();
+        foreach (Token token in tokens)
+        {
+            table.Add(
+                token.TokenId, Convert.ToBase64String(token.Hmac.Span), $"{token.PrincipalType}:{token.PrincipalName}",
+                $"{token.TokenRequesterPrincipalType}:{token.TokenRequesterPrincipalName}",
+                JavaText.List(token.Renewers.Select(static one => $"{one.PrincipalType}:{one.PrincipalName}")),
+                Date(context, token.IssueTimestamp), Date(context, token.ExpiryTimestamp), Date(context, token.MaxTimestamp));
+        }
+
+        table.WriteSpaced(context);
+    }
+
+    private static void ChangeExpiry(ToolContext context, ClusterClient client, GivenOptions given, string action)
+    {
+        string text = given.Required("hmac");
+        string option = action == "renew" ? RenewTime : ExpiryTime;
+        long periodMs = given.Long(option) ?? throw given.Missing(option);
+        context.Say($"Calling {action} token operation with hmac :{text} , {action}-time-period :{periodMs}");
+        byte[] hmac = Convert.FromBase64String(text.PadRight((text.Length + 3) / 4 * 4, '='));
+        long expiryMs = action == "renew"
+            ? client.Call<RenewDelegationTokenRequest, RenewDelegationTokenResponse>(
+                "renewDelegationToken", new() { Hmac = hmac, RenewPeriodMs = periodMs }, static answer => (answer.ErrorCode, null))
+                .ExpiryTimestampMs
+            : client.Call<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>(
+                "expireDelegationToken", new() { Hmac = hmac, ExpiryTimePeriodMs = periodMs }, static answer => (answer.ErrorCode, null))
+                .ExpiryTimestampMs;
+        context.Out.Write($"Completed {action} operation. New expiry date : {Date(context, expiryMs)}{(context.IsTerminal ? "\n" : "")}");
+    }
+
+    private static string Date(ToolContext context, long ms) => context.LocalTime(ms, DateForm);
+
+    private static TextTable Table() => new(
+        new("TOKENID", 15), new("HMAC", 30), new("OWNER", 15), new("REQUESTER", 15), new("RENEWERS", 25), new("ISSUEDATE", 15),
+        new("EXPIRYDATE", 15), new("MAXDATE", 15));
+}
