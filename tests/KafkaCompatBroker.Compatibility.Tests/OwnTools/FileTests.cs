@@ -1,0 +1,84 @@
+using System.Text;
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+
+namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+
+/// <summary>Files as editors and spreadsheets save them, and the files of brokers.</summary>
+[Collection(nameof(ToolCluster))]
+public sealed class FileTests(ToolCluster cluster) : IDisposable
+{
+    private readonly ScratchDirectory _files = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Theory]
+    [InlineData("\uFEFFNAME,0,2\r\n\r\n", "NAME,0,2\n\n")]
+    [InlineData("Topic;Partition;Offset\r\"NAME\"; 0 ;2;\r;;", "NAME,0,2\n\n")]
+    [InlineData("other\tNAME\t0\t1\nplanned\tNAME\t0\t2", "NAME,0,2\n\n")]
+    [InlineData("topic,offset,partition\nNAME,2,0", "line 1: partition and offset are not numbers")]
+    [InlineData("NAME,0,1\nNAME 0 2", "line 2: expected topic,partition,offset")]
+    public async Task Offsets_are_read_or_refused_with_the_line(string text, string expected)
+    {
+        string topic = await cluster.NewTopicAsync("a\nb\nc\n");
+        string file = _files.Write("offsets.csv", text.Replace("NAME", topic));
+        Assert.Contains(
+            expected.Replace("NAME", topic),
+            await cluster.RunAsync($"consumer-groups --reset-offsets --group planned --from-file {file} --dry-run --export"));
+    }
+
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    public async Task Plans_and_properties_may_come_from_Windows(string encoding)
+    {
+        string topic = await cluster.NewTopicAsync();
+        string plan = Write("plan.json", $$"""{"partitions": [{"topic": "{{topic}}", "partition": 0, "replicas": [1, 2]},]}""");
+        await cluster.RunAsync($"reassign-partitions --execute --reassignment-json-file {plan}");
+        await cluster.RunAsync($"configs --alter --topic {topic} --add-config-file {Write("topic.properties", "retention.ms\t= 77000")}");
+        await cluster.UntilShownAsync($"topics --describe --topic {topic}", "retention.ms=77000");
+        await cluster.UntilShownAsync($"topics --describe --topic {topic}", "Replicas: 1,2");
+
+        string Write(string name, string line)
+        {
+            File.WriteAllText(_files[name], $"{line}\r\n\r\n", Encoding.GetEncoding(encoding));
+            return _files[name];
+        }
+    }
+
+    [Fact]
+    public async Task The_metadata_shell_shows_everything_but_secrets()
+    {
+        string topic = await cluster.NewTopicAsync();
+        await cluster.RunAsync("configs --alter --user ada --add-config SCRAM-SHA-256=[password=hidden]");
+        await cluster.RunAsync("configs --alter --broker-defaults --add-config plugin.key=hidden,log.cleaner.backoff.ms=12345");
+        string log = Path.Combine(cluster.Nodes.Controller.Directory, "data", "__cluster_metadata-0", $"{0:D20}.log");
+        string all = await ToolRun.OutputAsync($"metadata-shell --snapshot {log} tree /");
+        Assert.Contains("ScramCredentialData(salt=[redacted], storedKey=[redacted], serverKey=[redacted], iterations=4096)", all);
+        Assert.Matches(@"log.cleaner.backoff.ms:\s+12345\s", all);
+        Assert.Matches(@"plugin.key:\s+\[redacted\]", all);
+        Assert.DoesNotContain("hidden", all);
+        Assert.EndsWith(
+            $">> /image/topics\n>> {topic}\n>> ",
+            await ToolRun.OutputAsync($"metadata-shell -s {log}", $"cd image/acls/../top*\npwd\ncat byName/{topic}/name\n"));
+    }
+
+    [Fact]
+    public async Task Replica_verification_finds_a_changed_batch()
+    {
+        const int ChecksumPosition = 17;
+        string topic = await cluster.NewTopicAsync("a\n", replicas: "1:2");
+        Assert.DoesNotContain("unmatched", await VerifyAsync());
+        string log = Path.Combine(cluster.Nodes.Brokers[1].Directory, "data", $"{topic}-0", $"{0:D20}.log");
+        using (var file = File.OpenHandle(log, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+            RandomAccess.Write(file, "flaw"u8, ChecksumPosition);
+        Assert.Contains($"partition {topic}-0 has unmatched checksum at offset 0", await VerifyAsync());
+
+        async Task<string> VerifyAsync()
+        {
+            await using ToolRun run =
+                new($"replica-verification --broker-list {cluster.Servers} --topics-include {topic} --time -2 --report-interval-ms 1");
+            await UntilAsync(() => run.Output.Contains($"max lag is 0 for partition {topic}-0 at offset 1"), () => run.Output);
+            return run.Output;
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+
+namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+
+/// <summary>The tools in scripts as people write them, and at a terminal.</summary>
+[Collection(nameof(ToolCluster))]
+public sealed class ShellTests(ToolCluster cluster)
+{
+    [BrokerExecutableFact]
+    public async Task Health_checks_and_pipes_work_under_pipefail() => Assert.Equal(
+        "up\ndown\nhealthy\n50000\n1\n1\n49999\nshell-0\n",
+        await BashAsync("""
+            export KAFKA_HEAP_OPTS=-Xmx256M JMX_PORT=9999
+            kafka-broker-api-versions.sh --bootstrap-server=$B | grep -q 'id: 1' && echo up
+            kafka-topics --bootstrap-server $B --describe --topic absent > /dev/null 2>&1 || echo down
+            seq 50000 | kafka-console-producer.sh --bootstrap-server $B --topic shell
+            ill=$(kafka-topics.sh --bootstrap-server $B --describe --topic shell --under-replicated-partitions)
+            [ -z "$ill" ] && echo healthy
+            kafka-topics.sh --bootstrap-server $B --list | grep ^shell |
+              xargs -n1 kafka-run-class.sh kafka.tools.GetOffsetShell --bootstrap-server $B --topic | awk -F: '{ n += $3 } END { print n }'
+            kafka-console-consumer.sh --bootstrap-server $B --topic shell --from-beginning | head -n 1
+            kafka-console-consumer.sh --bootstrap-server $B --topic shell --from-beginning --max-messages 1 \
+              --command-config "$FOLDER/config/consumer.properties"
+            kafka-consumer-groups.sh --bootstrap-server $B --describe --group test-consumer-group | awk 'NR > 2 { print $6 }'
+            folder=$(kafka-log-dirs.sh --bootstrap-server $B --describe --topic-list shell | tail -n 1 |
+              jq -r '.brokers[].logDirs[] | .logDir + "/" + .partitions[].partition')
+            kafka-dump-log.sh --files "$folder"/*.log --print-data-log | grep -q 'payload: 1$' && basename "$folder"
+            """));
+
+    [BrokerExecutableFact]
+    public async Task Bash_completes_tools_commands_options_and_topics()
+    {
+        await cluster.NewTopicAsync(name: "completed");
+        Assert.Equal(
+            "delegation-tokens delete-records\ndescribe\n--status\n--if-exists --if-not-exists\ncompleted\n",
+            await BashAsync("""
+                set +eo pipefail
+                . "$FOLDER/completion.sh"
+                for COMP_LINE in 'kafka-broker del' 'kafka-metadata-quorum.sh de' 'kafka-broker metadata-quorum describe --st' \
+                  'bin/kafka-topics.sh --if' "kafka-console-consumer --bootstrap-server $B --topic compl"; do
+                  COMP_POINT=${#COMP_LINE} _kafka_complete_bash
+                  echo "${COMPREPLY[*]}"
+                done
+                """));
+    }
+
+    [KafkaToolsFact]
+    public void Every_script_of_Apache_Kafka_is_there() => Assert.All(
+        Directory.GetFiles(Path.Combine(Requirements.KafkaHome!, "bin"), "*.sh"),
+        script => Assert.True(File.Exists(Path.Combine(Requirements.BrokerHome, "bin", Path.GetFileName(script)))));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Only_a_terminal_gets_progress_and_aligned_fields(bool isTerminal)
+    {
+        string topic = await cluster.NewTopicAsync(replicas: string.Join(',', Enumerable.Repeat(1, 11)));
+        CommandResult sent = await ToolRun.ToEndAsync(cluster.Line($"console-producer --topic {topic}"), "a\nb\n", isTerminal, new Hurry());
+        Assert.Equal(isTerminal ? "\r\e[K0 lines read\r\e[K2 lines read\r\e[K" : "", sent.Errors);
+        CommandResult described = await ToolRun.ToEndAsync(cluster.Line($"topics --describe --topic {topic}"), "", isTerminal);
+        Assert.Contains(isTerminal ? "\tPartition: 9 \t" : "\tPartition: 9\t", described.Output);
+    }
+
+    [Theory]
+    [InlineData("topics --create --partition 3", "partition is not a recognized option; did you mean --partitions?")]
+    [InlineData("metadata-quorum describe --staus", "did you mean --status?")]
+    [InlineData("features --comand-config file describe", "did you mean --command-config?")]
+    public async Task A_mistyped_option_is_answered_with_the_nearest_one(string line, string hint)
+    {
+        CommandResult result = await ToolRun.ToEndAsync(line);
+        Assert.Equal((1, ""), (result.ExitCode, result.Output));
+        Assert.Contains(hint, result.Errors);
+    }
+
+    private async Task<string> BashAsync(string script) => (await CommandResult.RunAsync(
+        "bash", ["-eo", "pipefail", "-c", $"PATH=$FOLDER/bin:$PATH\n{script}"],
+        environment: new Dictionary<string, string> { ["FOLDER"] = Requirements.BrokerHome, ["B"] = cluster.Servers })).Succeeded().Output;
+
+    /// <summary>A clock on which any work is long.</summary>
+    private sealed class Hurry : TimeProvider
+    {
+        private int _seconds;
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddSeconds(_seconds += 2);
+    }
+}

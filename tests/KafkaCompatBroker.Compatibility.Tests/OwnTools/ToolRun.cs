@@ -1,0 +1,60 @@
+using System.Text;
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Tools;
+
+namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+
+/// <summary>One of the folder's tools on a thread of this process; stopped when disposed.</summary>
+internal sealed class ToolRun : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly MemoryStream _output = new();
+    private readonly Task<CommandResult> _result;
+
+    /// <param name="line">The tool and its words, with a blank between them.</param>
+    /// <param name="input">Standard input.</param>
+    /// <param name="isTerminal">Whether a person looks at its output.</param>
+    /// <param name="time">Its clock.</param>
+    public ToolRun(string line, string input = "", bool isTerminal = false, TimeProvider? time = null)
+    {
+        Stream guarded = Stream.Synchronized(_output);
+        MemoryStream errors = new();
+        ToolContext context = new(new MemoryStream(Encoding.UTF8.GetBytes(input)), guarded, errors, JavaProperties.ReadFile)
+        {
+            Stop = _stop.Token,
+            IsTerminal = isTerminal,
+            ShowsProgress = isTerminal,
+            Time = time ?? TimeProvider.System,
+        };
+        string[] words = line.Split(' ');
+        _result = Task.Factory.StartNew(
+            () => new CommandResult(
+                line, Toolbox.Run(words[0], words[1..], () => context)!.Value, Output, Encoding.UTF8.GetString(errors.ToArray())),
+            TaskCreationOptions.LongRunning);
+    }
+
+    /// <summary>What it has written so far.</summary>
+    public string Output
+    {
+        get
+        {
+            lock (_output) return Encoding.UTF8.GetString(_output.ToArray());
+        }
+    }
+
+    public static async Task<CommandResult> ToEndAsync(string line, string input = "", bool isTerminal = false, TimeProvider? time = null)
+    {
+        await using ToolRun run = new(line, input, isTerminal, time);
+        return await run._result.WaitAsync(TimeSpan.FromSeconds(90));
+    }
+
+    /// <summary>The output of a run that must end with 0.</summary>
+    public static async Task<string> OutputAsync(string line, string input = "") => (await ToEndAsync(line, input)).Succeeded().Output;
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _result;
+    }
+}
