@@ -168,6 +168,7 @@ public sealed class BrokerServer : IAsyncDisposable
         AdministrationHandlers administration = new(cluster, controller, new LoggerConfigs(NodeId, _loggerLevels), _time);
         administration.Creation.Logger = _logger;
         administration.AddToBroker(brokers);
+        _observation.Watch(administration.Telemetry.Pushed);
         if (shell is not null) administration.AddToController(controllers, new LocalController(shell));
         PartitionHost? host = _config.IsBroker ? AddData(directories, cluster, timers, controller, brokers, administration.Creation) : null;
         if (shell is not null) _observation.Watch(shell, cluster, publisher);

@@ -25,12 +25,16 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
     private readonly List<IMetricsSource> _sources = [new ProcessMetrics()];
 
     private PartitionEnds? _ends;
+    private ClientMetrics? _clients;
 
     /// <summary>Told by whoever starts and stops the node.</summary>
     public NodeHealth Health { get; } = new();
 
     /// <summary>Parts of the node, named before it is opened.</summary>
     public void Watch(params ReadOnlySpan<IMetricsSource> sources) => _sources.AddRange(sources);
+
+    /// <summary>What clients push; named before the node is opened.</summary>
+    public void Watch(ClientMetrics clients) => _clients = clients;
 
     /// <summary>Gives what measures the requests of the node.</summary>
     public RequestMetrics WatchRequests(Meter meter, ActivitySource spans)
@@ -78,10 +82,11 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
         Watch(new ServerMetrics(Health, network, loggers, time));
         NodeMetrics metrics = new(config, _sources, logger);
         new NodeInstruments(meter, metrics, cluster.NodeId, time).Publish();
+        _clients!.Meter = meter;
         if (!http.IsWanted)
             return;
 
-        NodePages pages = new(Health, quorum, metrics, new StopCheck(cluster, quorum, controller.DescribeQuorumAsync));
+        NodePages pages = new(Health, quorum, metrics, _clients, new StopCheck(cluster, quorum, controller.DescribeQuorumAsync));
         http.Open(pages);
     }
 }

@@ -13,7 +13,7 @@ namespace KafkaCompatBroker.Broker.Handlers;
 /// <summary>The handlers of metadata and administration that every node has, listed once for each kind of listener.</summary>
 public sealed class AdministrationHandlers(ClusterView cluster, IActiveController controller, LoggerConfigs loggers, TimeProvider time)
 {
-    private readonly TelemetryReception _telemetry = new(cluster);
+    internal TelemetryReception Telemetry { get; } = new(cluster, time);
 
     /// <summary>Creates topics for those who use them before anybody created them.</summary>
     public TopicCreation Creation { get; } = new(controller, cluster, time);
@@ -22,6 +22,7 @@ public sealed class AdministrationHandlers(ClusterView cluster, IActiveControlle
     public HandlerTable AddToBroker(HandlerTable table)
     {
         Creation.Handlers = table;
+        table.OffersHidden = () => Telemetry.IsWanted;
         return AddCommon(table)
             .Add(new IncrementalAlterConfigsHandler(controller, loggers, cluster))
             .Add(new MetadataHandler(cluster, Creation))
@@ -30,8 +31,8 @@ public sealed class AdministrationHandlers(ClusterView cluster, IActiveControlle
             .Add(new DescribeUserScramCredentialsHandler(cluster))
             .Add(new DescribeTopicPartitionsHandler(cluster))
             .Add(new ListConfigResourcesHandler(cluster))
-            .AddHidden(new GetTelemetrySubscriptionsHandler(_telemetry))
-            .AddHidden(new PushTelemetryHandler(_telemetry));
+            .AddHidden(new GetTelemetrySubscriptionsHandler(Telemetry))
+            .AddHidden(new PushTelemetryHandler(Telemetry));
     }
 
     /// <summary>Registers what administrators may ask a controller (KIP-919).</summary>

@@ -1,17 +1,37 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Telemetry;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Records.Compression;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Handlers;
 
 /// <summary>The telemetry clients of this broker, for both handlers; any thread.</summary>
-public sealed class TelemetryReception(ClusterView cluster)
+public sealed class TelemetryReception(ClusterView cluster, TimeProvider time)
 {
     private readonly Lock _lock = new();
     private readonly TelemetryClients _clients = new();
+    private volatile Subscriptions? _known;
+
+    /// <summary>Whether an operator wants metrics of any client.</summary>
+    public bool IsWanted
+    {
+        get
+        {
+            MetadataImage image = cluster.Image;
+            if (_known is not { } known || !ReferenceEquals(known.Source, image.Configs))
+                _known = known = new(image.Configs, TelemetryTerms.AreAny(image));
+            return known.AreAny;
+        }
+    }
+
+    /// <summary>What they have pushed.</summary>
+    internal ClientMetrics Pushed { get; } = new(time);
 
     /// <summary>telemetry.max.bytes</summary>
     public int BytesMax => cluster.BrokerValues().Int("telemetry.max.bytes");
@@ -22,10 +42,37 @@ public sealed class TelemetryReception(ClusterView cluster)
             return _clients.Subscribe(cluster.Image, ClientOf(context, instanceId), context.NowMs, out terms);
     }
 
-    public ErrorCode Push(RequestContext context, PushTelemetryRequest push)
+    public async ValueTask<ErrorCode> PushAsync(RequestContext context, PushTelemetryRequest push)
     {
+        TelemetryClient client = ClientOf(context, push.ClientInstanceId);
+        TelemetryTerms terms;
         lock (_lock)
-            return _clients.Push(cluster.Image, ClientOf(context, push.ClientInstanceId), push, BytesMax, context.NowMs);
+        {
+            if (_clients.Push(cluster.Image, client, push, BytesMax, context.NowMs) is not ErrorCode.None and var error)
+                return error;
+            terms = _clients.TermsOf(client.InstanceId);
+        }
+
+        // Up to a megabyte to unpack and read: not on the thread that other connections wait for.
+        if (terms.Metrics.Count > 0 && !push.Metrics.IsEmpty)
+            await Task.Run(() => Take(client, terms, push)).ConfigureAwait(false);
+        return ErrorCode.None;
+    }
+
+    // What cannot be read is no error to the client: it would never push again.
+    private void Take(TelemetryClient client, TelemetryTerms terms, PushTelemetryRequest push)
+    {
+        try
+        {
+            CompressionType codec = (CompressionType)push.CompressionType;
+            ReadOnlySpan<byte> plain =
+                codec == CompressionType.None ? push.Metrics.Span : CompressionCodecs.For(codec).Decompress(push.Metrics.Span, BytesMax);
+            Pushed.Take(client, terms.PushIntervalMs, PushedMetrics.Read(plain));
+        }
+        catch (Exception cause) when (cause is FormatException or RecordFormatException)
+        {
+            Pushed.Drop();
+        }
     }
 
     private static TelemetryClient ClientOf(RequestContext context, Uuid instanceId) => new(
@@ -35,4 +82,7 @@ public sealed class TelemetryReception(ClusterView cluster)
         context.Session.SoftwareVersion,
         context.ClientHost,
         context.RemoteAddress is IPEndPoint address ? $"{address.Port}" : "");
+
+    // Looked for once for each change of dynamic properties.
+    private sealed record Subscriptions(object Source, bool AreAny);
 }

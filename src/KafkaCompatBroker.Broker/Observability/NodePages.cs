@@ -4,19 +4,21 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Observability;
 
 /// <summary>The pages of a node: its metrics, and whether it lives and serves under the paths that people use elsewhere.</summary>
-internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetrics metrics, StopCheck stop)
+internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetrics metrics, ClientMetrics clients, StopCheck stop)
 {
     private const string Json = "application/json";
     private const string StoppablePath = "/health/stoppable";
     private const string ConfluentPath = "/metrics/confluent";
+    private const string ClientsPath = "/metrics/clients";
     private const int PartitionsNamedMax = 10;
     private const string PrometheusText = "text/plain; version=0.0.4; charset=utf-8";
 
     /// <summary>The answer that can be given at once; null for the pages of <see cref="MakeAsync"/>.</summary>
     public HttpAnswer? Find(HttpRequest request) => request.Path switch
     {
-        "/metrics" or ConfluentPath or StoppablePath => null,
-        "/" => HttpAnswer.Of(200, $"/metrics\n{ConfluentPath}\n/health/live\n/health/ready\n{StoppablePath}\n/v1/broker-state\n"),
+        "/metrics" or ConfluentPath or ClientsPath or StoppablePath => null,
+        "/" => HttpAnswer.Of(
+            200, $"/metrics\n{ConfluentPath}\n{ClientsPath}\n/health/live\n/health/ready\n{StoppablePath}\n/v1/broker-state\n"),
         "/health/live" or "/livez" => HttpAnswer.Of(200, """{"status":"live"}""", Json),
         "/health/ready" or "/readyz" or "/healthz" => Ready(200),
         "/v1/ready" => Ready(204),
@@ -32,6 +34,7 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
         return request.Path switch
         {
             StoppablePath => MayStopAsync(parameters.Contains("accept=unavoidable")),
+            ClientsPath => WriteAsync(MetricNaming.Usual, clients.WriteAsync),
             ConfluentPath => WriteAsync(MetricNaming.Confluent, text => metrics.WriteAsync(text, ofBroker)),
             _ => WriteAsync(MetricNaming.Usual, text => metrics.WriteAsync(text, ofBroker)),
         };

@@ -17,12 +17,15 @@ public sealed class HandlerTable(ApiListeners kind)
     /// <summary>What clients need to be allowed; null where nobody asks.</summary>
     public RequestRights? Rights { get; init; }
 
-    /// <summary>What ApiVersions offers, by key.</summary>
-    public IEnumerable<(ApiKey Key, ApiVersionRange Versions)> Advertised =>
-        _byKey.OfType<HandlerEntry>().Where(entry => entry.IsAdvertised).Select(entry => (entry.Key, entry.Versions));
+    /// <summary>Whether ApiVersions offers the hidden APIs now.</summary>
+    public Func<bool> OffersHidden { get; set; } = static () => false;
 
     /// <summary>Every API with a handler, offered or not.</summary>
     public IEnumerable<ApiKey> Registered => _byKey.OfType<HandlerEntry>().Select(entry => entry.Key);
+
+    /// <summary>What ApiVersions offers, by key.</summary>
+    public IEnumerable<(ApiKey Key, ApiVersionRange Versions)> Advertised(bool withHidden) =>
+        _byKey.OfType<HandlerEntry>().Where(entry => entry.IsAdvertised || withHidden).Select(entry => (entry.Key, entry.Versions));
 
     /// <exception cref="ArgumentException">The API has a handler, does not belong on such a listener, or lacks a version.</exception>
     public HandlerTable Add<TRequest, TResponse>(IRequestHandler<TRequest, TResponse> handler)
@@ -30,7 +33,7 @@ public sealed class HandlerTable(ApiListeners kind)
         where TResponse : class?, IMessage? =>
         Add(new HandlerEntry<TRequest, TResponse>(handler, true) { Guard = Rights?.Find<TRequest, TResponse>() });
 
-    /// <summary>Serves an API that ApiVersions leaves out (telemetry without a receiver).</summary>
+    /// <summary>Serves an API that ApiVersions may leave out (telemetry without a subscription).</summary>
     public HandlerTable AddHidden<TRequest, TResponse>(IRequestHandler<TRequest, TResponse> handler)
         where TRequest : class, IRequest<TRequest>
         where TResponse : class?, IMessage? =>

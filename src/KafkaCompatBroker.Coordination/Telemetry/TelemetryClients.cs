@@ -51,6 +51,9 @@ public sealed class TelemetryClients
         return known.LastError;
     }
 
+    /// <summary>What a client that has just asked or pushed is to push.</summary>
+    public TelemetryTerms TermsOf(Uuid instanceId) => _clients[instanceId].Terms;
+
     private static ErrorCode Check(Known known, PushTelemetryRequest push, int bytesMax, long nowMs)
     {
         if (known.IsTerminating) return ErrorCode.InvalidRequest;

@@ -35,6 +35,9 @@ public sealed record TelemetryTerms(int SubscriptionId, int PushIntervalMs, IRea
         return new TelemetryTerms((int)Crc32C.Compute(Encoding.UTF8.GetBytes(text)) ^ client.InstanceId.GetHashCode(), interval, asked);
     }
 
+    /// <summary>Whether an image has any subscription.</summary>
+    public static bool AreAny(MetadataImage image) => Subscriptions(image).Any();
+
     private static IEnumerable<(ConfigResource Resource, IReadOnlyDictionary<string, string> Configs)> Subscriptions(MetadataImage image) =>
         image.Configs.Keys.Where(static resource => resource.Type == ConfigResourceType.ClientMetrics)
             .Select(resource => (resource, (IReadOnlyDictionary<string, string>)image.ConfigsOf(resource)));

@@ -19,6 +19,7 @@ public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource featur
     private const int AnyNode = -1;
 
     private ApiVersionsResponse.ApiVersion[]? _apis;
+    private ApiVersionsResponse.ApiVersion[]? _apisWithHidden;
 
     public ValueTask<ApiVersionsResponse> HandleAsync(RequestContext context, ApiVersionsRequest request, CancellationToken token)
     {
@@ -47,13 +48,15 @@ public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource featur
         return true;
     }
 
+    private ApiVersionsResponse.ApiVersion[] Offer(bool withHidden) =>
+        [.. table.Advertised(withHidden).Select(api => api.Versions.Offer(api.Key))];
+
     private ApiVersionsResponse Answer(short version)
     {
-        _apis ??= [.. table.Advertised.Select(api => api.Versions.Offer(api.Key))];
         FinalizedFeatures finalized = features.Finalized;
         return new ApiVersionsResponse
         {
-            ApiKeys = _apis,
+            ApiKeys = table.OffersHidden() ? _apisWithHidden ??= Offer(withHidden: true) : _apis ??= Offer(withHidden: false),
             SupportedFeatures =
             [
                 .. features.Supported

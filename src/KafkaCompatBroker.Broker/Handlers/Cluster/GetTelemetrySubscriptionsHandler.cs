@@ -7,8 +7,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
 /// GetTelemetrySubscriptions (71), v0: which metrics a client is to push, how often, and the id under which it does (KIP-714). A client
-/// without an id is given one; who asks again before its interval is over gets THROTTLING_QUOTA_EXCEEDED. Not offered in ApiVersions, since
-/// nothing here receives metrics, but answered, as by Apache Kafka without a receiver.
+/// without an id is given one; who asks again before its interval is over gets THROTTLING_QUOTA_EXCEEDED. Offered in ApiVersions while a
+/// subscription exists, and always answered.
 /// </summary>
 public sealed class GetTelemetrySubscriptionsHandler(TelemetryReception reception)
     : IRequestHandler<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse>

@@ -5,10 +5,11 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
 /// PushTelemetry (72), v0: metrics of a client (KIP-714). Checked like Apache Kafka does (UNKNOWN_SUBSCRIPTION_ID, TELEMETRY_TOO_LARGE and
-/// so on); what passes goes nowhere, since there is no receiver. Not offered in ApiVersions for that reason.
+/// so on); what passes is shown with the metrics of the node. Offered in ApiVersions while a subscription exists.
 /// </summary>
 public sealed class PushTelemetryHandler(TelemetryReception reception) : IRequestHandler<PushTelemetryRequest, PushTelemetryResponse>
 {
-    public ValueTask<PushTelemetryResponse> HandleAsync(RequestContext context, PushTelemetryRequest request, CancellationToken token) =>
-        ValueTask.FromResult(new PushTelemetryResponse { ErrorCode = reception.Push(context, request) });
+    public async ValueTask<PushTelemetryResponse> HandleAsync(
+        RequestContext context, PushTelemetryRequest request, CancellationToken token) =>
+        new() { ErrorCode = await reception.PushAsync(context, request).ConfigureAwait(false) };
 }
