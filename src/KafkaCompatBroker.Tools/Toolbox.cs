@@ -74,6 +74,7 @@ public static class Toolbox
         "producer-perf-test" => ProducerPerfTool.Run,
         "consumer-perf-test" => ConsumerPerfTool.Run,
         "verifiable-producer" => VerifiableProducerTool.Run,
+        "jmx" => JmxTool.Run,
         "e2e-latency" => EndToEndLatencyTool.Run,
         "share-groups" => ShareGroupsTool.Run,
         "streams-groups" => StreamsGroupsTool.Run,

@@ -34,8 +34,8 @@ public sealed class EndpointTests : IAsyncLifetime
         await _broker.CreateTopicAsync("orders", 2);
         using TestClient client = await _broker.ConnectAsync();
         byte[] records = Batches.Of("a", "b", "c");
-        await ProduceAsync(client, "orders", records);
-        await ProduceAsync(client, "missing", records);
+        await _broker.AppendAsync("orders", records);
+        await _broker.AppendAsync("missing", records);
         await client.CallAsync<FetchRequest, FetchResponse>(
             new()
             {
@@ -45,7 +45,7 @@ public sealed class EndpointTests : IAsyncLifetime
             },
             12);
 
-        Dictionary<string, double> series = await ScrapeAsync();
+        Dictionary<string, double> series = await _broker.ScrapeAsync();
         const string Traffic = "kafka_server_brokertopicmetrics_";
         Assert.Equal(3, series[Traffic + """messagesin_total{topic="orders"}"""]);
         Assert.Equal(3, series[Traffic + "messagesin_total"]);
@@ -60,7 +60,9 @@ public sealed class EndpointTests : IAsyncLifetime
         Assert.Equal(0, series["kafka_server_replicamanager_underreplicatedpartitions"]);
         Assert.Equal(1, series["kafka_controller_kafkacontroller_activecontrollercount"]);
         Assert.Equal(3, series["kafka_server_kafkaserver_brokerstate"]);
-        Assert.Equal(1, series["""kafka_server_socket_server_metrics_connection_count{listener="PLAINTEXT"}"""]);
+        await UntilAsync(
+            () => _broker.ScrapeAsync(),
+            static all => all["""kafka_server_socket_server_metrics_connection_count{listener="PLAINTEXT"}"""] == 1);
     }
 
     [Fact]
@@ -68,8 +70,8 @@ public sealed class EndpointTests : IAsyncLifetime
     {
         await _broker.CreateTopicAsync("orders");
         using TestClient client = await _broker.ConnectAsync();
-        await ProduceAsync(client, "orders", Batches.Of("a"));
-        await ProduceAsync(client, "missing", Batches.Of("a"));
+        await _broker.AppendAsync("orders", Batches.Of("a"));
+        await _broker.AppendAsync("missing", Batches.Of("a"));
         await client.CallAsync<FetchRequest, FetchResponse>(
             new()
             {
@@ -80,7 +82,8 @@ public sealed class EndpointTests : IAsyncLifetime
             },
             12);
 
-        Dictionary<string, double> series = await ScrapeAsync();
+        Dictionary<string, double> series = await UntilAsync(
+            () => _broker.ScrapeAsync(), static all => all["""kafka_request_duration_seconds_count{request="FetchConsumer"}"""] == 1);
         const string Requests = "kafka_network_requestmetrics_";
         Assert.Equal(2, series[Requests + """requests_total{request="Produce",version="9"}"""]);
         Assert.Equal(1, series[Requests + """errors_total{request="Produce",error="NONE"}"""]);
@@ -103,10 +106,10 @@ public sealed class EndpointTests : IAsyncLifetime
     {
         await _broker.CreateTopicAsync("gone");
         using TestClient client = await _broker.ConnectAsync();
-        await ProduceAsync(client, "gone", Batches.Of("a", "b"));
+        await _broker.AppendAsync("gone", Batches.Of("a", "b"));
         await client.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TopicNames = ["gone"], TimeoutMs = 10_000 }, 5);
 
-        Dictionary<string, double> series = await ScrapeAsync();
+        Dictionary<string, double> series = await _broker.ScrapeAsync();
         Assert.Equal(2, series["kafka_server_brokertopicmetrics_messagesin_total"]);
         Assert.DoesNotContain(series.Keys, static name => name.Contains("gone", StringComparison.Ordinal));
     }
@@ -116,31 +119,10 @@ public sealed class EndpointTests : IAsyncLifetime
     {
         const string Group = "g\"\\\n<b>";
         await _broker.CreateTopicAsync("orders", 3);
-        using TestClient client = await _broker.ConnectAsync();
-        await ProduceAsync(client, "orders", Batches.Of("a", "b", "c"));
-        OffsetCommitResponse committed;
-        do
-        {
-            await client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = [Group] }, 6);
-            committed = await client.CallAsync<OffsetCommitRequest, OffsetCommitResponse>(
-                new()
-                {
-                    GroupId = Group,
-                    GenerationIdOrMemberEpoch = -1,
-                    Topics =
-                    [
-                        new()
-                        {
-                            Name = "orders",
-                            Partitions = [new() { PartitionIndex = 0, CommittedOffset = 1 }, new() { PartitionIndex = 1 }],
-                        },
-                    ],
-                },
-                8);
-        }
-        while (committed.Topics[0].Partitions[0].ErrorCode is ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress);
+        await _broker.AppendAsync("orders", Batches.Of("a", "b", "c"));
+        await _broker.CommitAsync(Group, 1, 0);
 
-        Dictionary<string, double> series = await ScrapeAsync();
+        Dictionary<string, double> series = await _broker.ScrapeAsync();
         const string Labels = "{consumergroup=\"g\\\"\\\\\\n<b>\",topic=\"orders\"";
         Assert.Equal(2, series[$"kafka_consumergroup_lag{Labels},partition=\"0\"}}"]);
         Assert.Equal(0, series[$"kafka_consumergroup_lag{Labels},partition=\"1\"}}"]);
@@ -215,24 +197,5 @@ public sealed class EndpointTests : IAsyncLifetime
         Assert.Null(second.Server.HttpEndpoint);
         string warning = $"http.listener: no metrics and no health are told on {taken}";
         Assert.Contains(log.Lines, line => line.StartsWith($"Warning {warning}", StringComparison.Ordinal));
-    }
-
-    private static async Task ProduceAsync(TestClient client, string topic, byte[] records) =>
-        await client.CallAsync<ProduceRequest, ProduceResponse>(
-            new()
-            {
-                Acks = -1,
-                TimeoutMs = 10_000,
-                TopicData = [new() { Name = topic, PartitionData = [new() { Index = 0, Records = records }] }],
-            },
-            9);
-
-    /// <summary>Every series with its value; fails when one comes twice.</summary>
-    private async Task<Dictionary<string, double>> ScrapeAsync()
-    {
-        string text = await _http.GetStringAsync("/metrics");
-        return text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(static line => line[0] != '#').ToDictionary(
-            static line => line[..line.LastIndexOf(' ')],
-            static line => double.Parse(line[(line.LastIndexOf(' ') + 1)..], System.Globalization.CultureInfo.InvariantCulture));
     }
 }

@@ -30,6 +30,13 @@ public sealed class EventLogTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_election_of_the_quorum_is_told()
+    {
+        await _log.FindAsync("Completed transition to leader of the metadata quorum in epoch 1");
+        await _log.FindAsync("Becoming the active controller at epoch 1");
+    }
+
+    [Fact]
     public async Task Topics_and_their_settings_are_told()
     {
         await _broker.CreateTopicAsync("orders", 2, ("retention.ms", "1000"));
@@ -48,9 +55,9 @@ public sealed class EventLogTests : IAsyncLifetime
     public async Task A_failed_append_is_told_and_counted_and_a_mistake_of_the_client_is_not()
     {
         await _broker.CreateTopicAsync("orders", 1, ("max.message.bytes", "100"));
-        await ProduceAsync(Batches.Of(new string('x', 200)));
-        await ProduceAsync(Batches.Idempotent(7, 0, 0, "a"));
-        await ProduceAsync(Batches.Idempotent(7, 0, 5, "b"));
+        await _broker.AppendAsync("orders", Batches.Of(new string('x', 200)));
+        await _broker.AppendAsync("orders", Batches.Idempotent(7, 0, 0, "a"));
+        await _broker.AppendAsync("orders", Batches.Idempotent(7, 0, 5, "b"));
 
         Assert.StartsWith(
             "Error Error processing append operation on partition orders-0: OutOfOrderSequenceNumber",
@@ -84,13 +91,4 @@ public sealed class EventLogTests : IAsyncLifetime
         Assert.Contains($"adding new member {joined.MemberId}; client reason: somebody pulled the plug", began, StringComparison.Ordinal);
         await _log.FindAsync("Stabilized group g generation 1 with 1 members");
     }
-
-    private async Task ProduceAsync(byte[] records) => await _client.CallAsync<ProduceRequest, ProduceResponse>(
-        new()
-        {
-            Acks = -1,
-            TimeoutMs = 10_000,
-            TopicData = [new() { Name = "orders", PartitionData = [new() { Index = 0, Records = records }] }],
-        },
-        9);
 }

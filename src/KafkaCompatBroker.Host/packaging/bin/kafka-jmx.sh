@@ -1,1 +1,1 @@
-connect-standalone.sh
+kafka-topics.sh

@@ -1,0 +1,125 @@
+using System.Globalization;
+using System.Text.Json;
+using KafkaCompatBroker.Tools.CommandLine;
+
+namespace KafkaCompatBroker.Tools.Measuring;
+
+/// <summary>kafka-jmx.sh: attributes of MBeans, once or at intervals. It asks a node's HTTP endpoint in Jolokia's protocol.</summary>
+internal static class JmxTool
+{
+    private const string DefaultUrl = "localhost:9404";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+
+    private static readonly OptionTable Options = new(
+        "Prints attributes of a node's MBeans.",
+        new("jmx-url", "URL", $"The node's http.listener as HOST:PORT, or a JMX URL with them in it; {DefaultUrl} unless given."),
+        new("object-name", "NAME", "An MBean, or a pattern with *; may be given several times. All unless given."),
+        new("attributes", "A,B", "Only these attributes."),
+        new("one-time", "[true]", "Prints once."),
+        new("reporting-interval", "MS", "Time between two reports; 2000 unless given, -1 for one report."),
+        new("report-format", "FORMAT", "original, properties, csv or tsv."),
+        new("date-format", "FORMAT", "How the time is written; milliseconds since 1970 unless given."),
+        new("wait", null, "Waits up to 10 s until the node answers and has all the MBeans."));
+
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        GivenOptions given = Options.Parse(arguments);
+        int intervalMs = given.Has("one-time") ? -1 : given.Int("reporting-interval") ?? 2_000;
+        string format = given.Value("report-format")?.ToLowerInvariant() ?? "";
+        string url = given.Value("jmx-url") ?? DefaultUrl;
+        using HttpClient node = new() { BaseAddress = AddressOf(url), Timeout = Patience };
+        context.Error.WriteLine($"Trying to connect to JMX url: {url}");
+        Dictionary<string, string> values = ReadFirst(context.Time, node, given);
+        string[] keys = ["time", .. values.Keys.Order(StringComparer.Ordinal)];
+        bool isTable = format is not ("properties" or "csv" or "tsv");
+        if (isTable) context.Out.WriteLine(string.Join(',', keys.Select(Quoted)));
+        while (true)
+        {
+            DateTimeOffset now = context.Time.GetLocalNow();
+            values["time"] = given.Value("date-format") is { } layout
+                ? now.ToString(layout.Replace('S', 'f'), CultureInfo.InvariantCulture) : $"{now.ToUnixTimeMilliseconds()}";
+            context.Out.WriteLine(string.Join(isTable ? ',' : '\n', keys.Select(key => Cell(format, key, values.GetValueOrDefault(key)))));
+            context.Out.Flush();
+            if (intervalMs < 0) return 0;
+            Thread.Sleep(intervalMs);
+            values = Read(node, given, needsAll: false);
+        }
+    }
+
+    private static string? Cell(string format, string key, string? value) => format switch
+    {
+        "properties" => $"{key}={value}",
+        // A key with a value in quotes has a client's text in it, which must not become a cell of its own.
+        "csv" => $"{(key.Contains('"', StringComparison.Ordinal) ? Quoted(key) : key)},\"{value}\"",
+        "tsv" => $"{key}\t{value}",
+        _ => value,
+    };
+
+    private static string Quoted(string key) => $"\"{key.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+    private static Uri AddressOf(string url)
+    {
+        string place = url.Split("://")[^1].Split('/')[0];
+        string scheme = url.StartsWith("https:", StringComparison.Ordinal) ? "https" : "http";
+        return new($"{scheme}://{(place.StartsWith(':') ? "localhost" : "")}{place}/jolokia/");
+    }
+
+    private static Dictionary<string, string> ReadFirst(TimeProvider time, HttpClient node, GivenOptions given)
+    {
+        for (long started = time.GetTimestamp(); ; Thread.Sleep(RetryPause))
+        {
+            try
+            {
+                return Read(node, given, needsAll: given.Has("wait")) is { Count: > 0 } values ? values
+                    : throw new ToolFailure($"No matched attributes for the queried objects [{string.Join(", ", Names(given))}].");
+            }
+            catch (ToolFailure) when (given.Has("wait") && time.GetElapsedTime(started) < Patience)
+            {
+                // The node is starting, or the MBean is yet to come.
+            }
+        }
+    }
+
+    private static IReadOnlyList<string> Names(GivenOptions given) => given.Values("object-name") is { Count: > 0 } names ? names : ["*:*"];
+
+    private static Dictionary<string, string> Read(HttpClient node, GivenOptions given, bool needsAll)
+    {
+        string[]? wanted = given.Value("attributes")?.Split(',');
+        Dictionary<string, string> values = [];
+        foreach (string name in Names(given))
+        {
+            using JsonDocument answer = Ask(node, name);
+            if (answer.RootElement.TryGetProperty("value", out JsonElement found)) Add(name, found);
+            else if (needsAll) throw new ToolFailure($"Could not find all requested object names. Missing {name}");
+        }
+
+        return values;
+
+        // For a pattern the attributes stand one level deeper, under the names of their MBeans.
+        void Add(string bean, JsonElement members)
+        {
+            foreach (JsonProperty member in members.EnumerateObject())
+            {
+                if (member.Value.ValueKind == JsonValueKind.Object) Add(member.Name, member.Value);
+                else if (wanted?.Contains(member.Name) ?? true) values[$"{bean}:{member.Name}"] = member.Value.ToString();
+            }
+        }
+    }
+
+    private static JsonDocument Ask(HttpClient node, string name)
+    {
+        try
+        {
+            using StringContent question = new($"{{\"type\":\"read\",\"mbean\":{Json.Quote(name)}}}");
+            using HttpResponseMessage answer = node.Send(new(HttpMethod.Post, "?canonicalNaming=false") { Content = question });
+            return JsonDocument.Parse(answer.EnsureSuccessStatusCode().Content.ReadAsStream());
+        }
+        catch (Exception cause) when (cause is HttpRequestException or TaskCanceledException or JsonException)
+        {
+            throw new ToolFailure(
+                $"Could not connect to {node.BaseAddress}: {cause.Message}. --jmx-url must name the node's http.listener, not a JMX port.");
+        }
+    }
+}

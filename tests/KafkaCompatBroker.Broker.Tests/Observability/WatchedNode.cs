@@ -1,0 +1,73 @@
+using System.Globalization;
+using System.Net;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Broker.Tests.Observability;
+
+/// <summary>What tests do to a node that has an HTTP endpoint, and how they read that.</summary>
+internal static class WatchedNode
+{
+    private static readonly HttpClient Http = new(new HttpClientHandler { AutomaticDecompression = DecompressionMethods.GZip });
+
+    /// <summary>Properties for such a node, with more of them as key=value.</summary>
+    public static Dictionary<string, string> Properties(params string[] more) =>
+        more.Concat(["http.listener=127.0.0.1:0", "offsets.topic.num.partitions=1", "offsets.topic.replication.factor=1"])
+            .Select(static one => one.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]);
+
+    /// <summary>Starts one with the topic orders, of three partitions.</summary>
+    public static async Task<TestBroker> StartAsync(string[]? properties = null, ILoggerFactory? log = null)
+    {
+        TestBroker node = await TestBroker.StartAsync(Properties(properties ?? []), log);
+        await node.CreateTopicAsync("orders", 3);
+        return node;
+    }
+
+    public static async Task<string> AskAsync(this TestBroker node, string path, string? body = null)
+    {
+        string address = $"http://{node.Server.HttpEndpoint}{path}";
+        using HttpResponseMessage answer = await (body is null ? Http.GetAsync(address) : Http.PostAsync(address, new StringContent(body)));
+        return await answer.Content.ReadAsStringAsync();
+    }
+
+    /// <summary>Every series with its value; fails when one comes twice, or a metric is torn apart.</summary>
+    public static async Task<Dictionary<string, double>> ScrapeAsync(this TestBroker node, string path = "/metrics")
+    {
+        string[] lines = (await node.AskAsync(path)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Distinct(lines.Where(static line => line[0] == '#'));
+        return lines.Where(static line => line[0] != '#').ToDictionary(
+            static line => line[..line.LastIndexOf(' ')],
+            static line => double.Parse(line[(line.LastIndexOf(' ') + 1)..], CultureInfo.InvariantCulture));
+    }
+
+    public static async Task AppendAsync(this TestBroker node, string topic, byte[] records, int partition = 0)
+    {
+        using TestClient client = await node.ConnectAsync();
+        await client.CallAsync<ProduceRequest, ProduceResponse>(
+            new()
+            {
+                Acks = -1,
+                TimeoutMs = 10_000,
+                TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition, Records = records }] }],
+            },
+            9);
+    }
+
+    /// <summary>Commits offsets of the first partitions of orders.</summary>
+    public static async Task CommitAsync(this TestBroker node, string group, params long[] offsets)
+    {
+        using TestClient client = await node.ConnectAsync();
+        OffsetCommitRequest.OffsetCommitRequestPartition[] partitions =
+            [.. offsets.Select(static (offset, index) =>
+                new OffsetCommitRequest.OffsetCommitRequestPartition { PartitionIndex = index, CommittedOffset = offset })];
+        await UntilAsync(async () =>
+        {
+            await client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = [group] }, 6);
+            OffsetCommitResponse committed = await client.CallAsync<OffsetCommitRequest, OffsetCommitResponse>(
+                new() { GroupId = group, GenerationIdOrMemberEpoch = -1, Topics = [new() { Name = "orders", Partitions = partitions }] },
+                8);
+            return committed.Topics[0].Partitions[0].ErrorCode == ErrorCode.None;
+        });
+    }
+}
