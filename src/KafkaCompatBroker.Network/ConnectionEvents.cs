@@ -47,6 +47,11 @@ internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics m
         {
             NetworkLog.ConnectionClosed(logger, connection.Id, connection.RemoteAddress, connection.ListenerName, reason);
         }
+        else if (reason == CloseReason.AuthenticationFailed)
+        {
+            if (_rejections.TryPass(nowMs(), out long leftOut))
+                NetworkLog.LogInFailed(logger, connection.RemoteAddress, connection.ListenerName, detail, leftOut);
+        }
         else if (_rejections.TryPass(nowMs(), out long suppressed))
         {
             NetworkLog.ConnectionRejected(

@@ -49,6 +49,12 @@ internal static partial class NetworkLog
         + "such lines left out)")]
     public static partial void AddressRateReached(ILogger logger, IPAddress address, string listener, int limit, long suppressed);
 
-    [LoggerMessage(20, LogLevel.Warning, "TLS with {Remote} failed: {Reason} ({Suppressed} such lines left out)")]
+    // This and the next in Kafka's words, which operators search for.
+    [LoggerMessage(
+        19, LogLevel.Warning, "Failed authentication with {Remote} on listener {Listener}: {Reason} ({Suppressed} such lines left out)")]
+    public static partial void LogInFailed(ILogger logger, EndPoint remote, string listener, string? reason, long suppressed);
+
+    [LoggerMessage(
+        20, LogLevel.Warning, "Failed authentication with {Remote} (SSL handshake failed): {Reason} ({Suppressed} such lines left out)")]
     public static partial void HandshakeFailed(ILogger logger, System.Net.EndPoint remote, string reason, long suppressed);
 }
