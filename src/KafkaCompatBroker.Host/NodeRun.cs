@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Host.Export;
 using KafkaCompatBroker.Host.Logging;
 using Microsoft.Extensions.Logging;
 
@@ -23,8 +24,11 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
 
         // Not a FileStream: that one writes at positions of its own, over what others put into the same file.
         using var output = Console.OpenStandardOutput();
-        using var log = new ConsoleLog(output, time, LogLevel.Trace);
+        using var log = new ConsoleLog(output, time, LogLevel.Trace) { JsonNodeId = config.Observation.IsLogJson ? config.NodeId : null };
+        var otlp = new OtlpSettings(properties, environment);
+        using var export = otlp.IsOn ? new OtlpExport(otlp, config, log) : null;
         var logger = log.CreateLogger("kafka.server.KafkaRaftServer");
+        if (otlp.Problem is { } problem) HostLog.ExportRefused(logger, problem);
         AppDomain.CurrentDomain.UnhandledException += (_, crash) => HostLog.Crashed(logger, (Exception)crash.ExceptionObject);
         foreach (var name in properties.Keys.Order(StringComparer.Ordinal))
         {
@@ -50,6 +54,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
             await Task.WhenAny(signals.First, server.Failure);
             if (server.Failure.IsCompleted)
             {
+                HostLog.GivingUp(logger, OperatorMessage.Of(await server.Failure));
                 throw await server.Failure;
             }
 

@@ -1,4 +1,6 @@
 using System.Collections;
+using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Storage.Checkpoints;
 
 namespace KafkaCompatBroker.Host.Configuration;
@@ -33,6 +35,11 @@ internal static class NodeProperties
             properties.TryAdd(JaasProperty, logInModules);
         }
 
+        if (LevelsOfImage(environment) is { Length: > 0 } levels)
+        {
+            properties.TryAdd(ObservationConfig.LevelsProperty, levels);
+        }
+
         return ConfigProviders.Resolve(properties, environment);
     }
 
@@ -44,6 +51,12 @@ internal static class NodeProperties
         .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
         .LastOrDefault(option => option.StartsWith($"-D{name}=", StringComparison.Ordinal))?[$"-D{name}=".Length..]
         .Trim('"', '\'');
+
+    // What log4j would not understand it leaves out, too.
+    private static string LevelsOfImage(IDictionary environment) => string.Join(
+        ',',
+        $"{KafkaLoggers.Root}={environment["KAFKA_LOG4J_ROOT_LOGLEVEL"]},{environment["KAFKA_LOG4J_LOGGERS"]}".Split(',').Where(
+            static pair => pair.Split('=', StringSplitOptions.TrimEntries) is [not "", var level] && LevelNames.Parse(level) is not null));
 
     private static Dictionary<string, string> SingleNode() => new(StringComparer.Ordinal)
     {

@@ -1,40 +1,42 @@
-using System.Globalization;
-using System.Text;
+using KafkaCompatBroker.Broker.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host.Logging;
 
 /// <summary>
-/// Writes one line an event to standard output, in the layout that log readers of Kafka expect. Any thread; a line is written whole.
+/// Writes one line an event to standard output, under the name of Kafka's logger for it. Any thread; a line is written whole.
 /// A factory of its own: the stock one brings dependency injection and options, which cost more than the rest of the start.
 /// </summary>
 internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowest) : ILoggerFactory
 {
     private readonly Lock _writing = new();
 
-    public ILogger CreateLogger(string categoryName) => new CategoryLogger(this, categoryName);
+    /// <summary>Makes the lines JSON, each with this id of the node; null for Kafka's layout.</summary>
+    public int? JsonNodeId { get; init; }
+
+    /// <summary>Gets the events, too, of loggers that are made from now on; null for nobody.</summary>
+    public ILoggerFactory? Copy { get; set; }
+
+    public ILogger CreateLogger(string categoryName)
+    {
+        var name = KafkaLoggers.NameOf(categoryName);
+        return new NamedLogger(this, name, lowest, Copy?.CreateLogger(name));
+    }
 
     public void AddProvider(ILoggerProvider provider) => throw new InvalidOperationException("Events go to standard output only.");
 
     public void Dispose() => output.Flush();
 
-    private void Write(LogLevel level, string category, string message, Exception? exception)
+    private void Write(LogLine line, object? state)
     {
-        var line = new StringBuilder(64 + message.Length);
-        line.Append('[').Append(time.GetLocalNow().ToString("yyyy-MM-dd HH:mm:ss,fff", CultureInfo.InvariantCulture)).Append("] ");
-        line.Append(LevelName(level)).Append(' ').Append(message);
-        if (exception is not null)
-        {
-            line.Append(": ").Append(exception);
-        }
-
-        line.Append(" (").Append(category).Append(')');
-        line.Replace("\r", "").Replace("\n", " | ").Append('\n');
+        var bytes = JsonNodeId is { } nodeId
+            ? line.ToJson(time.GetUtcNow(), nodeId, state as IEnumerable<KeyValuePair<string, object?>> ?? [])
+            : line.ToText(time.GetLocalNow());
         lock (_writing)
         {
             try
             {
-                output.Write(Encoding.UTF8.GetBytes(line.ToString()));
+                output.Write(bytes);
             }
             catch (IOException)
             {
@@ -43,32 +45,24 @@ internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowe
         }
     }
 
-    private static string LevelName(LogLevel level) => level switch
-    {
-        LogLevel.Trace => "TRACE",
-        LogLevel.Debug => "DEBUG",
-        LogLevel.Information => "INFO",
-        LogLevel.Warning => "WARN",
-        LogLevel.Error => "ERROR",
-        _ => "FATAL",
-    };
-
-    private sealed class CategoryLogger(ConsoleLog log, string category) : ILogger
+    private sealed class NamedLogger(ConsoleLog log, string name, LogLevel lowest, ILogger? copy) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
 
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= log.Lowest && logLevel != LogLevel.None;
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= lowest && logLevel != LogLevel.None;
 
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             if (IsEnabled(logLevel))
-            {
-                log.Write(logLevel, category, formatter(state, exception), exception);
-            }
+                Log(new LogLine(logLevel, name, eventId, formatter(state, exception), exception), state);
+        }
+
+        private void Log(LogLine line, object? state)
+        {
+            log.Write(line, state);
+            copy?.Log(line.Level, line.Event, state, line.Cause, (_, _) => line.Message);
         }
     }
-
-    private LogLevel Lowest => lowest;
 }

@@ -24,6 +24,16 @@ internal static partial class HostLog
     [LoggerMessage(20, LogLevel.Warning, "{State} did not reach NOTIFY_SOCKET={Address}: {Reason}")]
     public static partial void NoticeFailed(ILogger logger, string state, string address, string reason);
 
-    [LoggerMessage(99, LogLevel.Critical, "A failure that nobody foresaw ends the process")]
+    [LoggerMessage(30, LogLevel.Warning, "Metrics cannot be sent to the OTLP collector at {Collector}; it is tried again each time")]
+    public static partial void ExportFailed(ILogger logger, string collector);
+
+    [LoggerMessage(31, LogLevel.Warning, "Nothing is sent by OTLP: {Reason}")]
+    public static partial void ExportRefused(ILogger logger, string reason);
+
+    // This and the next in Kafka's words, which operators search for.
+    [LoggerMessage(98, LogLevel.Critical, "Shutdown broker because it can serve no longer: {Reason}")]
+    public static partial void GivingUp(ILogger logger, string reason);
+
+    [LoggerMessage(99, LogLevel.Critical, "Exiting Kafka due to fatal exception")]
     public static partial void Crashed(ILogger logger, Exception cause);
 }
