@@ -161,9 +161,10 @@ internal sealed class ClientMetrics(TimeProvider time)
             string name = Plain(value.Name);
             string key = string.Join('\n', own);
             double sum = value.IsDelta ? before?.ByName.GetValueOrDefault(name)?.GetValueOrDefault(key)?.Value ?? 0 : 0;
+            sum += value.IsCounter ? Math.Max(0, value.Value) : value.Value;
             if (!ByName.TryGetValue(name, out Dictionary<string, Series>? same))
                 ByName[name] = same = [];
-            same[key] = new(this, [.. own.Select(static one => (one.Key, one.Value))], sum + value.Value, value.IsCounter);
+            same[key] = new(this, [.. own.Select(static one => (one.Key, one.Value))], sum, value.IsCounter);
             Bytes += SeriesBytes + (own.Count * LabelBytes) + (sizeof(char) * (name.Length + (2 * key.Length)))
                 + Labels.Sum(static label => label.Value.Length);
         }
