@@ -1,0 +1,51 @@
+# Rules for Prometheus. Somebody should be woken for the critical ones.
+groups:
+  - name: kafka
+    rules:
+      - alert: KafkaOfflinePartitions
+        expr: max by (kafka_cluster) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations: { summary: Partitions have no leader and can neither be written nor read. }
+      - alert: KafkaNoActiveController
+        expr: sum by (kafka_cluster) (kafka_controller_kafkacontroller_activecontrollercount) != 1
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: The controllers have no majority. No leader can be replaced. }
+      - alert: KafkaUnderMinIsr
+        expr: sum by (kafka_cluster, topic) (kafka_cluster_partition_underminisr) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: Producers with acks=all are refused. }
+      - alert: KafkaRecordsLost
+        expr: increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m]) > 0
+        labels: { severity: critical }
+        annotations: { summary: A replica that was not in sync became a leader. }
+      - alert: KafkaDiskFailed
+        expr: kafka_log_logmanager_offlinelogdirectorycount > 0
+        labels: { severity: critical }
+        annotations: { summary: A log directory is offline until the node starts again. }
+      - alert: KafkaDiskFilling
+        expr: kafka_log_directory_usable_bytes / kafka_log_directory_size_bytes < 0.15
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: Less than 15 % of a disk is free. }
+      - alert: KafkaNodeDown
+        expr: up{job="kafka"} == 0
+        for: 1m
+        labels: { severity: warning }
+        annotations: { summary: A node does not answer. }
+      - alert: KafkaUnderReplicated
+        expr: sum by (kafka_cluster) (kafka_server_replicamanager_underreplicatedpartitions) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: Replicas are away or behind. The next failure may hurt. }
+      - alert: KafkaConsumerLag
+        expr: max by (kafka_cluster, consumergroup, topic) (kafka_consumer_lag_millis) > 300000
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: A group is more than five minutes behind. }
+      - alert: KafkaErrorsLogged
+        expr: increase(kafka_log_events_total{level="ERROR"}[10m]) > 0
+        labels: { severity: warning }
+        annotations: { summary: The log of a node has errors. }
