@@ -146,13 +146,17 @@ public final class Proof {
     }
 
     private void produce() throws Exception {
-        Map<String, Object> properties = Map.of("bootstrap.servers", nodes.bootstrap, "delivery.timeout.ms", 300_000);
+        Map<String, Object> properties =
+            Map.of("bootstrap.servers", nodes.bootstrap, "delivery.timeout.ms", 300_000, "max.block.ms", 300_000);
+        Callback sure = (written, failure) -> {
+            if (failure != null) background(() -> { throw failure; });
+        };
         try (var producer = new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer())) {
             for (; !isOver; Thread.sleep(300)) {
                 for (int i = 0; i < 20; i++) {
                     String key = "" + sent.getAndIncrement();
-                    producer.send(new ProducerRecord<>("lines", key, "every word" + i % 2));
-                    producer.send(new ProducerRecord<>("authors", key, "somebody"));
+                    producer.send(new ProducerRecord<>("lines", key, "every word" + i % 2), sure);
+                    producer.send(new ProducerRecord<>("authors", key, "somebody"), sure);
                 }
             }
         }
