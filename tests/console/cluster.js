@@ -12,8 +12,17 @@ play(async ports => {
     await admin.createTopics({ topics, waitForLeaders: false });
     const producer = await connected(first.client().producer());
     await producer.send({ topic: 'logs', messages: ids.map(id => ({ partition: id - 1, value: `line ${id}` })) });
+    const transaction = await (await connected(first.client().producer({ transactionalId: 'shop' }))).transaction();
+    const traceparent = `00-${'4b'.repeat(16)}-${'f0'.repeat(8)}-01`;
+    await transaction.send({ topic: 'orders', messages: [{ value: 'withdrawn', headers: { traceparent } }] });
+    await transaction.abort();
 
     const { page, sees, follow, press, choose, look } = await openBrowser();
+    await page.goto(`${first.url}/console/#/t/orders?from=live`);
+    await sees('aborted its transaction');
+    await follow('0');
+    await follow(traceparent);
+    await sees('1 found, 2 of 2 searched');
     await page.goto(`${first.url}/console/#/t/logs`);
     await sees('3 shown');
     await sees('Read-only');

@@ -32,6 +32,7 @@ async function startBroker([port, controllerPort, httpPort], properties = {}) {
         'http.listener': `127.0.0.1:${httpPort}`,
         'offsets.topic.num.partitions': 3,
         'offsets.topic.replication.factor': 1,
+        'transaction.state.log.num.partitions': 1,
         'group.initial.rebalance.delay.ms': 0,
         ...properties,
     }).map(pair => pair.join('=')).join('\n'));

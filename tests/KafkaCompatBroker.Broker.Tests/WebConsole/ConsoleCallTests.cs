@@ -59,6 +59,18 @@ public sealed class ConsoleCallTests : IAsyncLifetime
         Assert.Null(whole["key"]);
     }
 
+    [Theory]
+    [InlineData("oldest")]
+    [InlineData("newest")]
+    public async Task A_search_that_meets_its_quota_keeps_how_far_it_came(string from)
+    {
+        for (int sent = 0; sent < 120; sent++)
+            await _visitor.SendAsync("orders", new string('x', 10_000));
+        // A rate is taken over ten seconds, so that some 1,000,000 bytes pass.
+        await _visitor.CallAsync("quotas/set", new { entity = new[] { new { type = "user" } }, key = "consumer_byte_rate", value = 1e5 });
+        Assert.InRange((int)(await _visitor.CallAsync("records", new { topic = "orders", from, text = "y" }))["left"]!, 1, 119);
+    }
+
     [Fact]
     public async Task Following_gives_only_what_came_since()
     {

@@ -40,6 +40,9 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
         return next;
     }
 
+    /// <summary>Drops what a read has found that did not come to its end.</summary>
+    public void Forget() => _held.Clear();
+
     /// <summary>Reads a bounded piece further.</summary>
     public async Task ReadAsync()
     {
@@ -55,7 +58,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
         {
             if (search.BytesRead - bytesBefore <= WindowBytesMax || _windowOffsets <= heldMax) continue;
             // Records are much larger or denser here than where the window grew.
-            _held.Clear();
+            Forget();
             _windowOffsets = heldMax;
             return;
         }

@@ -1,3 +1,4 @@
+using System.Net;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;
 
@@ -15,6 +16,8 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(500);
 
     private readonly ReusedFrame _frame = new();
+    private bool _hasProgressed;
+    private bool _isInterrupted;
 
     public TextFilter Filter => filter;
 
@@ -42,7 +45,7 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
             while (scans.Exists(static one => one.MustRead) && HasTime())
             {
                 foreach (PartitionScan scan in scans.Where(one => one.MustRead && HasTime()))
-                    await scan.ReadAsync().ConfigureAwait(false);
+                    await ReadAsync(scan).ConfigureAwait(false);
             }
 
             IEnumerable<PartitionScan> ready = scans.Where(static one => one.Next is not null);
@@ -52,7 +55,7 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
 
         return (found, scans);
 
-        bool HasTime() => time.GetElapsedTime(began) < StepTime * (filter.IsEmpty ? 10 : 1);
+        bool HasTime() => !_isInterrupted && time.GetElapsedTime(began) < StepTime * (filter.IsEmpty ? 10 : 1);
 
         static long TimeOfNext(PartitionScan scan) => scan.Next!.TimestampMs;
     }
@@ -67,4 +70,19 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
     public async Task<long> FindStartAsync(LedPartition partition) =>
         (await link.FindRangesAsync([partition]).ConfigureAwait(false)).GetValueOrDefault(partition.Key)?.Start
         ?? throw new IOException($"The leader of {partition.Key} does not answer.");
+
+    private async Task ReadAsync(PartitionScan scan)
+    {
+        try
+        {
+            await scan.ReadAsync().ConfigureAwait(false);
+            _hasProgressed = true;
+        }
+        catch (RefusedCallException cause) when (_hasProgressed && cause.Status == HttpStatusCode.ServiceUnavailable)
+        {
+            // A quota would stop every step at the same place. What lasts is told by the next one.
+            scan.Forget();
+            _isInterrupted = true;
+        }
+    }
 }
