@@ -34,9 +34,9 @@ internal sealed class NodeHttp(ConsoleNode node, NodeProtection protection) : ID
     }
 
     /// <summary>Before listeners accept. A port that is taken is no reason not to serve Kafka's clients.</summary>
-    public void Open(NodePages pages, params IHttpSite[] sites)
+    public void Open(NodePages pages, ClientMetrics clients, params IHttpSite[] sites)
     {
-        _console = new(node);
+        _console = new(node with { WriteClientMetrics = clients.WriteAsync });
         _handler = new(pages, node.Logger) { Sites = [_console, .. sites] };
         if (Config.Port is not { } port) return;
         TlsListener? tls =

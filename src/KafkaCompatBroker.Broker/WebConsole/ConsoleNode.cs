@@ -26,5 +26,8 @@ internal sealed record ConsoleNode(
     /// <summary>Every listener for clients that was opened, by its name.</summary>
     public ConcurrentDictionary<string, ListenerIdentity> Listeners { get; } = new();
 
+    /// <summary>Tells what clients have pushed.</summary>
+    public Func<MetricsWriter, Task> WriteClientMetrics { get; init; } = static _ => Task.CompletedTask;
+
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 }

@@ -32,6 +32,8 @@ public sealed class ClientMetricsTests
         Dictionary<string, double> series = await node.ScrapeAsync("/metrics/clients");
         Assert.Equal([1, 2, 1.5], series.Values);
         Assert.Matches("""^org_apache_kafka_sent\{client_id="(?!forged).*_version="[^"]*",a_b="\\"}\\nup 0"}$""", series.Keys.Last());
+        using WebConsole.Visitor console = new(node);
+        Assert.Equal(["1.5"], await console.ListAsync("clients/metrics", "value"));
 
         await SubscribeAsync(client, null);
         Assert.False(await IsOfferedAsync(client));

@@ -78,6 +78,7 @@ public sealed class ConsoleAccessTests
         Assert.Equal(403, await ann.SendAsync("orders", "b"));
         foreach (string call in (string[])["records", "topic", "topics/delete", "acls", "acls/check", "users", "quotas", "clients"])
             Assert.Equal((call, 403), (call, await ann.StatusAsync(call, new { topic = "wages" })));
+        Assert.Equal(403, await ann.StatusAsync("clients/metrics"));
         Assert.Null((await ann.CallAsync("overview"))["warnings"]);
         Assert.Contains("Failed authentication with", $"{(await root.CallAsync("overview"))["warnings"]}", StringComparison.Ordinal);
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Broker.Serving;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Api;
@@ -6,6 +7,8 @@ namespace KafkaCompatBroker.Broker.WebConsole.Api;
 /// <summary>Who is connected to this node. Connections that differ only by their port are one row.</summary>
 internal static class ClientCalls
 {
+    private const string Prefix = "org_apache_kafka_";
+
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
         await call.Link.DemandDescribeAsync().ConfigureAwait(false);
@@ -27,5 +30,23 @@ internal static class ClientCalls
                 ["isThrottled"] = same.Any(static one => one.IsMuted),
             };
         return call.PageOf(rows);
+    }
+
+    /// <summary>The last values that clients have pushed to this node (KIP-714).</summary>
+    public static async Task<JsonObject> ListMetricsAsync(ConsoleCall call)
+    {
+        await call.Link.DemandDescribeAsync().ConfigureAwait(false);
+        MetricSamples pushed = new(call.Node.Config.Observation, static one => one.Name.StartsWith(Prefix, StringComparison.Ordinal));
+        await call.Node.WriteClientMetrics(pushed).ConfigureAwait(false);
+        ListPage<MetricSample> page = new(call.Given, pushed.Samples, static one => $"{one["client_id"]} {one.Metric.Name}");
+        return page.ToJson(static one => new JsonObject
+        {
+            ["clientId"] = one["client_id"],
+            ["instanceId"] = one["client_instance_id"],
+            ["name"] = one.Metric.Name[Prefix.Length..],
+            ["labels"] = one.Labels.Where(static label => !label.Name.StartsWith("client_", StringComparison.Ordinal))
+                .ToJson(static label => $"{label.Name}={label.Value}"),
+            ["value"] = double.IsFinite(one.Value) ? one.Value : null,
+        });
     }
 }

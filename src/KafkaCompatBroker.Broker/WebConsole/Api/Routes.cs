@@ -23,6 +23,7 @@ internal static class Routes
         ["acls/check"] = AclCalls.CheckAsync,
         ["quotas"] = QuotaCalls.ListAsync,
         ["clients"] = ClientCalls.ListAsync,
+        ["clients/metrics"] = ClientCalls.ListMetricsAsync,
         ["subscriptions"] = ConfigCalls.ListSubscriptionsAsync,
     };
 

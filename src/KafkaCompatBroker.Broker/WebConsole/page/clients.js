@@ -4,7 +4,7 @@ import { badge, button, empty, h, heading } from './dom.js';
 import { duration } from './format.js';
 import { field, input, openForm, removeButton } from './forms.js';
 import { actions, column, figure, list, tabbed } from './table.js';
-import { t } from './texts.js';
+import { language, t } from './texts.js';
 
 export default async function clientsPage(view, tab) {
     return [heading(t('Clients'), t('Broker {0}', session.node)), await tabbed(view, 'clients', tab, [
@@ -29,9 +29,9 @@ const connectionList = view => list(view, {
 const metricList = view => list(view, {
     load: choices => view.ask('clients/metrics', choices),
     columns: [
-        column(t('Client ID'), 'clientId', 'wrap'),
-        column(t('Name'), row => [h('code', row.name), h('small', row.labels)], 'wrap'),
-        figure(t('Value'), 'value'),
+        column(t('Client ID'), row => [row.clientId, h('small', row.instanceId)], 'wrap'),
+        column(t('Name'), row => [h('code', row.name), h('small', row.labels.join(', '))], 'wrap'),
+        figure(t('Value'), 'value', value => value?.toLocaleString(language)),
     ],
     none: () => empty(t('No client sends metrics to this broker'), t('Clients send their own metrics when a subscription asks for them.')),
 });
