@@ -1,28 +1,43 @@
 using System.Buffers;
 using System.Globalization;
+using System.IO.Compression;
 using System.Text;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
-/// <summary>Writes metrics in the text format of Prometheus (0.0.4) into pooled pieces.</summary>
-internal sealed class MetricsText(ObservationConfig config, MetricNaming naming) : MetricsWriter(config, naming), IDisposable
+/// <summary>
+/// Writes metrics in the text format of Prometheus (0.0.4). Where the reader takes gzip the text is compressed as it is made: that of a
+/// large node is some 20 MB, and a tenth of it then.
+/// </summary>
+internal sealed class MetricsText(ObservationConfig config, MetricNaming naming, bool isCompressed)
+    : MetricsWriter(config, naming), IDisposable
 {
     private const int PieceBytes = 64 * 1024;
     private const int NumberBytesMax = 32;
 
     private readonly List<ArraySegment<byte>> _full = [];
+    private readonly GZipStream? _gzip = isCompressed ? new(new MemoryStream(), CompressionLevel.Fastest, leaveOpen: true) : null;
     private byte[] _piece = ArrayPool<byte>.Shared.Rent(PieceBytes);
     private int _used;
     private string? _begun;
 
-    /// <summary>The text so far, in order; valid until this is disposed.</summary>
-    public IReadOnlyList<ReadOnlyMemory<byte>> Pieces => [.. _full, _piece.AsMemory(0, _used)];
-
     public static bool IsLabelName(string name) =>
         name.Length > 0 && char.IsAsciiLetter(name[0]) && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
 
+    /// <summary>Ends the page and gives it, in pieces that are valid until this is disposed.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> Finish()
+    {
+        if (_gzip?.BaseStream is not MemoryStream compressed)
+            return [.. _full, _piece.AsMemory(0, _used)];
+
+        _gzip.Write(_piece, 0, _used);
+        _gzip.Dispose();
+        return [compressed.GetBuffer().AsMemory(0, (int)compressed.Length)];
+    }
+
     public void Dispose()
     {
+        _gzip?.Dispose();
         foreach (ArraySegment<byte> piece in _full)
             ArrayPool<byte>.Shared.Return(piece.Array!);
         ArrayPool<byte>.Shared.Return(_piece);
@@ -115,7 +130,11 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming)
     {
         if (_piece.Length - _used < bytes)
         {
-            _full.Add(new(_piece, 0, _used));
+            _gzip?.Write(_piece, 0, _used);
+            if (_gzip is null)
+                _full.Add(new(_piece, 0, _used));
+            else
+                ArrayPool<byte>.Shared.Return(_piece);
             _piece = ArrayPool<byte>.Shared.Rent(Math.Max(PieceBytes, bytes));
             _used = 0;
         }

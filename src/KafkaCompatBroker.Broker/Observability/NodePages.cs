@@ -12,6 +12,9 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
     private const string ClientsPath = "/metrics/clients";
     private const int PartitionsNamedMax = 10;
     private const string PrometheusText = "text/plain; version=0.0.4; charset=utf-8";
+    private const int IdleBytesMax = 2 * 1024 * 1024;
+
+    private long _allocatedBytes;
 
     /// <summary>The answer that can be given at once; null for the pages of <see cref="MakeAsync"/>.</summary>
     public HttpAnswer? Find(HttpRequest request) => request.Path switch
@@ -34,25 +37,34 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
         return request.Path switch
         {
             StoppablePath => MayStopAsync(parameters.Contains("accept=unavoidable")),
-            ClientsPath => WriteAsync(MetricNaming.Usual, clients.WriteAsync),
-            ConfluentPath => WriteAsync(MetricNaming.Confluent, text => metrics.WriteAsync(text, ofBroker)),
-            _ => WriteAsync(MetricNaming.Usual, text => metrics.WriteAsync(text, ofBroker)),
+            ClientsPath => WriteAsync(request, MetricNaming.Usual, clients.WriteAsync),
+            ConfluentPath => WriteAsync(request, MetricNaming.Confluent, text => metrics.WriteAsync(text, ofBroker)),
+            _ => WriteAsync(request, MetricNaming.Usual, text => metrics.WriteAsync(text, ofBroker)),
         };
     }
 
-    private async Task<HttpAnswer> WriteAsync(MetricNaming naming, Func<MetricsWriter, Task> write)
+    private async Task<HttpAnswer> WriteAsync(HttpRequest request, MetricNaming naming, Func<MetricsWriter, Task> write)
     {
-        MetricsText text = new(metrics.Config, naming);
+        CollectIfIdle();
+        MetricsText text = new(metrics.Config, naming, request.TakesGzip);
         try
         {
             await write(text).ConfigureAwait(false);
-            return new HttpAnswer(200, PrometheusText, text.Pieces, text);
+            return new HttpAnswer(200, PrometheusText, text.Finish(), text) { IsCompressed = request.TakesGzip };
         }
         catch
         {
             text.Dispose();
             throw;
         }
+    }
+
+    // Scrapes alone would slowly fill the collector's youngest generation, which is larger than the rest of an idle node.
+    private void CollectIfIdle()
+    {
+        long allocatedBytes = GC.GetTotalAllocatedBytes();
+        if (allocatedBytes - Interlocked.Exchange(ref _allocatedBytes, allocatedBytes) < IdleBytesMax)
+            GC.Collect(0);
     }
 
     private async Task<HttpAnswer> MayStopAsync(bool acceptsUnavoidable)

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text;
 using KafkaCompatBroker.Broker.Observability;
 
@@ -46,11 +47,18 @@ public class MetricsTextTests
         string[] lines = Read(text).Split('\n');
         Assert.Equal(parts.Length + 3, lines.Length);
         Assert.Equal($"size{{t=\"{new string('t', 199)}\",p=\"19999\"}} 19999", lines[^2]);
+
+        using MetricsText compressed = Text(int.MaxValue, isCompressed: true);
+        compressed.Add(Rows[..1], parts);
+        using GZipStream unpacked = new(new MemoryStream(Assert.Single(compressed.Finish()).ToArray()), CompressionMode.Decompress);
+        Assert.Equal(lines, new StreamReader(unpacked).ReadToEnd().Split('\n'));
     }
 
-    private static MetricsText Text(int seriesMax) => new(new ObservationConfig("", null, seriesMax), MetricNaming.Usual);
+    private static MetricsText Text(int seriesMax, bool isCompressed = false) =>
+        new(new ObservationConfig("", null, seriesMax), MetricNaming.Usual, isCompressed);
 
-    private static string Read(MetricsText text) => string.Concat(text.Pieces.Select(static piece => Encoding.UTF8.GetString(piece.Span)));
+    private static string Read(MetricsText text) =>
+        string.Concat(text.Finish().Select(static piece => Encoding.UTF8.GetString(piece.Span)));
 
     private readonly record struct Part(string Topic, int Index, double? Size) : IMetricSubject<Part>
     {

@@ -22,14 +22,16 @@ internal sealed class DurationHistogram
     /// <param name="shares">Ascending, 0 to 1.</param>
     public static double[] Percentiles(IReadOnlyList<DurationHistogram> histograms, ReadOnlySpan<double> shares)
     {
-        long[] counts = new long[BucketCount];
+        Span<long> counts = stackalloc long[BucketCount];
         foreach (DurationHistogram histogram in histograms)
         {
             for (int bucket = 0; bucket < BucketCount; bucket++)
                 counts[bucket] += Volatile.Read(ref histogram._counts[bucket]);
         }
 
-        long all = counts.Sum();
+        long all = 0;
+        foreach (long count in counts)
+            all += count;
         double[] found = new double[shares.Length];
         long below = 0;
         int next = 0;
