@@ -86,10 +86,8 @@ internal sealed class ClientMetrics(TimeProvider time)
     private void Publish(PushedValue first)
     {
         string name = Plain(first.Name);
-        if (first.IsCounter)
-            Meter?.CreateObservableCounter(first.Name, Observe);
-        else
-            Meter?.CreateObservableGauge(first.Name, Observe);
+        // A counter, too: its series come and go with clients, which those of an instrument that counts must not.
+        Meter?.CreateObservableGauge(first.Name, Observe);
 
         IEnumerable<Measurement<double>> Observe()
         {

@@ -25,7 +25,7 @@ internal static partial class HostLog
     public static partial void NoticeFailed(ILogger logger, string state, string address, string reason);
 
     [LoggerMessage(30, LogLevel.Warning, "Metrics cannot be sent to the OTLP collector at {Collector}; it is tried again each time")]
-    public static partial void ExportFailed(ILogger logger, string collector);
+    public static partial void ExportFailed(ILogger logger, Exception? cause, string collector);
 
     [LoggerMessage(31, LogLevel.Warning, "Nothing is sent by OTLP: {Reason}")]
     public static partial void ExportRefused(ILogger logger, string reason);
