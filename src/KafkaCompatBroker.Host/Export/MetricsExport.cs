@@ -1,0 +1,99 @@
+using System.Diagnostics.Metrics;
+using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Host.Logging;
+using Microsoft.Extensions.Logging;
+using OpenTelemetry;
+using OpenTelemetry.Exporter;
+using OpenTelemetry.Metrics;
+using OpenTelemetry.Resources;
+
+namespace KafkaCompatBroker.Host.Export;
+
+/// <summary>
+/// Sends the node's meter at intervals. The SDK takes the memory for as many series as an instrument may ever have at once, and keeps it:
+/// 70 MB for those of partitions and groups. Those are gauges, which have no past, so each round makes a provider just large enough for
+/// them. Counters are few and have one that lasts.
+/// </summary>
+internal sealed class MetricsExport : IDisposable
+{
+    private const int CounterSeriesMax = 300;
+
+    // For series that come between counting and sending; the SDK adds up what is beyond.
+    private const int SpareSeries = 16;
+
+    private readonly OtlpExporterOptions _options;
+    private readonly ResourceBuilder _resource;
+    private readonly HttpClient _http;
+    private readonly MeterProvider _counters;
+    private readonly ManualResetEventSlim _ended = new();
+    private readonly Thread _thread;
+
+    public MetricsExport(OtlpExporterOptions options, ResourceBuilder resource, int intervalMs, ILogger logger)
+    {
+        (_options, _resource, _http) = (options, resource, options.HttpClientFactory());
+        options.HttpClientFactory = () => _http;
+        _counters = Provide(static instrument => IsGauge(instrument) ? null : CounterSeriesMax);
+        _thread = new Thread(() => Run(intervalMs, logger)) { Name = "otlp-metrics", IsBackground = true };
+        _thread.Start();
+    }
+
+    public void Dispose()
+    {
+        _ended.Set();
+        _thread.Join();
+        _counters.Dispose();
+        _http.Dispose();
+        _ended.Dispose();
+    }
+
+    private static bool IsGauge(Instrument instrument) => instrument is ObservableGauge<double>;
+
+    private static Dictionary<Instrument, int> CountSeries()
+    {
+        var counts = new Dictionary<Instrument, int>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = static (instrument, listening) =>
+        {
+            if (IsGauge(instrument)) listening.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<double>((gauge, _, _, _) => counts[gauge] = counts.GetValueOrDefault(gauge) + 1);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return counts;
+    }
+
+    // The packages keep their failures to themselves.
+    private void Run(int intervalMs, ILogger logger)
+    {
+        for (var wasSent = true; !_ended.Wait(intervalMs);)
+        {
+            var isSent = TrySend(out var cause);
+            if (wasSent && !isSent) HostLog.ExportFailed(logger, cause, $"{_options.Endpoint.Authority} by {_options.Protocol}");
+            wasSent = isSent;
+        }
+    }
+
+    private bool TrySend(out Exception? cause)
+    {
+        cause = null;
+        try
+        {
+            var counts = CountSeries();
+            using var gauges = Provide(instrument => counts.TryGetValue(instrument, out var count) ? count + SpareSeries : null);
+            return gauges.Shutdown() & _counters.ForceFlush();
+        }
+        catch (AggregateException ofInstruments)
+        {
+            cause = ofInstruments.InnerException;
+            return false;
+        }
+    }
+
+    /// <summary>A provider that sends when it is flushed or shut down; instruments without a number of series are left out.</summary>
+    private MeterProvider Provide(Func<Instrument, int?> seriesMaxOf) => Sdk.CreateMeterProviderBuilder()
+        .SetResourceBuilder(_resource)
+        .AddMeter(ObservationConfig.SourceName, "System.Runtime")
+        .AddView(instrument => seriesMaxOf(instrument) is { } most ? new() { CardinalityLimit = most } : MetricStreamConfiguration.Drop)
+        .AddReader(new BaseExportingMetricReader(new OtlpMetricExporter(_options)))
+        .Build();
+}
