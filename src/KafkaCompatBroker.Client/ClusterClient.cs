@@ -59,7 +59,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         short highest = short.MaxValue)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
-        Repeat(call, () => Ask(Broker(FindCoordinator(kind, key).NodeId), request, error, highest));
+        Repeat($"{call}(api=FIND_COORDINATOR)", () => Ask(Broker(FindCoordinator(kind, key).NodeId), request, error, highest));
 
     /// <summary>Who coordinates a group or a transactional id.</summary>
     public FindCoordinatorResponse.Coordinator Coordinator(CoordinatorKind kind, string key) =>

@@ -11,7 +11,7 @@ public readonly record struct RefusedRecord(int Partition, int KeyBytes, int Val
 /// Produces to one topic: a batch for each partition, one request for each leader, and the next only after its answer. Records arrive in
 /// order and, with all replicas asked, once. For one thread.
 /// </summary>
-public sealed class RecordSender
+public sealed class RecordSender(ClusterClient client, string topic, SenderSettings settings)
 {
     private const short NamesHighest = 12;
     private const short TransactionsHighest = 11;
@@ -20,38 +20,15 @@ public sealed class RecordSender
     // What Apache Kafka's producer reckons for a batch of one record, beside key and value.
     private const int OverheadBytes = 88;
 
-    private readonly ClusterClient _client;
-    private readonly string _topic;
-    private readonly SenderSettings _settings;
     private readonly Dictionary<int, PartitionBatch> _batches = [];
-    private readonly SenderTransaction? _transaction;
+    private readonly SenderTransaction? _transaction = settings.TransactionalId is { } id ? new(client, id, topic) : null;
     private (long Id, short Epoch) _producer = (-1, -1);
     private int[] _leaders = [];
     private long _nextLookMs;
     private int _unkeyedPartition;
     private long _unkeyedBytes;
+    private bool _hasStarted;
     private bool _hasGivenUp;
-
-    /// <exception cref="ServerErrorException">The topic may not be written to.</exception>
-    /// <exception cref="TimeoutException">It is not there and nobody made it.</exception>
-    public RecordSender(ClusterClient client, string topic, SenderSettings settings)
-    {
-        _client = client;
-        _topic = topic;
-        _settings = settings;
-        long deadline = Environment.TickCount64 + settings.TopicTimeoutMs;
-        while (!client.Attempt(FindLeaders))
-        {
-            if (Environment.TickCount64 >= deadline)
-                throw new TimeoutException($"Topic {topic} not present in metadata after {settings.TopicTimeoutMs} ms.");
-        }
-
-        _unkeyedPartition = Random.Shared.Next(_leaders.Length);
-        TakeNextPartition();
-        if (settings.TransactionalId is { } id) _transaction = new SenderTransaction(client, id, topic);
-        if (_transaction is not null) _producer = _transaction.Begin();
-        else if (settings is { Acks: SenderSettings.AllReplicas, IsIdempotent: true }) _producer = BecomeProducer();
-    }
 
     /// <summary>Told of each record that did not arrive, in the order of its partition.</summary>
     public required Action<RefusedRecord> Refused { get; init; }
@@ -59,37 +36,64 @@ public sealed class RecordSender
     /// <summary>Told how many records of a batch arrived and where: partition, first offset, count.</summary>
     public Action<int, long, int>? Arrived { get; init; }
 
-    /// <summary>Where the next record with this key goes.</summary>
+    /// <summary>Finds the topic, which may create it, and becomes a producer, unless that is done; why it failed, or null.</summary>
+    public ServerErrorException? Start()
+    {
+        if (_hasStarted) return null;
+        try
+        {
+            for (long deadline = Environment.TickCount64 + settings.TopicTimeoutMs; !client.Attempt(FindLeaders);)
+            {
+                if (Environment.TickCount64 >= deadline)
+                    return new(ErrorCode.RequestTimedOut, $"Topic {topic} not present in metadata after {settings.TopicTimeoutMs} ms.");
+            }
+        }
+        catch (ServerErrorException refusal)
+        {
+            return refusal;
+        }
+
+        _unkeyedPartition = Random.Shared.Next(_leaders.Length);
+        TakeNextPartition();
+        if (_transaction is not null) _producer = _transaction.Begin();
+        else if (settings is { Acks: SenderSettings.AllReplicas, IsIdempotent: true }) _producer = BecomeProducer();
+        _hasStarted = true;
+        return null;
+    }
+
+    /// <summary>Where the next record with this key goes, once it has started.</summary>
     public int PartitionOf(ReadOnlyMemory<byte>? key) =>
         key is { } bytes ? Murmur2.Partition(bytes.Span, _leaders.Length) : _unkeyedPartition;
 
     /// <summary>Adds a record; sends what is there when its batch is full.</summary>
     public void Add(long timestampMs, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, ReadOnlySpan<RecordHeader> headers = default)
     {
-        int partition = PartitionOf(key);
         long bytes = (long)(key?.Length ?? 0) + (value?.Length ?? 0) + OverheadBytes;
-        if (bytes > _settings.RecordBytesMax)
+        ServerErrorException? error = Start() ?? (bytes > settings.RecordBytesMax ? TooLarge(bytes) : null);
+        int partition = _hasStarted ? PartitionOf(key) : -1;
+        if (error is not null)
         {
             Flush();
-            Refuse(new RefusedRecord(partition, key?.Length ?? -1, value?.Length ?? -1, TooLarge(bytes)));
+            Refuse(new RefusedRecord(partition, key?.Length ?? -1, value?.Length ?? -1, error));
             return;
         }
 
         if (!_batches.TryGetValue(partition, out PartitionBatch? batch))
-            _batches[partition] = batch = new PartitionBatch(partition, _settings.Codec, _producer, _transaction is not null);
+            _batches[partition] = batch = new PartitionBatch(partition, settings.Codec, _producer, _transaction is not null);
         batch.Add(timestampMs, key, value, headers);
-        if (batch.Bytes + bytes > _settings.BatchBytes) Flush();
+        if (batch.Bytes + bytes > settings.BatchBytes) Flush();
     }
 
     /// <summary>Sends all that is there and waits until it has arrived or is refused.</summary>
     public void Flush()
     {
+        if (!_hasStarted) return;
         _unkeyedBytes += _batches.GetValueOrDefault(_unkeyedPartition)?.Bytes ?? 0;
         Deliver([.. _batches.Values.Where(static batch => batch.Count > 0)]);
-        if (Environment.TickCount64 >= _nextLookMs) _client.Attempt(FindLeaders);
+        if (Environment.TickCount64 >= _nextLookMs) client.Attempt(FindLeaders);
 
         // A few records without keys stay together, and so in order, however slowly they come.
-        if (_unkeyedBytes >= _settings.BatchBytes / 2 || _leaders[_unkeyedPartition] < 0) TakeNextPartition();
+        if (_unkeyedBytes >= settings.BatchBytes / 2 || _leaders[_unkeyedPartition] < 0) TakeNextPartition();
         if (!_hasGivenUp || _producer.Id < 0) return;
 
         // A batch that was given up may have arrived: the next one with its numbers would be dropped as a repetition.
@@ -107,7 +111,7 @@ public sealed class RecordSender
 
     private ServerErrorException TooLarge(long bytes) => new(
         ErrorCode.MessageTooLarge,
-        $"The message is {bytes} bytes when serialized which is larger than {_settings.RecordBytesMax}, which is the value of the "
+        $"The message is {bytes} bytes when serialized which is larger than {settings.RecordBytesMax}, which is the value of the "
         + "max.request.size configuration.");
 
     private void Refuse(RefusedRecord record)
@@ -127,7 +131,7 @@ public sealed class RecordSender
     private void Deliver(List<PartitionBatch> due)
     {
         _transaction?.Include(due.Select(static batch => batch.Partition));
-        long deadline = Environment.TickCount64 + _settings.DeliveryTimeoutMs;
+        long deadline = Environment.TickCount64 + settings.DeliveryTimeoutMs;
         for (int retries = 0; ;)
         {
             // Waiting for a leader that cannot be reached is no retry.
@@ -136,7 +140,7 @@ public sealed class RecordSender
             foreach (IGrouping<int, PartitionBatch> group in due.ToLookup(batch => _leaders[batch.Partition]))
             {
                 Dictionary<int, ProduceResponse.PartitionProduceResponse>? answers = Exchange(group.Key, group);
-                bool isLast = isLate || (answers is not null && retries >= _settings.Retries);
+                bool isLast = isLate || (answers is not null && retries >= settings.Retries);
                 foreach (PartitionBatch batch in group)
                 {
                     if (Settle(batch, answers?.GetValueOrDefault(batch.Partition), isLast)) batch.Clear();
@@ -146,9 +150,9 @@ public sealed class RecordSender
 
             due.RemoveAll(static batch => batch.Count == 0);
             if (due.Count == 0) return;
-            Thread.Sleep(_client.Settings.RetryBackoffMs * (1 << Math.Min(retries, 3)));
+            Thread.Sleep(client.Settings.RetryBackoffMs * (1 << Math.Min(retries, 3)));
             if (wasSent) retries++;
-            _client.Attempt(FindLeaders);
+            client.Attempt(FindLeaders);
         }
     }
 
@@ -160,22 +164,22 @@ public sealed class RecordSender
             [.. batches.Select(static batch => new ProduceRequest.PartitionProduceData { Index = batch.Partition, Records = batch.Built })];
         ProduceRequest request = new()
         {
-            TransactionalId = _settings.TransactionalId,
-            Acks = _settings.Acks,
-            TimeoutMs = _settings.AckTimeoutMs,
-            TopicData = [new() { Name = _topic, PartitionData = data }],
+            TransactionalId = settings.TransactionalId,
+            Acks = settings.Acks,
+            TimeoutMs = settings.AckTimeoutMs,
+            TopicData = [new() { Name = topic, PartitionData = data }],
         };
         Dictionary<int, ProduceResponse.PartitionProduceResponse>? answers = null;
-        _client.Attempt(() =>
+        client.Attempt(() =>
         {
-            ServerConnection server = _client.Broker(leader);
+            ServerConnection server = client.Broker(leader);
             short version = server.VersionOf(ApiKey.Produce, _transaction is null ? NamesHighest : TransactionsHighest);
             answers = [];
             server.Send(request, version);
             answers = request.Acks == 0
                 ? data.ToDictionary(static one => one.Index, static _ => new ProduceResponse.PartitionProduceResponse { BaseOffset = -1 })
                 : server.Receive<ProduceRequest, ProduceResponse>(version).Responses
-                    .SelectMany(static topic => topic.PartitionResponses).ToDictionary(static one => one.Index);
+                    .SelectMany(static one => one.PartitionResponses).ToDictionary(static one => one.Index);
         });
         return answers;
     }
@@ -217,18 +221,18 @@ public sealed class RecordSender
 
     private void FindLeaders()
     {
-        MetadataResponse.MetadataResponseTopic topic = _client.Metadata(CallName, [_topic], mayCreate: true).Topics[0];
-        if (topic.ErrorCode != ErrorCode.None && !topic.ErrorCode.IsRetriable()) throw KafkaErrors.OfTopic(topic);
-        if (topic.Partitions.Length < Math.Max(1, _leaders.Length)) throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
-        _leaders = [.. topic.Partitions.OrderBy(static one => one.PartitionIndex).Select(static one => one.LeaderId)];
-        _nextLookMs = Environment.TickCount64 + _settings.MetadataAgeMs;
+        MetadataResponse.MetadataResponseTopic found = client.Metadata(CallName, [topic], mayCreate: true).Topics[0];
+        if (found.ErrorCode != ErrorCode.None && !found.ErrorCode.IsRetriable()) throw KafkaErrors.OfTopic(found);
+        if (found.Partitions.Length < Math.Max(1, _leaders.Length)) throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
+        _leaders = [.. found.Partitions.OrderBy(static one => one.PartitionIndex).Select(static one => one.LeaderId)];
+        _nextLookMs = Environment.TickCount64 + settings.MetadataAgeMs;
     }
 
     private (long Id, short Epoch) BecomeProducer()
     {
         try
         {
-            InitProducerIdResponse made = _client.Call<InitProducerIdRequest, InitProducerIdResponse>(
+            InitProducerIdResponse made = client.Call<InitProducerIdRequest, InitProducerIdResponse>(
                 "initProducerId", new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = int.MaxValue },
                 static answer => (answer.ErrorCode, null));
             return (made.ProducerId, made.ProducerEpoch);

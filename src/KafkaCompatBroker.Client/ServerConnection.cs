@@ -8,8 +8,7 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Client;
 
 /// <summary>
-/// One connection to one server, for one thread. Several requests may be under way: their answers come in the order in which they were
-/// sent.
+/// One connection to one server, for one thread. An answer is taken before the next request is sent.
 /// After an <see cref="IOException"/> or a <see cref="TimeoutException"/> it is of no more use.
 /// </summary>
 public sealed class ServerConnection : IDisposable
@@ -33,6 +32,7 @@ public sealed class ServerConnection : IDisposable
     private readonly byte[] _length = new byte[LengthBytes];
     private byte[] _lent = [];
     private int _lastCorrelationId;
+    private long _logInAgainMs = long.MaxValue;
 
     private ServerConnection(DnsEndPoint address, Socket socket, Stream stream, ClientSettings settings)
     {
@@ -111,6 +111,7 @@ public sealed class ServerConnection : IDisposable
     public void Send<TRequest>(TRequest request, short version)
         where TRequest : IRequest<TRequest>
     {
+        if (Environment.TickCount64 >= _logInAgainMs) LogIn();
         RequestHeader header = new()
         {
             RequestApiKey = (short)TRequest.ApiKey,
@@ -221,6 +222,7 @@ public sealed class ServerConnection : IDisposable
     private void LogIn()
     {
         if (_settings.Security?.BeginLogIn(Address.Host) is not { } logIn) return;
+        _logInAgainMs = long.MaxValue;
         Send(new SaslHandshakeRequest { Mechanism = logIn.Mechanism }, HandshakeVersion);
         SaslHandshakeResponse handshake = Receive<SaslHandshakeRequest, SaslHandshakeResponse>(HandshakeVersion);
         if (handshake.ErrorCode != ErrorCode.None)
@@ -236,6 +238,9 @@ public sealed class ServerConnection : IDisposable
             Send(new SaslAuthenticateRequest { AuthBytes = message }, AuthenticateVersion);
             SaslAuthenticateResponse answer = Receive<SaslAuthenticateRequest, SaslAuthenticateResponse>(AuthenticateVersion);
             if (answer.ErrorCode != ErrorCode.None) throw new ServerErrorException(answer.ErrorCode, answer.ErrorMessage);
+
+            // Before the session is over: afterwards the server answers a request by closing the connection.
+            if (answer.SessionLifetimeMs > 0) _logInAgainMs = Environment.TickCount64 + (answer.SessionLifetimeMs / 10 * 9);
             try
             {
                 message = logIn.Next(answer.AuthBytes.Span);

@@ -8,6 +8,9 @@ public sealed class ServerErrorException(ErrorCode code, string? message = null)
 {
     public ErrorCode Code { get; } = code;
 
+    /// <summary>What Apache Kafka's client throws for it.</summary>
+    public string ClassName { get; init; } = KafkaErrors.ExceptionName(code);
+
     /// <summary>As Apache Kafka's tools print an exception: its class and what it says.</summary>
-    public string WithName => $"{KafkaErrors.ExceptionName(Code)}: {Message}";
+    public string WithName => $"{ClassName}: {Message}";
 }

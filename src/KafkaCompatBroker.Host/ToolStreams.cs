@@ -7,21 +7,29 @@ namespace KafkaCompatBroker.Host;
 /// <summary>The surroundings of a tool that runs in this process.</summary>
 internal static class ToolStreams
 {
+    private const int StandardInput = 0;
     private const int StandardOutput = 1;
+    private const int StandardError = 2;
 
     public static ToolContext Open(Func<string, IReadOnlyDictionary<string, string>> readProperties)
     {
-        // The console's stream is silent when nobody reads a pipe any more, and a tool would write for ever. A file stream says so; but one
-        // that can seek would write over what others append to the same file.
-        FileStream plain = new(new SafeFileHandle(StandardOutput, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        // The console's streams put escape sequences before the first line on a terminal, which `docker exec -t` hands to scripts, and are
+        // silent when nobody reads a pipe any more. A file stream that can seek would write over what others append.
+        FileStream output = Plain(StandardOutput, FileAccess.Write);
         bool isTerminal = !Console.IsOutputRedirected;
-        bool isPipe = !plain.CanSeek && !isTerminal;
-        return new(Console.OpenStandardInput(), isPipe ? plain : Console.OpenStandardOutput(), Console.OpenStandardError(), readProperties)
+        return new ToolContext(
+            Console.IsInputRedirected ? Console.OpenStandardInput() : Plain(StandardInput, FileAccess.Read),
+            output.CanSeek ? Console.OpenStandardOutput() : output,
+            Console.IsErrorRedirected ? Console.OpenStandardError() : Plain(StandardError, FileAccess.Write),
+            readProperties)
         {
             IsInteractive = isTerminal && !Console.IsInputRedirected,
             IsTerminal = isTerminal,
-            ShowsProgress = !isPipe && !Console.IsErrorRedirected,
+            ShowsProgress = (isTerminal || output.CanSeek) && !Console.IsErrorRedirected,
             LogInFile = NodeProperties.JaasFile(Environment.GetEnvironmentVariable("KAFKA_OPTS")),
         };
     }
+
+    private static FileStream Plain(int descriptor, FileAccess access) =>
+        new(new SafeFileHandle(descriptor, ownsHandle: false), access, bufferSize: 0);
 }

@@ -124,15 +124,15 @@ public sealed class StorageCommand(
     private void PrintHelp()
     {
         output.WriteLine(ProgramUsage());
-        output.WriteLine();
-        foreach (var (verb, _, help) in Verbs) output.WriteLine($"  {verb,-22} {help}");
+        output.WriteLine("\n  -h, --help\n\ncommands:");
+        foreach (var (verb, _, help) in Verbs) output.WriteLine($"    {verb,-22} {help}");
     }
 
     private void PrintHelp(string verb, CommandOption[] options, string help)
     {
         output.WriteLine(VerbUsage(verb, options));
         output.WriteLine();
-        output.WriteLine(help);
+        output.WriteLine($"{help}\n\n  -h, --help");
         foreach (var option in options) output.WriteLine($"  --{option.Name + ", -" + option.Letter,-28} {option.Help}");
     }
 }

@@ -17,6 +17,9 @@ internal static class BrokerApiVersionsTool
         GivenOptions given = Options.Parse(arguments);
         given.Required("bootstrap-server");
         using ClusterClient client = ClientProperties.Connect(context, given);
+
+        // Health checks count on this tool to fail at once where the others wait for a broker.
+        client.Any();
         return Print(context, client);
     }
 

@@ -46,9 +46,16 @@ internal static class LeaderElectionTool
                     Topic = one.Key, Partitions = [.. one.Select(static partition => partition.Partition)],
                 })],
         };
-        ElectLeadersResponse answer = client.Call<ElectLeadersRequest, ElectLeadersResponse>(
-            "electLeaders", request, static answer => (answer.ErrorCode, null));
-        return Print(context, type, answer);
+        try
+        {
+            return Print(context, type, client.Call<ElectLeadersRequest, ElectLeadersResponse>(
+                "electLeaders", request, static answer => (answer.ErrorCode, null)));
+        }
+        catch (TimeoutException)
+        {
+            context.Out.WriteLine("Timeout waiting for election results");
+            throw;
+        }
     }
 
     private static int Print(ToolContext context, string type, ElectLeadersResponse answer)

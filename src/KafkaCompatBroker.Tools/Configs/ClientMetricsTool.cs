@@ -38,9 +38,9 @@ internal static class ClientMetricsTool
             throw new ToolFailure("A client metrics resource name must be specified with --delete.");
         if (given.Value("interval") is { Length: > 0 } interval && !int.TryParse(interval, out _))
             throw new ToolFailure("Invalid interval value. Enter an integer, or leave empty to reset.");
+        using ClusterClient client = ClientProperties.Connect(context, given);
         try
         {
-            using ClusterClient client = ClientProperties.Connect(context, given);
             switch (action)
             {
                 case "list":

@@ -57,7 +57,8 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
         }
         catch (Exception problem) when (ToolFailure.Covers(problem))
         {
-            string text = problem is IOException ? $"java.io.IOException: {problem.Message}"
+            string text = problem is FileNotFoundException ? $"java.nio.file.NoSuchFileException: {given.Value("command-config")}"
+                : problem is IOException ? $"java.io.IOException: {problem.Message}"
                 : given.Has("reset-offsets") && problem is not TimeoutException ? problem.Message
                 : given.Has("list") || given.Has("delete-offsets") ? KafkaErrors.AsCause(problem)
                 : KafkaErrors.WithName(problem);

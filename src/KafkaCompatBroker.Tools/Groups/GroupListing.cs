@@ -13,7 +13,7 @@ internal static class GroupListing
     {
         ListGroupsRequest request = new() { StatesFilter = [.. states ?? []], TypesFilter = [.. types ?? []] };
         List<ListGroupsResponse.ListedGroup> found = [];
-        foreach (MetadataResponse.MetadataResponseBroker broker in client.Metadata("findAllBrokers", []).Brokers)
+        foreach (MetadataResponse.MetadataResponseBroker broker in Brokers(client))
         {
             found.AddRange(client.CallBroker<ListGroupsRequest, ListGroupsResponse>(
                 "listGroups", broker.NodeId, request, static answer => (answer.ErrorCode, null)).Groups);
@@ -30,4 +30,19 @@ internal static class GroupListing
 
     /// <summary>A type with its first letter in upper case.</summary>
     public static string NameOf(string type) => type.Length == 0 ? "Unknown" : char.ToUpperInvariant(type[0]) + type[1..];
+
+    private static MetadataResponse.MetadataResponseBroker[] Brokers(ClusterClient client)
+    {
+        try
+        {
+            return client.Metadata("findAllBrokers", []).Brokers;
+        }
+        catch (TimeoutException)
+        {
+            throw new ServerErrorException(ErrorCode.BrokerNotAvailable, "Failed to find brokers to send ListGroups")
+            {
+                ClassName = "org.apache.kafka.common.KafkaException",
+            };
+        }
+    }
 }

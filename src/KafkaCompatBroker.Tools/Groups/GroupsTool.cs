@@ -33,9 +33,9 @@ internal static class GroupsTool
         given.Exclude("consumer", "group-type", "protocol", "share", "streams");
         given.Exclude("share", "group-type", "protocol", "streams");
         given.Exclude("streams", "group-type", "protocol");
+        using ClusterClient client = ClientProperties.Connect(context, given);
         try
         {
-            using ClusterClient client = ClientProperties.Connect(context, given);
             List<string[]> rows =
             [
                 .. GroupListing.All(client).Where(group => IsWanted(given, type, group))

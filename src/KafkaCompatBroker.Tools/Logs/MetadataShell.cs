@@ -57,7 +57,7 @@ internal sealed class MetadataShell(TextWriter output, ShellNode root)
             paths.SelectMany(path => Existing(words[0], path).SelectMany(node => lines(path, node)));
     }
 
-    private static IEnumerable<string> List(ShellNode[] nodes)
+    private static List<string> List(ShellNode[] nodes)
     {
         List<string> lines = [.. nodes.Where(static one => one.Text is not null).Select(static one => one.Name)];
         foreach (ShellNode directory in nodes.Where(static one => one.Text is null))

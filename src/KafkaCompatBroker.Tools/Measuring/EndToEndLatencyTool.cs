@@ -68,6 +68,7 @@ internal static class EndToEndLatencyTool
 
         SenderSettings settings = new() { Acks = acks == "1" ? (short)1 : SenderSettings.AllReplicas };
         RecordSender sender = new(client, topic, settings) { Refused = static record => throw record.Error };
+        if (sender.Start() is { } refusal) throw refusal;
         RecordFetcher fetcher = new(client, new FetcherSettings());
         fetcher.Seek(client.Partitions([topic]), PartitionOffsets.Latest);
         Measure(context, given, sender, fetcher, new double[count]);

@@ -64,6 +64,13 @@ internal static class VerifiableProducerTool
         {
             string value = $"{prefix}{sent}";
             string? key = keys > 0 ? $"{sent % keys}" : null;
+            if (sender.Start() is { } refusal)
+            {
+                context.Event("producer_send_error", EventLines.Pair(key, value), inTopic, Reason(refusal));
+                Flush();
+                continue;
+            }
+
             ReadOnlyMemory<byte>? keyBytes = key is null ? default(ReadOnlyMemory<byte>?) : Encoding.UTF8.GetBytes(key);
             int partition = sender.PartitionOf(keyBytes);
             if (!waiting.TryGetValue(partition, out Queue<string>? queue)) waiting[partition] = queue = new();
@@ -87,5 +94,5 @@ internal static class VerifiableProducerTool
     }
 
     private static string Reason(ServerErrorException error) =>
-        $"\"exception\":{Json.Quote($"class {KafkaErrors.ExceptionName(error.Code)}")},\"message\":{Json.Quote(error.Message)}";
+        $"\"exception\":{Json.Quote($"class {error.ClassName}")},\"message\":{Json.Quote(error.Message)}";
 }

@@ -74,13 +74,12 @@ internal static class ConsoleProducerTool
     private static void Send(
         ToolContext context, ClusterClient client, string topic, SenderSettings settings, LineParser parser, bool isSync)
     {
-        // Made for the first record: without one, no topic is created.
-        RecordSender? sender = null;
+        RecordSender sender = new(client, topic, settings) { Refused = Refuse };
         long count = 0;
         using ProgressLine progress = new(context, isWanted: context.IsTerminal && !context.IsInteractive);
         LineSource lines = new(context.Input, () =>
         {
-            sender?.Flush();
+            sender.Flush();
             if (progress.IsDue) progress.Show($"{count:N0} lines read");
             if (context.IsInteractive) context.Output.Write(">"u8);
         });
@@ -89,38 +88,24 @@ internal static class ConsoleProducerTool
             for (; lines.TryRead(out ReadOnlyMemory<byte> line); count++)
             {
                 (ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, RecordHeader[] headers) = parser.Parse(line);
-                sender ??= Open(key?.Length ?? -1, value?.Length ?? -1);
-                sender?.Add(context.NowMs, key, value, headers);
-                if (isSync) sender?.Flush();
+                sender.Add(context.NowMs, key, value, headers);
+                if (isSync) sender.Flush();
             }
         }
         catch (ToolFailure)
         {
             // The lines before a bad one are sent.
-            sender?.Flush();
+            sender.Flush();
             throw;
         }
 
-        sender?.Flush();
+        sender.Flush();
 
-        RecordSender? Open(int keyBytes, int valueBytes)
+        void Refuse(RefusedRecord record)
         {
-            try
-            {
-                return new RecordSender(client, topic, settings) { Refused = one => Refuse(one.KeyBytes, one.ValueBytes, one.Error) };
-            }
-            catch (Exception problem) when (problem is ServerErrorException or TimeoutException)
-            {
-                Refuse(keyBytes, valueBytes, problem);
-                return null;
-            }
-        }
-
-        void Refuse(int keyBytes, int valueBytes, Exception problem)
-        {
-            if (isSync) throw problem;
-            string record = $"key: {Size(keyBytes)}, value: {Size(valueBytes)}";
-            context.Log("ERROR", $"Error when sending message to topic {topic} with {record} with error: {KafkaErrors.WithName(problem)}");
+            if (isSync) throw record.Error;
+            string sizes = $"key: {Size(record.KeyBytes)}, value: {Size(record.ValueBytes)}";
+            context.Log("ERROR", $"Error when sending message to topic {topic} with {sizes} with error: {record.Error.WithName}");
         }
     }
 

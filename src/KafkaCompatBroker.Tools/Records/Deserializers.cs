@@ -19,7 +19,7 @@ internal static class Deserializers
         if (name is null) return null;
         return (name.StartsWith(Package, StringComparison.Ordinal) ? name[Package.Length..] : "") switch
         {
-            "StringDeserializer" or "ByteArrayDeserializer" or "ByteBufferDeserializer" => null,
+            "ByteArrayDeserializer" or "ByteBufferDeserializer" => null,
             "BytesDeserializer" => Printable,
             "IntegerDeserializer" => static bytes => $"{BinaryPrimitives.ReadInt32BigEndian(Sized(bytes, 4, "IntegerDeserializer"))}",
             "LongDeserializer" => static bytes => $"{BinaryPrimitives.ReadInt64BigEndian(Sized(bytes, 8, "LongDeserializer"))}",
@@ -29,7 +29,7 @@ internal static class Deserializers
             "DoubleDeserializer" => static bytes =>
                 JavaNumber.Text(BinaryPrimitives.ReadDoubleBigEndian(Sized(bytes, 8, "Deserializer"))),
             "BooleanDeserializer" => static bytes => Sized(bytes, 1, "BooleanDeserializer")[0] != 0 ? "true" : "false",
-            "UUIDDeserializer" => static bytes => Encoding.UTF8.GetString(bytes),
+            "StringDeserializer" or "UUIDDeserializer" => static bytes => Encoding.UTF8.GetString(bytes),
             "VoidDeserializer" => static _ => throw new ToolFailure("Data should be null for a VoidDeserializer."),
             _ => throw new ToolFailure(JavaOnly.Class(name)),
         };

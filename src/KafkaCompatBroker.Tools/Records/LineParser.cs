@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Tools.Records;
@@ -48,6 +49,9 @@ internal sealed class LineParser
     public (ReadOnlyMemory<byte>? Key, ReadOnlyMemory<byte>? Value, RecordHeader[] Headers) Parse(ReadOnlyMemory<byte> line)
     {
         _line++;
+
+        // Lines are text: bytes that are no UTF-8 become replacement characters, as in Apache Kafka's reader.
+        if (!Utf8.IsValid(line.Span)) line = Encoding.UTF8.GetBytes(Text(line));
         ReadOnlyMemory<byte> rest = line;
         ReadOnlyMemory<byte>? headers = _hasHeaders ? Cut(ref rest, _headersDelimiter, "headers delimiter", line) : null;
         ReadOnlyMemory<byte>? key = _hasKeys ? Cut(ref rest, _keySeparator, "key separator", line) : null;

@@ -17,10 +17,12 @@ namespace KafkaCompatBroker.Tools.Topics;
 internal static class TopicDescriptions
 {
     private const int PartitionsMax = 2000;
+    private const int IdLength = 22;
 
     public static void Print(ToolContext context, ClusterClient client, GivenOptions given)
     {
-        List<string> names = given.Value("topic-id") is { } id ? [NameOf(client, id, given)] : TopicsTool.FindOrFail(client, given);
+        Uuid id = given.Value("topic-id") is { } text ? ReadId(text) : Uuid.Zero;
+        List<string> names = id == Uuid.Zero ? TopicsTool.FindOrFail(client, given) : [NameOf(client, id, given)];
         names.RemoveAll(static name => name.Length == 0);
         if (names.Count == 0) return;
 
@@ -102,11 +104,18 @@ internal static class TopicDescriptions
             ],
         };
 
-    private static string NameOf(ClusterClient client, string text, GivenOptions given)
+    private static Uuid ReadId(string text) => Uuid.TryParse(text, out Uuid id) ? id : throw new ToolFailure(text.Length switch
     {
-        if (!Uuid.TryParse(text, out Uuid id)) throw new ToolFailure($"Input string `{text}` is not a topic id");
+        > IdLength + 2 => $"Input string with prefix `{text[..(IdLength + 2)]}` is too long to be decoded as a base64 UUID",
+        IdLength => $"Input string `{text}` is not a topic id",
+        _ => $"Input string `{text}` decoded as {text.Length * 3 / 4} bytes, which is not equal to the expected 16 bytes of a "
+            + "base64-encoded UUID",
+    });
+
+    private static string NameOf(ClusterClient client, Uuid id, GivenOptions given)
+    {
         string? name = client.Metadata("listTopics").Topics.FirstOrDefault(topic => topic.TopicId == id)?.Name;
-        return name ?? (given.Has("if-exists") ? "" : throw new ToolFailure($"TopicId '{text}' does not exist as expected"));
+        return name ?? (given.Has("if-exists") ? "" : throw new ToolFailure($"TopicId '{id}' does not exist as expected"));
     }
 
     private static Dictionary<string, DescribeConfigsResponse.DescribeConfigsResourceResult[]> ReadConfigs(

@@ -143,6 +143,7 @@ internal static class TopicsTool
         }
 
         if (replicas is < 1 or > short.MaxValue) throw new ToolFailure("The replication factor must be between 1 and 32767 inclusive");
+        if (name.Length == 0) throw new ToolFailure("The given topic name '' cannot be represented in a request.");
         if (partitions < 1) throw new ToolFailure("The partitions must be greater than 0");
         CreateTopicsRequest.CreatableTopic topic = new()
         {

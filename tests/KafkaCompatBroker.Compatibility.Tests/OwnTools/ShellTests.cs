@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
@@ -42,6 +44,34 @@ public sealed class ShellTests(ToolCluster cluster)
                   echo "${COMPREPLY[*]}"
                 done
                 """));
+    }
+
+    [Fact]
+    public async Task A_broker_that_is_down_is_named_and_each_tool_keeps_its_own_limit()
+    {
+        using Socket deaf = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        deaf.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        Assert.DoesNotContain("Timed out", await ErrorsAsync(1, "broker-api-versions"));
+        Assert.Contains("No record came for 1 ms", await ErrorsAsync(0, "console-consumer --topic t --timeout-ms 1"));
+        Assert.Contains("not present in metadata after 1 ms", await ErrorsAsync(0, "console-producer --topic t --max-block-ms 1"));
+
+        async Task<string> ErrorsAsync(int exitCode, string line)
+        {
+            CommandResult result = await ToolRun.ToEndAsync($"{line} --bootstrap-server {deaf.LocalEndPoint}", "record");
+            Assert.Equal(exitCode, result.ExitCode);
+            Assert.Contains($"{deaf.LocalEndPoint}: Connection refused", result.Errors);
+            return result.Errors;
+        }
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_script_that_reads_through_a_terminal_gets_no_escape_sequences()
+    {
+        string topic = await cluster.NewTopicAsync("a\n");
+        Assert.Equal("a\r\nProcessed a total of 1 messages\r\n", await BashAsync($"""
+            TERM=xterm script -qec "kafka-console-consumer.sh --bootstrap-server $B --topic {topic} --from-beginning --max-messages 1" \
+              /dev/null
+            """));
     }
 
     [KafkaToolsFact]
