@@ -6,6 +6,9 @@ namespace KafkaCompatBroker.Tools.Logs;
 /// <summary>A line for each batch of a segment and, if wanted, one for each record.</summary>
 internal sealed class SegmentDump(ToolContext context, IRecordDecoder decoder)
 {
+    private static readonly string[] Codecs = ["none", "gzip", "snappy", "lz4", "zstd"];
+
+    private readonly StringBuilder _line = new();
     private readonly List<(string File, long Offset, long Next)> _gaps = [];
 
     public bool ShowsContents { get; init; }
@@ -57,24 +60,25 @@ internal sealed class SegmentDump(ToolContext context, IRecordDecoder decoder)
 
     private void PrintBatch(RecordBatchView batch, long position)
     {
-        TextWriter output = context.Out;
+        // Numbers go straight into one builder: a segment has tens of thousands of such lines.
+        StringBuilder line = _line.Clear();
         if (batch.Magic < 2)
         {
-            output.Write($"offset: {batch.LastOffset}");
+            line.Append($"offset: {batch.LastOffset}");
         }
         else
         {
-            output.Write($"baseOffset: {batch.BaseOffset} lastOffset: {batch.LastOffset} count: {batch.RecordCount}");
-            output.Write($" baseSequence: {batch.BaseSequence} lastSequence: {batch.LastSequence} producerId: {batch.ProducerId}");
-            output.Write($" producerEpoch: {batch.ProducerEpoch} partitionLeaderEpoch: {batch.PartitionLeaderEpoch}");
-            output.Write($" isTransactional: {JavaText.Of(batch.IsTransactional)} isControl: {JavaText.Of(batch.IsControl)}");
-            output.Write($" deleteHorizonMs: {(batch.DeleteHorizonMs is { } horizon ? $"OptionalLong[{horizon}]" : "OptionalLong.empty")}");
+            line.Append($"baseOffset: {batch.BaseOffset} lastOffset: {batch.LastOffset} count: {batch.RecordCount}");
+            line.Append($" baseSequence: {batch.BaseSequence} lastSequence: {batch.LastSequence} producerId: {batch.ProducerId}");
+            line.Append($" producerEpoch: {batch.ProducerEpoch} partitionLeaderEpoch: {batch.PartitionLeaderEpoch}");
+            line.Append($" isTransactional: {JavaText.Of(batch.IsTransactional)} isControl: {JavaText.Of(batch.IsControl)}");
+            line.Append($" deleteHorizonMs: {(batch.DeleteHorizonMs is { } horizon ? $"OptionalLong[{horizon}]" : "OptionalLong.empty")}");
         }
 
-        string codec = batch.Codec is >= CompressionType.None and <= CompressionType.Zstd ? batch.Codec.ToString().ToLowerInvariant()
-            : "unknown";
-        output.Write($" position: {position} {TimeName(batch)}: {batch.MaxTimestamp} size: {batch.SizeInBytes} magic: {batch.Magic}");
-        output.WriteLine($" compresscodec: {codec} crc: {batch.Crc} isvalid: {JavaText.Of(batch.IsCrcValid())}");
+        string codec = (uint)batch.Codec < Codecs.Length ? Codecs[(int)batch.Codec] : "unknown";
+        line.Append($" position: {position} {TimeName(batch)}: {batch.MaxTimestamp} size: {batch.SizeInBytes} magic: {batch.Magic}");
+        line.Append($" compresscodec: {codec} crc: {batch.Crc} isvalid: {JavaText.Of(batch.IsCrcValid())}");
+        context.Out.WriteLine(line);
     }
 
     private void PrintRecords(string file, RecordBatchView batch, ref long last)
