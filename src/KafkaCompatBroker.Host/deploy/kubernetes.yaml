@@ -58,11 +58,11 @@ spec:
           startupProbe: { httpGet: { path: /health/live, port: 9404 }, periodSeconds: 1, failureThreshold: 600 }
           livenessProbe: { httpGet: { path: /health/live, port: 9404 }, timeoutSeconds: 5 }
           readinessProbe: { httpGet: { path: /health/ready, port: 9404 }, periodSeconds: 2 }
-          # A node that serves stays until the others can do without it, five minutes at most.
+          # A node stays until the others can do without it, five minutes at most.
           lifecycle:
             preStop:
               exec:
-                command: [timeout, "300", sh, -c, "cd /etc/kafka/docker; while ./is-ready && ! ./is-ready stoppable; do sleep 1; done"]
+                command: [timeout, "300", sh, -c, "until /etc/kafka/docker/is-ready 'stoppable?accept=unavoidable'; do sleep 1; done"]
           resources: { requests: { cpu: 100m, memory: 256Mi } }
           securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:
