@@ -20,8 +20,8 @@ internal sealed record HttpAnswer(int Status, string ContentType, IReadOnlyList<
 
     public CompressionLevel Compression { get; init; } = CompressionLevel.Fastest;
 
-    /// <summary>Whether the body is gzip already.</summary>
-    public bool IsCompressed { get; init; }
+    /// <summary>Whether the body is gzip, where its maker has decided that.</summary>
+    public bool? IsCompressed { get; init; }
 
     public static HttpAnswer Of(int status, string text, string contentType = "text/plain; charset=utf-8") =>
         new(status, contentType, [Encoding.UTF8.GetBytes(text)]);
@@ -32,8 +32,8 @@ internal sealed record HttpAnswer(int Status, string ContentType, IReadOnlyList<
         IReadOnlyList<ReadOnlyMemory<byte>> body = Body;
         IDisposable? lease = Lease;
         bool isCompressed = IsCompressed
-            || (request is { TakesGzip: true } && body.Sum(static piece => (long)piece.Length) >= CompressedBytesMin);
-        if (isCompressed && !IsCompressed)
+            ?? (request is { TakesGzip: true } && body.Sum(static piece => (long)piece.Length) >= CompressedBytesMin);
+        if (isCompressed && IsCompressed is null)
         {
             body = [Compress(body, Compression)];
             lease?.Dispose();

@@ -6,20 +6,25 @@ using System.Text;
 namespace KafkaCompatBroker.Broker.Observability;
 
 /// <summary>
-/// Writes metrics in the text format of Prometheus (0.0.4). Where the reader takes gzip the text is compressed as it is made: that of a
-/// large node is some 20 MB, and a tenth of it then.
+/// Writes metrics in the text format of Prometheus (0.0.4). Where the reader takes gzip a long text is compressed as it is made: that of
+/// a large node is some 20 MB, and a tenth of it then.
 /// </summary>
-internal sealed class MetricsText(ObservationConfig config, MetricNaming naming, bool isCompressed)
+internal sealed class MetricsText(ObservationConfig config, MetricNaming naming, bool takesGzip)
     : MetricsWriter(config, naming), IDisposable
 {
     private const int PieceBytes = 64 * 1024;
     private const int NumberBytesMax = 32;
 
+    // The allocator keeps several megabytes of what compressors have used, which a small node would feel.
+    private const int PlainPiecesMax = 4;
+
     private readonly List<ArraySegment<byte>> _full = [];
-    private readonly GZipStream? _gzip = isCompressed ? new(new MemoryStream(), CompressionLevel.Fastest, leaveOpen: true) : null;
+    private GZipStream? _gzip;
     private byte[] _piece = ArrayPool<byte>.Shared.Rent(PieceBytes);
     private int _used;
     private string? _begun;
+
+    public bool IsCompressed => _gzip is not null;
 
     public static bool IsLabelName(string name) =>
         name.Length > 0 && char.IsAsciiLetter(name[0]) && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
@@ -38,10 +43,8 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
     public void Dispose()
     {
         _gzip?.Dispose();
-        foreach (ArraySegment<byte> piece in _full)
-            ArrayPool<byte>.Shared.Return(piece.Array!);
+        ReturnFull();
         ArrayPool<byte>.Shared.Return(_piece);
-        _full.Clear();
         _piece = [];
     }
 
@@ -126,15 +129,26 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
         _used += written;
     }
 
+    private void CompressFull()
+    {
+        _gzip ??= new(new MemoryStream(), CompressionLevel.Fastest, leaveOpen: true);
+        _full.ForEach(piece => _gzip.Write(piece));
+        ReturnFull();
+    }
+
+    private void ReturnFull()
+    {
+        _full.ForEach(static piece => ArrayPool<byte>.Shared.Return(piece.Array!));
+        _full.Clear();
+    }
+
     private Span<byte> Room(int bytes)
     {
         if (_piece.Length - _used < bytes)
         {
-            _gzip?.Write(_piece, 0, _used);
-            if (_gzip is null)
-                _full.Add(new(_piece, 0, _used));
-            else
-                ArrayPool<byte>.Shared.Return(_piece);
+            _full.Add(new(_piece, 0, _used));
+            if (IsCompressed || (takesGzip && _full.Count == PlainPiecesMax))
+                CompressFull();
             _piece = ArrayPool<byte>.Shared.Rent(Math.Max(PieceBytes, bytes));
             _used = 0;
         }

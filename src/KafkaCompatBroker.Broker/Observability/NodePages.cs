@@ -50,7 +50,7 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
         try
         {
             await write(text).ConfigureAwait(false);
-            return new HttpAnswer(200, PrometheusText, text.Finish(), text) { IsCompressed = request.TakesGzip };
+            return new HttpAnswer(200, PrometheusText, text.Finish(), text) { IsCompressed = text.IsCompressed };
         }
         catch
         {

@@ -48,14 +48,14 @@ public class MetricsTextTests
         Assert.Equal(parts.Length + 3, lines.Length);
         Assert.Equal($"size{{t=\"{new string('t', 199)}\",p=\"19999\"}} 19999", lines[^2]);
 
-        using MetricsText compressed = Text(int.MaxValue, isCompressed: true);
+        using MetricsText compressed = Text(int.MaxValue, takesGzip: true);
         compressed.Add(Rows[..1], parts);
         using GZipStream unpacked = new(new MemoryStream(Assert.Single(compressed.Finish()).ToArray()), CompressionMode.Decompress);
         Assert.Equal(lines, new StreamReader(unpacked).ReadToEnd().Split('\n'));
     }
 
-    private static MetricsText Text(int seriesMax, bool isCompressed = false) =>
-        new(new ObservationConfig("", null, seriesMax), MetricNaming.Usual, isCompressed);
+    private static MetricsText Text(int seriesMax, bool takesGzip = false) =>
+        new(new ObservationConfig("", null, seriesMax), MetricNaming.Usual, takesGzip);
 
     private static string Read(MetricsText text) =>
         string.Concat(text.Finish().Select(static piece => Encoding.UTF8.GetString(piece.Span)));

@@ -26,6 +26,16 @@ public sealed class SeriesTests
     }
 
     [Fact]
+    public async Task A_long_page_arrives_whole()
+    {
+        string group = new('g', 30_000);
+        await using TestBroker node = await WatchedNode.StartAsync();
+        await node.CommitAsync(group, 1, 2, 3);
+        Dictionary<string, double> series = await node.ScrapeAsync();
+        Assert.Equal(6, series[$$"""kafka_consumergroup_current_offset_sum{consumergroup="{{group}}",topic="orders"}"""]);
+    }
+
+    [Fact]
     public async Task Batches_that_are_made_anew_or_are_too_large_are_counted()
     {
         await using TestBroker node = await WatchedNode.StartAsync();
