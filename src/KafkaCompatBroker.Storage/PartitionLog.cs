@@ -297,7 +297,9 @@ public sealed class PartitionLog : IDisposable
     /// <summary>As <see cref="Close(bool)"/>; when not <paramref name="durable"/> the caller flushes the file system afterwards.</summary>
     internal void Close(bool clean, bool durable)
     {
-        if (clean && !_log.IsClosed && !IsOffline)
+        // Three files for each of very many logs that never had a record would be most of a stop, and of the next start.
+        bool isUnused = !durable && LogEndOffset == 0 && !_log.Segments.Active.HasFile;
+        if (clean && !isUnused && !_log.IsClosed && !IsOffline)
         {
             lock (_log.Lock)
             {

@@ -56,8 +56,8 @@ internal sealed class LogCleaner(
             foreach ((TopicPartition name, PartitionLog candidate) in logs)
             {
                 // A copy that has a value already must see the tombstone that deletes it.
-                if (futures.Find(name) is not null
-                    || !candidate.Config.IsCompacted || candidate.IsOffline || candidate.Compactor.IsTaken || candidate.Compactor.IsGivenUp
+                if (!candidate.Config.IsCompacted || futures.Find(name) is not null
+                    || candidate.IsOffline || candidate.Compactor.IsTaken || candidate.Compactor.IsGivenUp
                     || _resting.Contains(candidate))
                 {
                     continue;
