@@ -4,11 +4,15 @@ using KafkaCompatBroker.Coordination.Image;
 
 namespace KafkaCompatBroker.Broker.Image;
 
-/// <summary>What handlers know of the cluster: who this node is, and the newest image. Reads only; any thread.</summary>
+/// <summary>What handlers know of the cluster: who this node is, and the newest image. Any thread.</summary>
 public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver configs, MetadataPublisher publisher, IQuorumView quorum)
     : IFeatureSource
 {
+    // Enough for another controller to be elected and to fence a broker.
+    private static readonly TimeSpan FailoverTime = TimeSpan.FromMilliseconds(500);
+
     private volatile CurrentValues? _values;
+    private volatile Task _failover = Task.CompletedTask;
     private int _turns;
 
     public int NodeId { get; } = nodeId;
@@ -19,6 +23,15 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
     public ConfigResolver Configs { get; } = configs;
 
     public MetadataImage Image => publisher.Image;
+
+    /// <summary>
+    /// Not completed for a moment after the connection to a leader broke, until that is fenced. Its clients ask just then where to go, and
+    /// who is sent to a dead broker again backs off for longer than the failover takes.
+    /// </summary>
+    public Task Failover => _failover;
+
+    /// <summary>The connection to a broker that leads partitions has broken.</summary>
+    public void LostTouchWith(int brokerId, TimeProvider time) => _failover = UntilFencedAsync(brokerId, Task.Delay(FailoverTime, time));
 
     /// <summary>The broker's values now, dynamic ones included.</summary>
     public ConfigValues BrokerValues()
@@ -58,6 +71,12 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
                     image.Offset,
                     [.. image.Features.Select(static feature => new FinalizedFeature(feature.Key, feature.Value)), .. OfQuorum()]);
         }
+    }
+
+    private async Task UntilFencedAsync(int brokerId, Task givenUp)
+    {
+        while (!givenUp.IsCompleted && Image is var image && image.IsActive(brokerId))
+            await Task.WhenAny(publisher.AppliedAsync(image.Offset + 1), givenUp).ConfigureAwait(false);
     }
 
     // The quorum keeps its own version in control records; 0 means static voters and is not shown.

@@ -77,4 +77,24 @@ public class MetadataHandlerTests
         MetadataResponse response = await AskAsync(fixture, 8, request);
         Assert.Equal((3576, 8096), (response.Topics[0].TopicAuthorizedOperations, response.ClusterAuthorizedOperations));
     }
+
+    [Fact]
+    public async Task After_a_leader_is_lost_the_answer_waits_for_the_controller_but_not_for_ever()
+    {
+        using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
+        fixture.Cluster.LostTouchWith(1, TimeProvider.System);
+        Assert.Single((await AskAsync(fixture, 12, Named(false))).Brokers);
+
+        fixture.Cluster.LostTouchWith(1, new StandingTime());
+        Task<MetadataResponse> answer = AskAsync(fixture, 12, Named(false));
+        await fixture.Shell.ExecuteAsync(static (active, _) => active.FenceDeadBroker(1, active.Image.Brokers[1].Epoch), default);
+
+        Assert.Empty((await answer.WaitAsync(TimeSpan.FromMinutes(1))).Brokers);
+    }
+
+    private sealed class StandingTime : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+    }
 }

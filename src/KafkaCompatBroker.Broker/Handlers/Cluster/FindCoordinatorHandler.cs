@@ -25,6 +25,7 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
     public async ValueTask<FindCoordinatorResponse> HandleAsync(
         RequestContext context, FindCoordinatorRequest request, CancellationToken token)
     {
+        await cluster.Failover;
         bool isOne = context.ApiVersion < FirstVersionWithManyKeys;
         string[] keys = isOne ? [request.Key] : request.CoordinatorKeys;
         string? topic = TopicOf(context.ApiVersion, request.KeyType);

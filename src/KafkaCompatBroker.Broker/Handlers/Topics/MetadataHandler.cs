@@ -22,7 +22,13 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation)
     private const short FirstVersionWithTopicIds = 10;
     private const short FirstVersionByTopicId = 12;
 
-    public ValueTask<MetadataResponse> HandleAsync(RequestContext context, MetadataRequest request, CancellationToken token)
+    public async ValueTask<MetadataResponse> HandleAsync(RequestContext context, MetadataRequest request, CancellationToken token)
+    {
+        await cluster.Failover.ConfigureAwait(false);
+        return await AnswerAsync(context, request, token).ConfigureAwait(false);
+    }
+
+    private ValueTask<MetadataResponse> AnswerAsync(RequestContext context, MetadataRequest request, CancellationToken token)
     {
         short version = context.ApiVersion;
         if (IsEverything(request, version))

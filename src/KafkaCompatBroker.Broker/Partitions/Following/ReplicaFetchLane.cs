@@ -146,6 +146,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
         }
         catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
         {
+            if (_isReachable && !_isStopped && cause is IOException) site.LostTouchWith?.Invoke(leaderId, site.Time);
             lock (_lock)
                 _fetches.Lost();
             peers.Drop(leaderId);

@@ -11,5 +11,8 @@ namespace KafkaCompatBroker.Broker.Partitions.Following;
 /// <param name="Logger">Receives what operators should know.</param>
 internal sealed record ReplicaFetchSite(FollowerLimits Limits, TimeSpan Timeout, Func<long> BrokerEpoch, TimeProvider Time, ILogger Logger)
 {
+    /// <summary>Hears of a leader whose connection has broken.</summary>
+    public Action<int, TimeProvider>? LostTouchWith { get; init; }
+
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 }

@@ -43,7 +43,10 @@ public sealed class ReplicaFetchers
             values.Int("replica.fetch.response.max.bytes"),
             values.Int("replica.fetch.wait.max.ms"),
             values.Int("replica.fetch.backoff.ms"));
-        _site = new(limits, TimeSpan.FromMilliseconds(values.Int("replica.socket.timeout.ms")), brokerEpoch, time, logger);
+        _site = new(limits, TimeSpan.FromMilliseconds(values.Int("replica.socket.timeout.ms")), brokerEpoch, time, logger)
+        {
+            LostTouchWith = cluster.LostTouchWith,
+        };
     }
 
     /// <summary>Copies a replica from a leader; nothing changes when it does so already in that epoch.</summary>
