@@ -1,2 +1,2 @@
-// Most of these tests wait for brokers, JVMs and time-outs, so that three at once load two cores better than one.
-[assembly: CollectionBehavior(MaxParallelThreads = 3)]
+// Most of these tests wait for brokers, JVMs and time-outs, so that five at once load two cores better than one.
+[assembly: CollectionBehavior(MaxParallelThreads = 5)]

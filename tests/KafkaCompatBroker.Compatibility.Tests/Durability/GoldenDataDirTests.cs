@@ -93,7 +93,9 @@ public sealed class GoldenDataDirTests
         string[] sources =
             [.. Directory.GetFiles(verifier, "*.java")
                 .Where(file => Path.GetFileName(file) is "Json.java" or "Raw.java" or "DataDir.java")];
-        var compile = await CommandResult.RunAsync("javac", ["-nowarn", "-Xlint:none", "-cp", libraries, "-d", classes.Path, .. sources]);
+        var compile = await CommandResult.RunAsync(
+            "javac",
+            ["-J-XX:TieredStopAtLevel=1", "-proc:none", "-nowarn", "-Xlint:none", "-cp", libraries, "-d", classes.Path, .. sources]);
         compile.Succeeded();
         return await CommandResult.RunAsync("java",
             ["-Xmx256M", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", $"{classes.Path}:{libraries}", "DataDir", "verify",

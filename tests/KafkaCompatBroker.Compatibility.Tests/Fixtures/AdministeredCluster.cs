@@ -11,7 +11,7 @@ public sealed class AdministeredCluster : IAsyncLifetime
     {
         if (Requirements.NoJavaCompiler is not null) return;
         Nodes = await DynamicCluster.StartAsync();
-        Tools = await ToolSession.StartAsync();
+        Tools = ToolSession.Start();
     }
 
     public async Task DisposeAsync()

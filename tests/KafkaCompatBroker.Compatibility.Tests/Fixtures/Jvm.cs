@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 /// <summary>
-/// Options for Java programs that live for seconds and spend them on loading and compiling classes. The first kafka-topics of a test run
+/// Options for Java programs that live for seconds and spend them on loading and compiling classes. The first console producer to run
 /// leaves its classes in an archive, which halves the start of every later tool.
 /// </summary>
 internal static class Jvm

@@ -1,14 +1,15 @@
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
-/// <summary>Apache Kafka's own command-line tools, each in a JVM of its own.</summary>
+/// <summary>Apache Kafka's own command-line tools: those of administrators in a JVM that runs already, others in their own.</summary>
 internal static class KafkaTools
 {
-    public static Task<CommandResult> RunAsync(string tool, params string[] arguments) => RunWithInputAsync(tool, null, arguments);
+    public static Task<CommandResult> RunAsync(string tool, params string[] arguments) =>
+        ToolSession.CanRun(tool) ? ToolSession.RunInAnyAsync(tool, arguments) : RunWithInputAsync(tool, null, arguments);
 
     public static async Task<CommandResult> RunWithInputAsync(string tool, string? input, params string[] arguments)
     {
         var script = Path.Combine(Requirements.KafkaHome!, "bin", tool + ".sh");
-        return (await (tool == "kafka-topics" ? Jvm.ArchivingAsync(Run) : Run(Jvm.Options))).Succeeded();
+        return (await (tool == "kafka-console-producer" ? Jvm.ArchivingAsync(Run) : Run(Jvm.Options))).Succeeded();
 
         Task<CommandResult> Run(string options)
         {

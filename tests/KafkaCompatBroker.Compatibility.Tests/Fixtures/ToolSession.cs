@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 
@@ -14,42 +15,51 @@ internal sealed class ToolSession : IAsyncDisposable
         ["kafka-client-metrics"] = "org.apache.kafka.tools.ClientMetricsCommand",
         ["kafka-cluster"] = "org.apache.kafka.tools.ClusterTool",
         ["kafka-configs"] = "kafka.admin.ConfigCommand",
+        ["kafka-consumer-groups"] = "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
         ["kafka-delegation-tokens"] = "org.apache.kafka.tools.DelegationTokenCommand",
         ["kafka-features"] = "org.apache.kafka.tools.FeatureCommand",
         ["kafka-get-offsets"] = "org.apache.kafka.tools.GetOffsetShell",
+        ["kafka-groups"] = "org.apache.kafka.tools.GroupsCommand",
         ["kafka-leader-election"] = "org.apache.kafka.tools.LeaderElectionCommand",
+        ["kafka-log-dirs"] = "org.apache.kafka.tools.LogDirsCommand",
         ["kafka-metadata-quorum"] = "org.apache.kafka.tools.MetadataQuorumCommand",
         ["kafka-reassign-partitions"] = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand",
         ["kafka-topics"] = "org.apache.kafka.tools.TopicCommand",
+        ["kafka-transactions"] = "org.apache.kafka.tools.TransactionsCommand",
     };
 
-    private readonly ScratchDirectory _scratch;
+    // They end with the test process, which holds their standard input.
+    private static readonly ConcurrentStack<ToolSession> Idle = new();
+
     private readonly Process _process;
 
-    private ToolSession(ScratchDirectory scratch, Process process) => (_scratch, _process) = (scratch, process);
-
-    public static async Task<ToolSession> StartAsync()
+    private ToolSession(string release, params string[] options)
     {
-        var scratch = new ScratchDirectory();
-        // The newest release knows every feature level.
-        var libraries = string.Join(
-            ':', ((string[])["libs-4.4", "libs"]).Select(static folder => Path.Combine(Requirements.KafkaHome!, folder, "*")));
         var source = Path.Combine(
             Requirements.RepositoryRoot, "tests", "KafkaCompatBroker.Compatibility.Tests", "Fixtures", "ToolSession.java");
-        (await CommandResult.RunAsync("javac", ["-nowarn", "-Xlint:none", "-cp", libraries, "-d", scratch.Path, source])).Succeeded();
-        var start = new ProcessStartInfo(
-            "java",
-            [
-                "-Xmx256M", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-                $"-Dlog4j2.configurationFile={Path.Combine(Requirements.KafkaHome!, "config", "log4j2.properties")}",
-                "-cp", $"{libraries}:{scratch.Path}", "ToolSession",
-            ])
+        _process = Process.Start(new ProcessStartInfo(Path.Combine(Requirements.KafkaHome!, "bin", "kafka-run-class"), [source, .. options])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-            WorkingDirectory = scratch.Path,
-        };
-        return new ToolSession(scratch, Process.Start(start)!);
+            RedirectStandardError = true,
+            WorkingDirectory = Path.GetTempPath(),
+            Environment = { ["KAFKA_RELEASE"] = release, ["KAFKA_OPTS"] = Jvm.Options },
+        })!;
+        _process.BeginErrorReadLine();
+    }
+
+    /// <summary>A session of the newest release, which knows every feature level. Errors are part of what its tools print.</summary>
+    public static ToolSession Start() => new("4.4");
+
+    public static bool CanRun(string tool) => Classes.ContainsKey(tool);
+
+    /// <summary>Runs a tool in a session that no other test uses at the moment, and gives its standard output alone.</summary>
+    public static async Task<CommandResult> RunInAnyAsync(string tool, string[] arguments)
+    {
+        ToolSession session = Idle.TryPop(out ToolSession? idle) ? idle : new("4.3", "--errors-apart");
+        CommandResult result = await session.TryAsync(tool, arguments);
+        Idle.Push(session);
+        return result.Succeeded();
     }
 
     /// <summary>Runs a tool; one that fails, or does not end within 90 seconds, fails the test.</summary>
@@ -96,6 +106,5 @@ internal sealed class ToolSession : IAsyncDisposable
         _process.Kill(entireProcessTree: true);
         await _process.WaitForExitAsync();
         _process.Dispose();
-        _scratch.Dispose();
     }
 }

@@ -8,7 +8,8 @@ import org.apache.kafka.common.utils.Exit;
 
 /**
  * Many runs of Apache Kafka's command-line tools in one JVM. A line of input is a class and its arguments, parted by tabs; the answer is
- * what the tool printed and a line with a zero character and the exit code.
+ * what the tool printed and a line with a zero character and the exit code. With --errors-apart standard error is told only of a tool that
+ * fails.
  */
 public class ToolSession {
     static final class Ended extends RuntimeException {
@@ -29,6 +30,7 @@ public class ToolSession {
     public static void main(String[] arguments) throws Exception {
         Exit.setExitProcedure((code, message) -> end(code));
         Exit.setHaltProcedure((code, message) -> end(code));
+        boolean errorsApart = Arrays.asList(arguments).contains("--errors-apart");
         PrintStream answers = System.out;
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
@@ -36,10 +38,12 @@ public class ToolSession {
             ByteArrayOutputStream printed = new ByteArrayOutputStream();
             PrintStream to = new PrintStream(printed, true, StandardCharsets.UTF_8);
             System.setOut(to);
-            System.setErr(to);
+            ByteArrayOutputStream errors = new ByteArrayOutputStream();
+            System.setErr(errorsApart ? new PrintStream(errors, true, StandardCharsets.UTF_8) : to);
             int code = run(words[0], Arrays.copyOfRange(words, 1, words.length));
             to.flush();
             answers.write(printed.toByteArray());
+            if (code != 0) answers.write(errors.toByteArray());
             answers.print("\n\0" + code + "\n");
             answers.flush();
         }

@@ -9,7 +9,7 @@ public sealed class VoterToolTests
     public async Task Voters_are_added_and_removed_and_replace_themselves_after_the_loss_of_their_disk()
     {
         await using var cluster = await DynamicCluster.StartAsync();
-        await using var tools = await ToolSession.StartAsync();
+        await using var tools = ToolSession.Start();
         await cluster.FormatLateNodeAsync(4);
         await cluster.StartAsync(4);
         Assert.Contains("Observer", (await ReplicaAsync(cluster, tools, 4)).Single(), StringComparison.Ordinal);
@@ -56,7 +56,7 @@ public sealed class VoterToolTests
     public async Task A_cluster_of_an_older_release_is_upgraded_to_recorded_voters()
     {
         await using var cluster = await DynamicCluster.StartAsync(staticVoters: true, "--release-version", "4.0");
-        await using var tools = await ToolSession.StartAsync();
+        await using var tools = ToolSession.Start();
         string[] features = ["--bootstrap-server", cluster.Bootstrap(2)];
         Assert.Matches(
             @"kraft\.version\s.*FinalizedVersionLevel: 0\s", (await tools.RunAsync("kafka-features", [.. features, "describe"])).Output);

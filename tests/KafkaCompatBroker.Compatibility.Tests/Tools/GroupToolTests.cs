@@ -107,12 +107,16 @@ public sealed class GroupToolTests(RunningBroker broker)
             await member.UntilReadAsync(Records);
         }
 
+        TopicPartition offsets = new("__consumer_offsets", Protocol.Types.JavaHash.CoordinatorPartition(topic, 50));
+        var count = (await CommandResult.RunAsync(
+            "kcat", ["-Ceq", "-b", broker.Bootstrap, "-t", offsets.Topic, "-p", $"{offsets.Partition.Value}", "-f", "%o\n"])).Lines.Count;
         foreach (var formatter in (string[])["OffsetsMessageFormatter", "GroupMetadataMessageFormatter"])
         {
-            var consumed = await CommandResult.RunAsync(
-                Path.Combine(Requirements.KafkaHome!, "bin", "kafka-console-consumer.sh"),
-                ["--bootstrap-server", broker.Bootstrap, "--topic", "__consumer_offsets", "--from-beginning", "--timeout-ms", "6000",
-                    "--formatter", $"org.apache.kafka.tools.consumer.{formatter}"]);
+            // One partition, so that the consumer has no group to join first.
+            var consumed = await KafkaTools.RunAsync(
+                "kafka-console-consumer", "--bootstrap-server", broker.Bootstrap, "--topic", "__consumer_offsets",
+                "--partition", $"{offsets.Partition.Value}", "--offset", "earliest", "--max-messages", $"{count}",
+                "--formatter", $"org.apache.kafka.tools.consumer.{formatter}");
             Assert.Contains($"\"group\":\"{topic}\"", consumed.Output, StringComparison.Ordinal);
         }
     }
@@ -120,7 +124,6 @@ public sealed class GroupToolTests(RunningBroker broker)
     [KafkaToolsFact]
     public async Task Log_of_groups_is_dumped_after_a_stop()
     {
-        // While a broker runs, the file that it appends to ends in zeros, which the tool takes for damage.
         using var node = new BrokerNode(["offsets.topic.num.partitions=1"]);
         await using (var process = await node.FormatAndStartAsync())
         {
