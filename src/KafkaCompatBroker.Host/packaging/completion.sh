@@ -7,7 +7,7 @@ _kafka_tools() {
   local script
   for script in "$_kafka_home"/bin/kafka-*.sh; do
     script=${script##*/kafka-}
-    case $script in server-* | run-class.sh | jmx.sh) ;; *) echo "${script%.sh}" ;; esac
+    case $script in server-* | run-class.sh) ;; *) echo "${script%.sh}" ;; esac
   done
 }
 

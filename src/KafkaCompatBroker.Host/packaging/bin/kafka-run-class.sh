@@ -46,6 +46,7 @@ case ${class##*.} in
   ConsumerPerformance) tool=consumer-perf-test ;;
   VerifiableProducer) tool=verifiable-producer ;;
   EndToEndLatency) tool=e2e-latency ;;
+  JmxTool) tool=jmx ;;
   ShareGroupCommand) tool=share-groups ;;
   StreamsGroupCommand) tool=streams-groups ;;
   StreamsResetter) tool=streams-application-reset ;;
