@@ -112,7 +112,11 @@ internal sealed class InSyncReplicas(int localId)
     public IsrProposal? Shrink(long leaderLogEndOffset, long nowMs, long lagTimeMaxMs)
     {
         foreach (ReplicaProgress follower in _followers.Values)
+        {
+            follower.KeepInThePast(nowMs);
             follower.IsJoining &= follower.IsCaughtUp(leaderLogEndOffset, nowMs, lagTimeMaxMs);
+        }
+
         LookAround();
         if (_proposal is not null)
             return null;

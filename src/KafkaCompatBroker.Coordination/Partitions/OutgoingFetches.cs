@@ -73,6 +73,8 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         NextRetryMs = long.MaxValue;
         foreach (FollowingReplica replica in TakeUnsettled(nowMs))
         {
+            // The clock may have been set back.
+            replica.RetryAtMs = Math.Min(replica.RetryAtMs, nowMs + limits.BackoffMs);
             if (replica.RetryAtMs > nowMs || replica.IsHeldBack)
             {
                 NextRetryMs = Math.Min(NextRetryMs, replica.RetryAtMs > nowMs ? replica.RetryAtMs : nowMs + limits.BackoffMs);

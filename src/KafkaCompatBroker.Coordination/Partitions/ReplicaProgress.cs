@@ -65,6 +65,10 @@ public sealed class ReplicaProgress(int replicaId)
         _leaderEndAtLastFetch = leaderLogEndOffset;
     }
 
+    /// <summary>Takes times back that lie ahead: after the clock was set back a laggard would otherwise count for as long.</summary>
+    internal void KeepInThePast(long nowMs) =>
+        (LastCaughtUpMs, _lastFetchMs) = (Math.Min(LastCaughtUpMs, nowMs), Math.Min(_lastFetchMs, nowMs));
+
     /// <summary>Whether the follower held everything within the last <paramref name="lagTimeMaxMs"/> milliseconds.</summary>
     /// <param name="leaderLogEndOffset">The leader's log end offset.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
