@@ -227,7 +227,10 @@ public sealed class LocalReplica(int localId)
             return ErrorCode.NotLeaderOrFollower;
 
         _inSync.Fetched(fetch, LogEndOffset, LagTimeMaxMs);
-        proposal = _inSync.Expand(fetch.ReplicaId, HighWatermark, EpochStartOffset);
+
+        // What a copy has below the start of this log was compared with nothing: it has to give that up before it may lead.
+        bool isUnchecked = fetch.Offset == LogStartOffset && fetch.LogStartOffset >= 0 && fetch.LogStartOffset < LogStartOffset;
+        proposal = isUnchecked ? null : _inSync.Expand(fetch.ReplicaId, HighWatermark, EpochStartOffset);
         AdvanceHighWatermark();
         return ErrorCode.None;
     }

@@ -22,6 +22,31 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
+    public void Follower_that_lags_leaves_although_the_clock_was_set_back()
+    {
+        LocalReplica leader = Leader([Local, 2], [Local, 2]);
+        Fetch(leader, 2, 0, 100 * LagMs);
+        leader.Appended(10, 100);
+
+        Assert.Null(leader.ProposeShrinking(LagMs));
+        Assert.Equal([Local], Ids(leader.ProposeShrinking((2 * LagMs) + 1)));
+    }
+
+    [Fact]
+    public void Follower_with_nothing_but_deleted_records_enters_when_it_has_deleted_them_too()
+    {
+        LocalReplica leader = Leader([Local, 2], [Local]);
+        leader.Appended(10, 100);
+        leader.MoveLogStart(10);
+
+        leader.FollowerFetched(new IncomingFetch(2, Offset: 10, LogStartOffset: 4, NowMs: 1), out IsrProposal? early);
+        leader.FollowerFetched(new IncomingFetch(2, Offset: 10, LogStartOffset: 10, NowMs: 2), out IsrProposal? then);
+
+        Assert.Null(early);
+        Assert.Equal([Local, 2], Ids(then));
+    }
+
+    [Fact]
     public void Follower_that_was_never_heard_leaves_although_nothing_was_appended()
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
