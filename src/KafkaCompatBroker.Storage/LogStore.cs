@@ -139,6 +139,9 @@ public sealed class LogStore : IDisposable
         foreach (LogDirectory directory in Directories)
         {
             directory.JudgeLastRun(() => Flush(directory));
+
+            // Offsets of what is lost would make the next start believe in another loss.
+            if (directory.Environment.Run.HasLoss) _housekeeping.WriteCheckpoints(directory);
         }
     }
 
