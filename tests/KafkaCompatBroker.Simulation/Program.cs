@@ -5,6 +5,7 @@ const string Usage = """
            groups --seeds A-B [--protocol classic|consumer|mixed|share|streams] [--verbose]      group coordinators
            transactions --seeds A-B [--bug NAME]      transaction coordinators
            logs --seeds A-B [--verbose]      logs of partitions
+           replication --seeds A-B [--long] [--verbose]      whole clusters
     """;
 
 var verb = args.Length > 0 && !args[0].StartsWith('-') ? args[0] : "quorum";
@@ -16,6 +17,7 @@ var violations = (verb, options) switch
     ("groups", { IsLong: false, Fault: null, Bug: null }) => GroupRuns.Run(options),
     ("transactions", { IsLong: false, IsVerbose: false, Fault: null, Protocol: null }) => TransactionRuns.Run(options),
     ("logs", { IsLong: false, Fault: null, Protocol: null, Bug: null }) => LogRuns.Run(options),
+    ("replication", { Fault: null, Protocol: null, Bug: null }) => ReplicationRuns.Run(options),
     _ => (int?)null,
 };
 if (violations is null) System.Console.Error.WriteLine(Usage);

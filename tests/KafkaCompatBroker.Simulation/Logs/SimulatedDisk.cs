@@ -18,6 +18,9 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     /// <summary>There is no room for anything new.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>The device answers the flush of a segment with an error.</summary>
+    public bool FailsToSync { get; set; }
+
     public IDisposable? TryLock() => new Unlocked();
 
     public void LosePower(SimulatedRandom random)
@@ -95,7 +98,7 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     public void WriteFrom(string path, long position, ReadOnlySpan<byte> content)
     {
         DiskFile file = Create(path);
-        Change(path, needsRoom: true);
+        Change(path, needsRoom: position + content.Length > file.Length);
         file.Write((int)position, content, nowMs());
         file.Truncate((int)position + content.Length, nowMs());
     }

@@ -10,8 +10,19 @@ internal sealed class SimulatedProcess
 
     public bool IsDead { get; private set; }
 
+    /// <summary>Told at the moment of the kill.</summary>
+    public Action? Died { get; init; }
+
     /// <summary>Has it killed in that many changes; 0 for never.</summary>
     public void DieIn(int changes) => _changesLeft = changes;
+
+    /// <summary>Does work whose changes bring no kill nearer.</summary>
+    public void Unharmed(Action work)
+    {
+        (int left, _changesLeft) = (_changesLeft, 0);
+        work();
+        _changesLeft = left;
+    }
 
     /// <summary>Another process takes its place.</summary>
     public void Restart()
@@ -25,7 +36,12 @@ internal sealed class SimulatedProcess
     public void Change()
     {
         Changes++;
-        IsDead |= _changesLeft > 0 && --_changesLeft == 0;
+        if (_changesLeft > 0 && --_changesLeft == 0)
+        {
+            IsDead = true;
+            Died?.Invoke();
+        }
+
         Look();
     }
 

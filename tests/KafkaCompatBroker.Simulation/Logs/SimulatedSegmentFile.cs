@@ -38,6 +38,7 @@ internal sealed class SimulatedSegmentFile(SimulatedDisk disk, string path) : IS
     {
         DiskFile file = Opened();
         disk.Change(Path);
+        if (disk.FailsToSync) throw new IOException("Input/output error");
         file.Sync();
     }
 

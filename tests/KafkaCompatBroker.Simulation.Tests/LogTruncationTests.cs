@@ -1,0 +1,50 @@
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Simulation.Logs;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Policies;
+
+namespace KafkaCompatBroker.Simulation.Tests;
+
+/// <summary>A loss of power at each step of a truncation, and after it: drawn histories come there too seldom.</summary>
+public sealed class LogTruncationTests
+{
+    private const int Kept = 2;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void What_is_left_has_no_gap_and_what_was_cut_off_stays_away(bool isMovedFirst)
+    {
+        int finished = 0;
+        for (int seed = 0; seed < 100; seed++)
+        {
+            LogBroker broker = WithFlushedSegments((ulong)seed);
+            if (isMovedFirst) broker.Move(int.MaxValue);
+            broker.KillSoon(seed % 25);
+            bool isFinished = Record.Exception(() => broker.Log.TruncateTo(Kept, broker.Time.NowMs)) is not KilledException;
+            broker.Restart(losesPower: true);
+
+            LogConsumer consumer = new();
+            consumer.Read(broker.Log, 0, 10_000);
+            int count = isFinished ? Kept : Math.Max(Kept, (int)broker.Log.LogEndOffset);
+            Assert.Equal(Enumerable.Range(0, count), consumer.Records.Select(record => (int)record.Offset));
+            if (isFinished) finished++;
+        }
+
+        Assert.InRange(finished, 10, 90);
+    }
+
+    private static LogBroker WithFlushedSegments(ulong seed)
+    {
+        LogBroker broker = new(new SimulatedRandom(seed), directories: 2, new LogConfig { SegmentBytes = 320 }, tell: null, home: null);
+        for (int count = 0; count < 12; count++)
+        {
+            RecordBatchBuilder builder = new(new RecordBatchOptions());
+            builder.Append(broker.Time.NowMs, null, new byte[sizeof(long)]);
+            broker.Log.Append(builder.Build(), new AppendContext(0, AppendOrigin.Client, broker.Time.NowMs));
+        }
+
+        broker.Log.Flush();
+        return broker;
+    }
+}

@@ -1,0 +1,63 @@
+namespace KafkaCompatBroker.Simulation.Replication;
+
+/// <summary>A process: of a broker, a controller or a client. What it waits for never comes once it has ended.</summary>
+/// <param name="history">Where it lives.</param>
+/// <param name="id">Its node, as the network knows it.</param>
+internal class Actor(ClusterHistory history, int id)
+{
+    /// <summary>The node of all clients.</summary>
+    public const int Outside = -1;
+
+    public ClusterHistory History => history;
+
+    public int Id => id;
+
+    public SimulatedRandom Random { get; } = history.Random.Fork();
+
+    public bool IsAlive { get; private set; } = true;
+
+    /// <summary>It stands still until then, and notices nothing of that.</summary>
+    public long PausedUntilMs { get; set; }
+
+    public void End() => IsAlive = false;
+
+    /// <summary>Called after each of its events, and before an answer leaves it.</summary>
+    public virtual void Settle()
+    {
+    }
+
+    public void After(long delayMs, Action work) => history.Timeline.Add(this, delayMs, work);
+
+    public Task SleepAsync(long delayMs)
+    {
+        TaskCompletionSource woken = new();
+        After(delayMs, woken.SetResult);
+        return woken.Task;
+    }
+
+    /// <summary>Begins work that nobody waits for; what it throws ends the history.</summary>
+    public async void Spawn(Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        catch (Exception failure)
+        {
+            Fail(failure);
+        }
+    }
+
+    /// <summary>A process that is being killed may throw anything.</summary>
+    public void Fail(Exception failure)
+    {
+        if (IsAlive || failure is InvariantViolation) history.Timeline.Failure ??= failure;
+    }
+
+    /// <summary>Asks another process through the network; null when no answer comes.</summary>
+    public Task<TAnswer?> CallAsync<TServer, TAnswer>(TServer? server, Func<TServer, Task<TAnswer?>> serve)
+        where TServer : Actor
+        where TAnswer : class => history.Network.CallAsync(this, server, serve);
+
+    public void Tell(FormattableString what) => history.Tell?.Invoke($"{history.Timeline.NowMs,6} {GetType().Name} {id}: {what}");
+}

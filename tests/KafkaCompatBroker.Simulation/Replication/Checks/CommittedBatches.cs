@@ -1,0 +1,55 @@
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Simulation.Replication.Checks;
+
+/// <summary>The truth about one partition: every batch that was ever below the high watermark of a replica.</summary>
+internal sealed class CommittedBatches(TopicPartition name)
+{
+    private readonly List<BatchFacts> _byOffset = [];
+    private readonly Dictionary<long, BatchFacts> _lastOfProducers = [];
+    private readonly Dictionary<long, BatchFacts> _lastRecords = [];
+
+    public List<BatchFacts> All { get; } = [];
+
+    public long End => _byOffset.Count;
+
+    /// <summary>What a reader of committed data gets.</summary>
+    public IEnumerable<BatchFacts> Visible =>
+        All.Where(batch => batch.Marker is null && (!batch.IsTransactional || OutcomeOf(batch) == true));
+
+    public BatchFacts? At(long offset) => offset >= 0 && offset < End ? _byOffset[(int)offset] : null;
+
+    /// <summary>Whether the transaction of a batch was committed; null while it is open.</summary>
+    public bool? OutcomeOf(BatchFacts batch) =>
+        All.Find(later => later.Offset > batch.Offset && later.ProducerId == batch.ProducerId && later.Marker is not null)?.Marker;
+
+    /// <summary>A replica holds a batch for committed, which is the known one or the next.</summary>
+    public void Confirm(int broker, BatchFacts batch)
+    {
+        if (batch.Offset != End)
+        {
+            if (batch == At(batch.Offset)) return;
+            throw new InvariantViolation("LogMatching", $"{name} on {broker} has {batch}; committed is {At(batch.Offset)}");
+        }
+
+        if (batch.ProducerId >= 0) CheckProducer(batch);
+        All.Add(batch);
+        while (End < batch.NextOffset) _byOffset.Add(batch);
+    }
+
+    // No fenced epoch, no record behind the marker of its epoch, and neither a gap nor a repetition in what a producer wrote.
+    private void CheckProducer(BatchFacts batch)
+    {
+        BatchFacts? last = _lastOfProducers.GetValueOrDefault(batch.ProducerId);
+        _lastOfProducers[batch.ProducerId] = batch;
+        if (batch.ProducerEpoch < last?.ProducerEpoch) throw new InvariantViolation("Fenced", $"{name} has {batch} after {last}");
+        if (batch.Marker is not null) return;
+        BatchFacts? before = _lastRecords.GetValueOrDefault(batch.ProducerId);
+        _lastRecords[batch.ProducerId] = batch;
+        bool goesOn = before?.ProducerEpoch == batch.ProducerEpoch;
+        if (before is not null && goesOn == last!.Marker.HasValue)
+            throw new InvariantViolation("OneTransactionAnEpoch", $"{name} has {batch} after {last}");
+        if (batch.Sequence >= 0 && batch.Sequence != (goesOn ? before!.LastSequence + 1 : 0))
+            throw new InvariantViolation("ExactlyOnce", $"{name} has {batch} after {before}");
+    }
+}

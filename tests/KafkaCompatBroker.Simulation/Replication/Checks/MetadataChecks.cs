@@ -1,0 +1,91 @@
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Replication.Nodes;
+
+namespace KafkaCompatBroker.Simulation.Replication.Checks;
+
+/// <summary>Looks at each change that the controllers commit.</summary>
+internal sealed class MetadataChecks(ClusterHistory history)
+{
+    private readonly Dictionary<Uuid, long> _previousEpochs = [];
+    private readonly HashSet<(int Broker, long Epoch)> _named = [];
+
+    /// <summary>The newest image that any controller has.</summary>
+    public MetadataImage Image { get; private set; } = MetadataImage.Empty;
+
+    /// <summary>Whether any broker came back without being able to vouch for its last run.</summary>
+    public bool HasDoubted { get; private set; }
+
+    public PartitionImage Placement(TopicPartition name) => Image.Topic(name.Topic)!.Partitions[name.Partition];
+
+    /// <summary>The process of a broker, if it is the one that the controllers know.</summary>
+    public BrokerProcess? Registered(int id) =>
+        history.Machines[id].Running is { } broker && broker.Epoch == Image.Brokers[id].Epoch ? broker : null;
+
+    public bool IsInSyncEverywhere(BrokerProcess broker) => Registered(broker.Id) == broker
+        && history.Partitions.Select(Placement).All(
+            placement => placement.Isr.Contains(broker.Id) || !placement.Replicas.Contains(broker.Id));
+
+    public void Registers(BrokerRegistrationRequest request)
+    {
+        _previousEpochs[request.IncarnationId] = request.PreviousBrokerEpoch;
+
+        // Of two starts that name the same epoch only the first is believed.
+        HasDoubted |= !_named.Add((request.BrokerId, request.PreviousBrokerEpoch));
+    }
+
+    public void Committed(Actor controller, MetadataImage image)
+    {
+        if (image.Offset <= Image.Offset) return;
+        (MetadataImage before, Image) = (Image, image);
+        foreach (TopicPartition name in history.Partitions)
+        {
+            if (before.Topic(name.Topic)?.Partition(name.Partition) is not { } old || IsSame(old, Placement(name))) continue;
+            if (history.Tell is not null) controller.Tell($"{name} {Picture(Placement(name))}");
+            CheckChange(name, old, Placement(name));
+            history.Replicas.CheckCandidates(name);
+        }
+
+        foreach (BrokerImage old in before.Brokers.Values)
+        {
+            BrokerImage now = image.Brokers[old.Id];
+            if (!ReferenceEquals(old, now)) controller.Tell($"broker {now.Id} in epoch {now.Epoch}, active: {now.IsActive}");
+            if (now.IncarnationId != old.IncarnationId) CheckRegistration(before, old, now);
+        }
+    }
+
+    private static bool IsSame(PartitionImage old, PartitionImage now) =>
+        old.PartitionEpoch == now.PartitionEpoch && old.Leader == now.Leader && old.Isr.SequenceEqual(now.Isr);
+
+    private static bool MayLead(PartitionImage placement, int id) =>
+        placement.Isr.Contains(id) || placement.EligibleLeaderReplicas.Contains(id);
+
+    private void CheckChange(TopicPartition name, PartitionImage old, PartitionImage now)
+    {
+        bool isElection = now.Leader != old.Leader;
+        if (now.PartitionEpoch <= old.PartitionEpoch || now.LeaderEpoch < old.LeaderEpoch + (isElection ? 1 : 0))
+            throw new InvariantViolation("EpochsGrow", $"{name} goes from {Picture(old)} to {Picture(now)}");
+        history.Note(Situation.Reassigned, old.IsReassigning && !now.IsReassigning);
+        history.Note(Situation.EligibleReplicaElected, old.EligibleLeaderReplicas.Contains(now.Leader));
+        history.Note(Situation.LastKnownLeaderElected, old.LastKnownElr.Contains(now.Leader) && !MayLead(old, now.Leader));
+    }
+
+    // The last replica standing: who cannot vouch for its last run may not lead; who can stays eligible.
+    private void CheckRegistration(MetadataImage before, BrokerImage old, BrokerImage now)
+    {
+        if (now.Epoch <= old.Epoch) throw new InvariantViolation("EpochsGrow", $"broker {now.Id} goes from {old.Epoch} to {now.Epoch}");
+        bool vouches = _previousEpochs[now.IncarnationId] == old.Epoch;
+        foreach (TopicPartition name in history.Partitions)
+        {
+            bool wasEligible = before.Topic(name.Topic)!.Partitions[name.Partition].EligibleLeaderReplicas.Contains(now.Id);
+            history.Note(Situation.EligibleReplicaDoubted, wasEligible && !vouches);
+            if (MayLead(Placement(name), now.Id) ? !vouches : vouches && wasEligible)
+                throw new InvariantViolation("LastReplica", $"{now.Id} vouches: {vouches}; {name} is {Picture(Placement(name))}");
+        }
+    }
+
+    private static string Picture(PartitionImage placement) =>
+        $"leader {placement.Leader}@{placement.LeaderEpoch}/{placement.PartitionEpoch} of {string.Join(',', placement.Replicas)}, "
+        + $"in sync [{string.Join(',', placement.Isr)}], eligible [{string.Join(',', placement.EligibleLeaderReplicas)}]";
+}

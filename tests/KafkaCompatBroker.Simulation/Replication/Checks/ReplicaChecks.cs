@@ -1,0 +1,136 @@
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Replication.Nodes;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Policies;
+
+namespace KafkaCompatBroker.Simulation.Replication.Checks;
+
+/// <summary>Holds the logs of brokers against what is committed, after each of their events.</summary>
+internal sealed class ReplicaChecks(ClusterHistory history)
+{
+    private readonly Dictionary<TopicPartition, CommittedBatches> _committed = [];
+    private readonly Dictionary<PartitionLog, (long HighWatermark, int Truncations)> _seen = [];
+
+    private bool MayLose => history.Swarm.Settings.ElectsUnclean;
+
+    public CommittedBatches Committed(TopicPartition name) =>
+        _committed.TryGetValue(name, out CommittedBatches? known) ? known : _committed[name] = new CommittedBatches(name);
+
+    public void Look(BrokerProcess broker)
+    {
+        foreach (TopicPartition name in history.Partitions)
+        {
+            if (broker.Logs.Find(name) is not { } log) continue;
+            long stable = log.LastStableOffset;
+            if (stable < log.LogStartOffset || stable > log.HighWatermark || log.HighWatermark > log.LogEndOffset)
+                throw new InvariantViolation("OffsetsInOrder", Picture(broker, log));
+            (long HighWatermark, int Truncations) seen = _seen.GetValueOrDefault(log);
+            if (MayLose || seen == (log.HighWatermark, log.Truncations)) continue;
+            _seen[log] = (log.HighWatermark, log.Truncations);
+            if (history.Tell is not null) broker.Tell($"{Picture(broker, log)}");
+            CommittedBatches committed = Committed(name);
+            long known = committed.End;
+            foreach (BatchFacts batch in BatchFacts.In(log, Math.Max(seen.HighWatermark, log.LogStartOffset), log.HighWatermark))
+                committed.Confirm(broker.Id, batch);
+            if (committed.End > known || seen.Truncations != log.Truncations) CheckCandidates(name);
+        }
+    }
+
+    /// <summary>
+    /// Whoever may be elected has all that is committed. The leader waits for all of them that are in sync.
+    /// </summary>
+    public void CheckCandidates(TopicPartition name)
+    {
+        if (MayLose) return;
+        PartitionImage placement = history.Metadata.Placement(name);
+        CommittedBatches committed = Committed(name);
+        foreach (int id in (int[])[.. placement.Isr, .. placement.EligibleLeaderReplicas])
+        {
+            if (history.Metadata.Registered(id) is { } broker && !Holds(broker.Logs.Find(name), committed))
+                throw new InvariantViolation("CandidateComplete", $"{name} is committed to {committed.End}, but not on {id}");
+        }
+
+        // The next loss of power must leave somebody who has everything.
+        int candidates = placement.Isr.Length + placement.EligibleLeaderReplicas.Length;
+        if (candidates < history.Swarm.Settings.MinInSync && !history.Metadata.HasDoubted)
+            throw new InvariantViolation("EnoughCandidates", $"{name} has {candidates}, although no broker has lost anything");
+        if (history.Serving(placement.Leader) is not { } leader || leader.Find(name) is not { } partition) return;
+        PartitionView view = partition.View(placement.LeaderEpoch, mustLead: true, ReadLimit.LogEnd);
+        if (view.Error == ErrorCode.None && !placement.Isr.All(id => view.InSync.Contains(id) || leader.Proposer.IsProposed(partition, id)))
+            throw new InvariantViolation("QuorumSuperset", $"the leader of {name} waits for {string.Join(',', view.InSync)} only");
+    }
+
+    /// <summary>A broker has loaded its logs.</summary>
+    public void Recovered(BrokerProcess broker)
+    {
+        foreach (TopicPartition name in history.Partitions)
+        {
+            if (broker.Logs.Find(name) is not { } log) continue;
+            bool wasComplete = history.Metadata.Placement(name).Isr.Contains(broker.Id);
+            history.Note(Situation.CommittedRecordsLostWithPower, wasComplete && !Holds(log, Committed(name)));
+            CheckDerivedState(broker, log);
+        }
+    }
+
+    /// <summary>What keeps the cluster from being whole and at rest; null when nothing does.</summary>
+    public string? FindUnrest()
+    {
+        foreach (TopicPartition name in history.Partitions)
+        {
+            PartitionImage placement = history.Metadata.Placement(name);
+            if (placement.IsReassigning || placement.Isr.Length < placement.Replicas.Length) return $"{name} lacks in-sync replicas";
+            long? end = history.Serving(placement.Leader)?.Find(name)?.Log.LogEndOffset;
+            foreach (int id in placement.Replicas)
+            {
+                if (history.Serving(id) is not { IsStopping: false } broker || broker.Find(name)?.Log is not { } log)
+                    return $"{name} is not served by {id}";
+                if (log.LogEndOffset != end || log.LastStableOffset != end) return Picture(broker, log);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Replicas are equal, and nothing that was committed is missing.</summary>
+    public void CheckAtRest()
+    {
+        foreach (TopicPartition name in history.Partitions)
+        {
+            CheckCandidates(name);
+            foreach (BrokerProcess broker in history.Metadata.Placement(name).Replicas.Select(id => history.Serving(id)!))
+            {
+                PartitionLog log = broker.Logs.Find(name)!;
+                if (log.LogStartOffset > 0 && !history.Swarm.DeletesRecords) throw new InvariantViolation("Lost", Picture(broker, log));
+                foreach (BatchFacts batch in CheckDerivedState(broker, log)) Committed(name).Confirm(broker.Id, batch);
+            }
+        }
+    }
+
+    private static bool Holds(PartitionLog? log, CommittedBatches committed) =>
+        committed.At(committed.End - 1) is not { } last
+        || (log?.LogEndOffset >= committed.End && (log.LogStartOffset >= committed.End || log.EpochOf(committed.End - 1) == last.Epoch));
+
+    // What a log knows of producers is what its batches say, however it came to know it.
+    private static List<BatchFacts> CheckDerivedState(BrokerProcess broker, PartitionLog log)
+    {
+        List<BatchFacts> batches = [.. BatchFacts.In(log, log.LogStartOffset, log.LogEndOffset)];
+        ProducerRecord[] known = log.Producers.Active();
+        foreach (BatchFacts last in batches.Where(batch => batch.ProducerId >= 0).Reverse().DistinctBy(batch => batch.ProducerId))
+        {
+            ProducerRecord producer = Array.Find(known, producer => producer.ProducerId == last.ProducerId);
+            bool isRight = producer.ProducerEpoch == last.ProducerEpoch
+                && (last.Sequence < 0 || producer.LastSequence == last.LastSequence)
+                && log.Producers.HasOngoingTransaction(last.ProducerId) == (last.IsTransactional && last.Marker is null);
+            if (!isRight) throw new InvariantViolation("ProducerState", $"{Picture(broker, log)} knows {producer} after {last}");
+        }
+
+        return batches;
+    }
+
+    private static string Picture(BrokerProcess broker, PartitionLog log) =>
+        $"{log.TopicPartition} on {broker.Id} [{log.LogStartOffset}, {log.LastStableOffset}, {log.HighWatermark}, {log.LogEndOffset})";
+}

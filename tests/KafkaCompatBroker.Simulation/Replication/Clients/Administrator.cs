@@ -1,0 +1,62 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Replication.Checks;
+
+namespace KafkaCompatBroker.Simulation.Replication.Clients;
+
+/// <summary>Creates topics, moves replicas and leaders, deletes records, and looks at the offsets of groups.</summary>
+internal sealed class Administrator(ClusterHistory history) : ClusterClient(history)
+{
+    public async Task CreateAsync(string topic, int partitions)
+    {
+        int[]? ofAll = History.Swarm.IdlePartitions > 0 ? DrawReplicas() : null;
+        var assignments = Enumerable.Range(0, partitions).Select(
+            index => new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = ofAll ?? DrawReplicas() });
+        CreateTopicsRequest request = new()
+        {
+            Topics = [new() { Name = topic, NumPartitions = -1, ReplicationFactor = -1, Assignments = [.. assignments] }],
+        };
+        CreateTopicsResponse? answer = await History.Quorum.AskAsync(this, (controller, _) => controller.CreateTopics(request));
+        if (answer?.Topics[0].ErrorCode != ErrorCode.None) throw new InvariantViolation("Heals", $"{topic} cannot be created");
+    }
+
+    /// <summary>Gives a partition other replicas or another order of them, or calls that off; then leaders go where they belong.</summary>
+    public async Task ReassignAsync()
+    {
+        TopicPartition name = Random.Pick(History.Partitions);
+        int[]? replicas = Random.Chance(200) ? null : DrawReplicas();
+        AlterPartitionReassignmentsRequest request = new()
+        {
+            Topics = [new() { Name = name.Topic, Partitions = [new() { PartitionIndex = name.Partition, Replicas = replicas }] }],
+        };
+        Tell($"reassigns {name} to [{string.Join(',', replicas ?? [])}]");
+        await History.Quorum.AskAsync(this, (controller, _) => controller.AlterPartitionReassignments(request));
+        await History.Quorum.AskAsync(this, (controller, _) => controller.ElectLeaders(new ElectLeadersRequest { TopicPartitions = null }));
+    }
+
+    public async Task DeleteRecordsAsync()
+    {
+        await RefreshAsync();
+        TopicPartition name = Random.Pick(History.Partitions);
+        if (LeaderOf(name)?.Find(name) is { } partition)
+            partition.DeleteRecordsBefore(partition.HighWatermark - Random.Next(4), out _, out _);
+    }
+
+    /// <summary>What the coordinator has in memory is what the committed log says.</summary>
+    public async Task CheckOffsetsAsync()
+    {
+        CommittedBatches log = History.Replicas.Committed(ClusterHistory.OffsetsPartition);
+        foreach (var commits in log.Visible.Where(batch => batch.Key is not null).GroupBy(batch => batch.Key!.Value).ToArray())
+        {
+            OffsetFetchResponse.OffsetFetchResponsePartitions found = await FetchOffsetAsync(commits.Key.Group, commits.Key.Partition);
+
+            // Requests that the network has held back may still come.
+            bool isRight = found.ErrorCode == ErrorCode.UnstableOffsetCommit || log.Visible.Any(
+                batch => batch.Key == commits.Key && batch.Offset >= commits.Last().Offset && batch.Value == found.CommittedOffset);
+            if (!isRight) throw new InvariantViolation("OffsetsKept", $"{found.CommittedOffset} instead of {commits.Last()}");
+        }
+    }
+
+    private int[] DrawReplicas() =>
+        [.. Enumerable.Range(0, History.Swarm.Brokers).OrderBy(_ => Random.Next()).Take(ClusterSwarm.ReplicationFactor)];
+}

@@ -1,0 +1,76 @@
+using KafkaCompatBroker.Broker.Coordinators.Transactions;
+using KafkaCompatBroker.Coordination.Coordinators;
+using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Replication.Nodes;
+
+namespace KafkaCompatBroker.Simulation.Replication.Clients;
+
+/// <summary>
+/// What all clients do: find leaders by the metadata of any broker, never go back to an older leader epoch, and try again.
+/// </summary>
+internal abstract class ClusterClient(ClusterHistory history) : Actor(history, Outside)
+{
+    private const int BackoffMs = 80;
+
+    private readonly Dictionary<TopicPartition, PartitionImage> _placements = [];
+
+    public static GroupClient Speaking(short version) => new("client", "/127.0.0.1", version);
+
+    protected PartitionImage? PlacementOf(TopicPartition name) => _placements.GetValueOrDefault(name);
+
+    protected BrokerProcess? LeaderOf(TopicPartition name) => History.Serving(PlacementOf(name)?.Leader ?? -1);
+
+    /// <summary>Backs off and asks for metadata.</summary>
+    protected async Task RefreshAsync()
+    {
+        await SleepAsync(_placements.Count == 0 ? 5 : BackoffMs);
+        if (History.Serving(Random.Next(History.Swarm.Brokers)) is not { } broker) return;
+        foreach (TopicPartition name in History.Partitions)
+        {
+            if (broker.Host.Placement(name.Topic, name.Partition) is { } told && told.LeaderEpoch >= (PlacementOf(name)?.LeaderEpoch ?? 0))
+                _placements[name] = told;
+        }
+    }
+
+    /// <summary>Asks the leader of a partition until there is an answer that trying again would not change.</summary>
+    protected async Task<TAnswer> InsistAsync<TAnswer>(
+        TopicPartition name, Func<BrokerProcess, Task<TAnswer?>> ask, Func<TAnswer, ErrorCode> errorOf)
+        where TAnswer : class
+    {
+        while (true)
+        {
+            if (await CallAsync(LeaderOf(name), ask) is { } answer && !IsPassing(errorOf(answer))) return answer;
+            await RefreshAsync();
+        }
+    }
+
+    protected Task<TAnswer> AskGroupsAsync<TAnswer>(Action<GroupShard, ShardStep, Reply<TAnswer>> command, Func<TAnswer, ErrorCode> errorOf)
+        where TAnswer : class =>
+            InsistAsync(ClusterHistory.OffsetsPartition, broker => broker.Coordinators.Groups.AskAsync(command), errorOf);
+
+    /// <summary>The stable offset of a group in a partition.</summary>
+    protected async Task<OffsetFetchResponse.OffsetFetchResponsePartitions> FetchOffsetAsync(string group, int partition)
+    {
+        OffsetFetchRequest.OffsetFetchRequestGroup request =
+            new() { GroupId = group, Topics = [new() { Name = ClusterHistory.Topic, PartitionIndexes = [partition] }] };
+        var answer = await AskGroupsAsync<OffsetFetchResponse.OffsetFetchResponseGroup>(
+            (shard, step, reply) => shard.OffsetFetch(step, Speaking(9), request, requireStable: true, reply), answer => answer.ErrorCode);
+        return answer.Topics[0].Partitions[0];
+    }
+
+    /// <summary>A batch whose records all hold one number.</summary>
+    protected byte[] BatchOf(long value, int count, RecordBatchOptions options)
+    {
+        RecordBatchBuilder builder = new(options);
+        for (; count > 0; count--) builder.Append(NodeClock.StartMs + History.Timeline.NowMs, null, BitConverter.GetBytes(value));
+        return builder.Build();
+    }
+
+    private static bool IsPassing(ErrorCode error) => TransactionSupports.IsPassing(error) || error is ErrorCode.NotLeaderOrFollower
+        or ErrorCode.UnknownTopicOrPartition or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend
+        or ErrorCode.RequestTimedOut or ErrorCode.KafkaStorageError;
+}

@@ -1,0 +1,94 @@
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Simulation.Replication.Checks;
+using KafkaCompatBroker.Simulation.Replication.Nodes;
+
+namespace KafkaCompatBroker.Simulation.Replication.Clients;
+
+/// <summary>Reads one partition to its end, from the leader or any replica, and watches the end that leaders tell.</summary>
+internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition name) : ClusterClient(history)
+{
+    private readonly bool _readsCommitted = history.Swarm.HasTransactions;
+    private readonly bool _readsFollowers = history.Random.Chance(300);
+    private readonly CommittedBatches _log = history.Replicas.Committed(name);
+    private readonly List<(BatchFacts Batch, bool IsSkipped)> _ofTransactions = [];
+    private long _position;
+    private long _highWatermark;
+
+    public async Task RunAsync()
+    {
+        while (!History.Swarm.Settings.ElectsUnclean && (!History.IsAtRest || _position < _log.End))
+        {
+            await RefreshAsync();
+            if (PlacementOf(name) is not { } placement) continue;
+            await (History.IsAtRest || Random.Chance(500) ? FetchAsync(placement) : WatchEndAsync(placement));
+        }
+
+        // Not before the end: a broker that has just started may act on a marker that is not replicated yet, though it is decided.
+        foreach ((BatchFacts batch, bool isSkipped) in _ofTransactions)
+        {
+            if (_log.OutcomeOf(batch) != !isSkipped)
+                throw new InvariantViolation("ReadCommitted", $"{name} {(isSkipped ? "hides" : "shows")} {batch}");
+        }
+    }
+
+    private async Task WatchEndAsync(PartitionImage placement)
+    {
+        ListOffsetsResponse.ListOffsetsPartitionResponse? latest = await ListAsync(placement, BrokerRequests.Latest);
+        History.Note(Situation.HighWatermarkBehindEpochStart, latest?.ErrorCode == ErrorCode.OffsetNotAvailable);
+        if (latest?.ErrorCode != ErrorCode.None) return;
+        if (latest.Offset < _highWatermark || latest.Offset > _log.End)
+            throw new InvariantViolation("HighWatermark", $"{name} ends at {latest.Offset}, not within {_highWatermark} and {_log.End}");
+        _highWatermark = latest.Offset;
+    }
+
+    private Task<ListOffsetsResponse.ListOffsetsPartitionResponse?> ListAsync(PartitionImage placement, long which) =>
+        CallAsync(LeaderOf(name), broker => broker.Requests.ListOffsetAsync(name, placement.LeaderEpoch, which, replicaId: -1));
+
+    private async Task FetchAsync(PartitionImage placement)
+    {
+        FetchRequest.FetchPartition asked = new()
+        {
+            Partition = name.Partition,
+            CurrentLeaderEpoch = placement.LeaderEpoch,
+            FetchOffset = _position,
+            PartitionMaxBytes = History.IsFaulty ? Random.Next(1_000) : 8_000,
+        };
+        FetchRequest request = new()
+        {
+            IsolationLevel = (sbyte)(_readsCommitted ? 1 : 0),
+            MinBytes = 1,
+            MaxWaitMs = 100,
+            Topics = [new() { TopicId = History.Metadata.Image.Topic(name.Topic)!.Id, Partitions = [asked] }],
+        };
+        int source = _readsFollowers ? Random.Pick(placement.Replicas) : placement.Leader;
+        FetchResponse? response = await CallAsync(History.Serving(source), broker => broker.Requests.FetchAsync(request));
+        if (response is not { Responses: [{ Partitions: [var answer] }] }) return;
+        if (answer.ErrorCode == ErrorCode.None) Take(answer);
+        if (answer.ErrorCode != ErrorCode.OffsetOutOfRange || source != placement.Leader) return;
+        if (!History.Swarm.DeletesRecords) throw new InvariantViolation("ConsistentRead", $"{name} has no offset {_position} any more");
+        if (await ListAsync(placement, BrokerRequests.Earliest) is { } earliest) _position = Math.Max(_position, earliest.Offset);
+    }
+
+    // It sees the committed batches one after the other.
+    private void Take(FetchResponse.PartitionData answer)
+    {
+        _highWatermark = Math.Max(_highWatermark, answer.HighWatermark);
+        List<FetchResponse.AbortedTransaction> aborted = [.. answer.AbortedTransactions ?? []];
+        foreach (BatchFacts batch in BatchFacts.In((answer.Records ?? default).Span, name))
+        {
+            if (batch != _log.At(_position))
+                throw new InvariantViolation("ConsistentRead", $"{name} shows {batch} at {_position}; committed is {_log.At(_position)}");
+            _position = batch.NextOffset;
+            if (batch.Marker == false) aborted.RemoveAll(Covers);
+            if (!batch.IsTransactional || batch.Marker is not null) continue;
+            bool isSkipped = aborted.Exists(Covers);
+            History.Note(Situation.AbortedRecordsSkipped, isSkipped);
+            _ofTransactions.Add((batch, isSkipped));
+
+            bool Covers(FetchResponse.AbortedTransaction one) => one.ProducerId == batch.ProducerId && one.FirstOffset <= batch.Offset;
+        }
+    }
+}

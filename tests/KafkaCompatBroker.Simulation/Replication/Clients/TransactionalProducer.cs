@@ -1,0 +1,99 @@
+using KafkaCompatBroker.Coordination.Coordinators;
+using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Logs;
+using KafkaCompatBroker.Simulation.Replication.Checks;
+
+namespace KafkaCompatBroker.Simulation.Replication.Clients;
+
+/// <summary>
+/// Writes records, and offsets of a group, in transactions, and starts over after an error; another may have the same id. One of version 2
+/// gets a new epoch with each transaction (KIP-890). One of version 1 asks for it: nothing else saves it from requests that come late.
+/// </summary>
+internal sealed class TransactionalProducer(ClusterHistory history, string transactionalId) : ClusterClient(history)
+{
+    private const string GroupId = "copiers";
+
+    private readonly bool _bumpsEpochs = history.Random.Chance(700);
+
+    public async Task RunAsync()
+    {
+        ProducerAnswer? granted = null;
+        for (bool isDone = false; !isDone; await SleepAsync(Random.Exponential(150)))
+        {
+            bool isLast = !History.IsFaulty;
+            if (granted is not { Error: ErrorCode.None } || !_bumpsEpochs)
+            {
+                InitProducerIdRequest request = new() { TransactionalId = transactionalId, TransactionTimeoutMs = 1_000 };
+                granted = await AskAsync((shard, step, reply) => shard.InitProducerId(step, request, History.NextNumber(), reply));
+            }
+
+            granted = await TransactAsync(new ProducerClaim(transactionalId, granted.ProducerId, granted.ProducerEpoch));
+            History.Note(Situation.ProducerFenced, granted.Error == ErrorCode.ProducerFenced);
+            isDone = isLast && granted.Error == ErrorCode.None;
+        }
+    }
+
+    private async Task<ProducerAnswer> TransactAsync(ProducerClaim claim)
+    {
+        AttemptedTransaction transaction = History.Promises.Begin();
+        for (int count = Random.Next(1, 4); count > 0; count--)
+        {
+            TopicPartition name = History.Swarm.HasGroups && Random.Chance(400)
+                ? ClusterHistory.OffsetsPartition : new(ClusterHistory.Topic, Random.Next(History.Swarm.Partitions));
+            int sequence = transaction.Writes.Count(write => write.Name == name);
+            if (!_bumpsEpochs && sequence == 0)
+            {
+                ProducerAnswer added = await AskAsync((shard, step, reply) => shard.AddPartitions(step, claim, [name], 0, reply));
+                if (added.Error != ErrorCode.None) return added;
+            }
+
+            long value = History.NextNumber();
+            transaction.Writes.Add((name, value));
+            ErrorCode error =
+                await (name.Topic == ClusterHistory.Topic ? WriteAsync(claim, name, value, sequence) : CommitAsync(claim, value));
+            Tell($"{claim} writes {value} to {name}: {error}");
+            if (error != ErrorCode.None) return new ProducerAnswer(error);
+            History.Promises.Acknowledged(name, value);
+        }
+
+        bool commits = transaction.WantsCommit = Random.Chance(650);
+        ProducerAnswer ended = await AskAsync((shard, step, reply) => shard.EndTransaction(step, claim, commits, _bumpsEpochs, -1, reply));
+        Tell($"{claim} {(commits ? "commits" : "aborts")}: {ended.Error}");
+        transaction.IsAcknowledged = ended.Error == ErrorCode.None;
+        return ended;
+    }
+
+    private async Task<ErrorCode> WriteAsync(ProducerClaim claim, TopicPartition name, long value, int sequence)
+    {
+        byte[] batch = BatchOf(value, 1, BatchSource.Of(claim.ProducerId, claim.ProducerEpoch, sequence, isTransactional: true));
+        ProduceResponse.PartitionProduceResponse written = await InsistAsync(
+            name, broker => broker.Requests.ProduceInTransactionAsync(name, batch, claim, sequence, _bumpsEpochs),
+            answer => answer.ErrorCode);
+        return written.ErrorCode;
+    }
+
+    private async Task<ErrorCode> CommitAsync(ProducerClaim claim, long offset)
+    {
+        TxnOffsetCommitRequest request = new()
+        {
+            GroupId = GroupId,
+            TransactionalId = transactionalId,
+            ProducerId = claim.ProducerId,
+            ProducerEpoch = claim.ProducerEpoch,
+            GenerationIdOrMemberEpoch = -1,
+            Topics = [new() { Name = ClusterHistory.Topic, Partitions = [new() { CommittedOffset = offset }] }],
+        };
+        ProducerAnswer committed = await InsistAsync(
+            ClusterHistory.OffsetsPartition, broker => broker.Coordinators.CommitInTransactionAsync(request, _bumpsEpochs),
+            answer => answer.Error);
+        OffsetFetchResponse.OffsetFetchResponsePartitions seen = await FetchOffsetAsync(GroupId, 0);
+        History.Note(Situation.OffsetsUnstable, seen.ErrorCode == ErrorCode.UnstableOffsetCommit);
+        return seen.CommittedOffset == offset ? throw new InvariantViolation("Atomic", $"offset {offset} is seen early") : committed.Error;
+    }
+
+    private Task<ProducerAnswer> AskAsync(Action<TransactionShard, ShardStep, Reply<ProducerAnswer>> command) =>
+        InsistAsync(
+            ClusterHistory.TransactionsPartition, broker => broker.Coordinators.Transactions.AskAsync(command), answer => answer.Error);
+}

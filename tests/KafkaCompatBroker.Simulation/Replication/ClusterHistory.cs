@@ -1,0 +1,165 @@
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Replication.Checks;
+using KafkaCompatBroker.Simulation.Replication.Clients;
+using KafkaCompatBroker.Simulation.Replication.Nodes;
+
+namespace KafkaCompatBroker.Simulation.Replication;
+
+/// <summary>The history of one cluster: it starts, serves clients while faults come, is healed, and must come to rest.</summary>
+internal sealed class ClusterHistory
+{
+    public const string Topic = "data";
+
+    private const int PatienceMs = 20_000;
+
+    private readonly List<ClusterClient> _clients = [];
+    private readonly Administrator _director;
+    private long _lastNumber;
+
+    public ClusterHistory(ulong seed)
+    {
+        Random = new SimulatedRandom(seed);
+        Swarm = ClusterSwarm.Draw(Random.Fork());
+        Network = new ClusterNetwork(this, Random.Fork());
+        Quorum = new ControllerQuorum(this);
+        Machines = [.. Enumerable.Range(0, Swarm.Brokers).Select(id => new BrokerMachine(this, id))];
+        Replicas = new ReplicaChecks(this);
+        Metadata = new MetadataChecks(this);
+        Promises = new PromiseChecks(this);
+        _director = new Administrator(this);
+    }
+
+    public static TopicPartition OffsetsPartition { get; } = new(TopicName.GroupMetadata, 0);
+
+    public static TopicPartition TransactionsPartition { get; } = new(TopicName.TransactionState, 0);
+
+    public Action<string>? Tell { get; init; }
+
+    public SimulatedRandom Random { get; }
+
+    public ClusterSwarm Swarm { get; }
+
+    public Timeline Timeline { get; } = new();
+
+    public ClusterNetwork Network { get; }
+
+    public ControllerQuorum Quorum { get; }
+
+    public BrokerMachine[] Machines { get; }
+
+    public ReplicaChecks Replicas { get; }
+
+    public MetadataChecks Metadata { get; }
+
+    public PromiseChecks Promises { get; }
+
+    public HashSet<Situation> Reached { get; } = [];
+
+    /// <summary>The partitions of all topics.</summary>
+    public List<TopicPartition> Partitions { get; } = [];
+
+    public bool IsFaulty { get; private set; }
+
+    /// <summary>Nothing is written any more, and everything is replicated.</summary>
+    public bool IsAtRest { get; private set; }
+
+    /// <summary>A number for a value or an id; no two are alike.</summary>
+    public long NextNumber() => ++_lastNumber;
+
+    public Uuid NextId() => new(7, (ulong)NextNumber());
+
+    public void Note(Situation situation, bool isReached = true)
+    {
+        if (isReached) Reached.Add(situation);
+    }
+
+    /// <summary>The process of a broker that takes connections.</summary>
+    public BrokerProcess? Serving(int id) => id >= 0 && Machines[id].Running is { IsServing: true } broker ? broker : null;
+
+    public void Run(int faultyMs)
+    {
+        Tell?.Invoke(Swarm.ToString());
+        _director.Spawn(() => DirectAsync(faultyMs));
+        Timeline.RunWhile(_director);
+    }
+
+    private async Task DirectAsync(int faultyMs)
+    {
+        Quorum.StartAll();
+        Array.ForEach(Machines, machine => machine.Start());
+        await UntilAsync(() => Machines.All(machine => Serving(machine.Id) is not null) ? null : "brokers do not start");
+        await CreateAsync(Topic, Swarm.Partitions + Swarm.IdlePartitions);
+        if (Swarm.HasTransactions) await CreateAsync(TopicName.TransactionState, 1);
+        if (Swarm.HasGroups) await CreateAsync(TopicName.GroupMetadata, 1);
+        IsFaulty = true;
+        StartClients();
+        ClusterNemesis nemesis = new(this, _director);
+        nemesis.Begin();
+        await _director.SleepAsync(faultyMs);
+        IsFaulty = false;
+        nemesis.Heal();
+
+        // Clients must not depend on a follower that the cluster can do without.
+        BrokerMachine laggard = Random.Pick(Machines);
+        laggard.IsStalled = Swarm.Settings.MinInSync < ClusterSwarm.ReplicationFactor && Random.Chance(250);
+        await UntilAsync(() => Unfinished(_clients.Where(client => client is not PartitionConsumer)));
+        laggard.IsStalled = false;
+        await UntilAsync(Replicas.FindUnrest);
+        IsAtRest = true;
+        await UntilAsync(() => Unfinished(_clients) ?? Replicas.FindUnrest());
+        Replicas.CheckAtRest();
+        Promises.CheckTransactions();
+        if (Swarm.HasGroups) await _director.CheckOffsetsAsync();
+        _director.End();
+    }
+
+    private static string? Unfinished(IEnumerable<ClusterClient> clients) =>
+        clients.FirstOrDefault(client => client.IsAlive) is { } busy ? $"{busy.GetType().Name} does not come to its end" : null;
+
+    private Task CreateAsync(string topic, int partitions)
+    {
+        Partitions.AddRange(Enumerable.Range(0, partitions).Select(index => new TopicPartition(topic, index)));
+        return _director.CreateAsync(topic, partitions);
+    }
+
+    private void StartClients()
+    {
+        foreach (TopicPartition name in Partitions.Take(Swarm.Partitions))
+        {
+            PartitionConsumer consumer = new(this, name);
+            Start(consumer, consumer.RunAsync);
+            if (Swarm.HasTransactions && Random.Chance(700)) continue;
+            PipeliningProducer producer = new(this, name);
+            Start(producer, producer.RunAsync);
+        }
+
+        for (int count = Swarm.HasTransactions ? Random.Next(1, 3) : 0; count > 0; count--)
+        {
+            TransactionalProducer producer = new(this, $"id-{Random.Next(3)}");
+            Start(producer, producer.RunAsync);
+        }
+
+        bool isClassic = Random.Chance(500);
+        for (int count = Swarm.HasGroups ? 2 : 0; count > 0; count--)
+        {
+            GroupConsumer member = new(this);
+            Start(member, isClassic ? member.RunClassicAsync : member.RunAsync);
+        }
+    }
+
+    private void Start(ClusterClient client, Func<Task> run)
+    {
+        _clients.Add(client);
+        client.Spawn(async () =>
+        {
+            await run();
+            client.End();
+        });
+    }
+
+    private async Task UntilAsync(Func<string?> findObstacle)
+    {
+        for (long untilMs = Timeline.NowMs + PatienceMs; findObstacle() is { } obstacle; await _director.SleepAsync(50))
+            if (Timeline.NowMs > untilMs) throw new InvariantViolation("Heals", obstacle);
+    }
+}

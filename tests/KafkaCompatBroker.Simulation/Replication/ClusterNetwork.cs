@@ -1,0 +1,46 @@
+namespace KafkaCompatBroker.Simulation.Replication;
+
+/// <summary>
+/// Links that lose, delay, reorder and repeat, and can be cut one way. A request may arrive long after its sender has given up or ended; as
+/// on a connection, it reaches only the process that it was sent to.
+/// </summary>
+internal sealed class ClusterNetwork(ClusterHistory history, SimulatedRandom random)
+{
+    /// <summary>How long anybody waits for an answer.</summary>
+    public const int TimeoutMs = 400;
+
+    private readonly HashSet<(int From, int To)> _cuts = [];
+
+    public void Cut(int from, int to) => _cuts.Add((from, to));
+
+    public void Heal() => _cuts.Clear();
+
+    public Task<TAnswer?> CallAsync<TServer, TAnswer>(Actor client, TServer? server, Func<TServer, Task<TAnswer?>> serve)
+        where TServer : Actor
+        where TAnswer : class
+    {
+        TaskCompletionSource<TAnswer?> answered = new();
+        client.After(server is { IsAlive: true } ? TimeoutMs : 10, () => answered.TrySetResult(null));
+        if (server is null) return answered.Task;
+        Send(client, server, Serve);
+        if (history.IsFaulty && random.Chance(history.Swarm.Duplication)) Send(client, server, Serve);
+        return answered.Task;
+
+        void Serve() => server.Spawn(async () =>
+        {
+            TAnswer? answer = await serve(server);
+            server.Settle();
+            Send(server, client, () => answered.TrySetResult(answer));
+        });
+    }
+
+    private void Send(Actor from, Actor to, Action arrive)
+    {
+        if (!from.IsAlive || _cuts.Contains((from.Id, to.Id))) return;
+        ClusterSwarm swarm = history.Swarm;
+        if (!history.IsFaulty)
+            to.After(1, arrive);
+        else if (!random.Chance(swarm.Loss))
+            to.After(1 + random.Exponential(swarm.DelayMs) + (random.Chance(swarm.Stall) ? random.Next(4 * TimeoutMs) : 0), arrive);
+    }
+}

@@ -1,0 +1,38 @@
+namespace KafkaCompatBroker.Simulation.Replication;
+
+/// <summary>What became of one seed.</summary>
+/// <param name="Hash">The whole history in one number.</param>
+/// <param name="Events">How many events it had.</param>
+/// <param name="Acknowledged">How many writes clients were told of.</param>
+/// <param name="Reached">What it got into.</param>
+/// <param name="Violation">What must never happen and did; null when all went well.</param>
+public sealed record ClusterResult(ulong Hash, int Events, int Acknowledged, IReadOnlySet<Situation> Reached, string? Violation);
+
+/// <summary>Runs histories of clusters.</summary>
+public static class ClusterSimulator
+{
+    /// <summary>Runs the history of one seed; <paramref name="tell"/> gets what happens in words.</summary>
+    public static ClusterResult Run(ulong seed, SimulationForm form = SimulationForm.Short, Action<string>? tell = null)
+    {
+        // A test runner's context would take what follows an await to other threads.
+        SynchronizationContext? context = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(null);
+        ClusterHistory history = new(seed) { Tell = tell };
+        history.Run(faultyMs: form == SimulationForm.Short ? 2_000 : 60_000);
+        SynchronizationContext.SetSynchronizationContext(context);
+        Timeline timeline = history.Timeline;
+        string? violation = timeline.Failure is InvariantViolation known ? known.Message : timeline.Failure?.ToString();
+        return new ClusterResult(timeline.Trace.Value, timeline.Events, history.Promises.Count, history.Reached, violation);
+    }
+
+    /// <summary>
+    /// The first seed from <paramref name="first"/> to before <paramref name="end"/> whose history breaks something, and what; null when
+    /// none does.
+    /// </summary>
+    public static string? FirstViolation(ulong first, ulong end)
+    {
+        for (ulong seed = first; seed < end; seed++)
+            if (Run(seed) is { Violation: { } violation }) return $"seed {seed}: {violation}";
+        return null;
+    }
+}

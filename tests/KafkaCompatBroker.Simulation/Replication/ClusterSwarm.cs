@@ -1,0 +1,77 @@
+namespace KafkaCompatBroker.Simulation.Replication;
+
+/// <summary>What one seed's history is made of. Faults that are always on together hide what each does alone.</summary>
+internal sealed record ClusterSwarm
+{
+    public const int ReplicationFactor = 3;
+
+    public int Brokers { get; private init; }
+
+    public int Controllers { get; private init; }
+
+    /// <summary>Partitions that clients use.</summary>
+    public int Partitions { get; private init; }
+
+    /// <summary>Partitions beside them, all with one leader: fetch sessions treat many otherwise than few.</summary>
+    public int IdlePartitions { get; private init; }
+
+    public required ClusterSettings Settings { get; init; }
+
+    /// <summary>Bytes of one partition in a follower's fetch.</summary>
+    public int FetchBytes { get; private init; }
+
+    /// <summary>Time that a message takes, on average.</summary>
+    public int DelayMs { get; private init; }
+
+    /// <summary>Time that metadata takes beyond that, on average.</summary>
+    public int MetadataDelayMs { get; private init; }
+
+    /// <summary>Messages of a thousand that are lost.</summary>
+    public int Loss { get; private init; }
+
+    /// <summary>Requests of a thousand that come twice.</summary>
+    public int Duplication { get; private init; }
+
+    /// <summary>Messages of a thousand that come very late.</summary>
+    public int Stall { get; private init; }
+
+    /// <summary>Time between two faults, on average.</summary>
+    public int CalmMs { get; private init; }
+
+    public bool LosesPower { get; private init; }
+
+    public bool DeletesRecords { get; private init; }
+
+    public bool HasTransactions { get; private init; }
+
+    public bool HasGroups { get; private init; }
+
+    /// <summary>Producers have no ids where logs may rightly forget them.</summary>
+    public bool IsIdempotent => !DeletesRecords && !Settings.ElectsUnclean;
+
+    public static ClusterSwarm Draw(SimulatedRandom random)
+    {
+        int Sometimes(int most) => random.Next(3) == 0 ? random.Next(most) : 0;
+        int kind = random.Next(12);
+        return new ClusterSwarm
+        {
+            Brokers = random.Next(4) == 0 ? 4 : 3,
+            Controllers = random.Next(4) == 0 ? 3 : 1,
+            Partitions = random.Next(3) == 0 ? 2 : 1,
+            IdlePartitions = random.Chance(30) ? 17 : 0,
+            Settings = new ClusterSettings(
+                random.Pick([1, 2, 2, 2, 2, 3]), Rolls: random.Chance(300), Flushes: random.Chance(100), ElectsUnclean: kind == 0),
+            FetchBytes = random.Pick([1, 300, 8_000]),
+            DelayMs = random.Pick([2, 10, 30]),
+            MetadataDelayMs = Sometimes(200),
+            Loss = Sometimes(50),
+            Duplication = Sometimes(100),
+            Stall = Sometimes(50),
+            CalmMs = random.Pick([100, 200, 400]),
+            LosesPower = random.Chance(600),
+            DeletesRecords = kind == 1,
+            HasTransactions = kind is 2 or 3 or 4,
+            HasGroups = kind is 4 or 5,
+        };
+    }
+}

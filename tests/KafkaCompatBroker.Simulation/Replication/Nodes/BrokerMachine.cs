@@ -1,0 +1,97 @@
+using KafkaCompatBroker.Simulation.Logs;
+
+namespace KafkaCompatBroker.Simulation.Replication.Nodes;
+
+/// <summary>What outlives the processes of a broker: its disk and its clock. It starts the next process when one has ended.</summary>
+internal sealed class BrokerMachine : Actor
+{
+    private BrokerProcess? _last;
+
+    // The epoch that the next process must name as the previous one; null when it may name that or none.
+    private long? _owedEpoch = -1;
+    private bool _wasStopped;
+
+    public BrokerMachine(ClusterHistory history, int id)
+        : base(history, id)
+    {
+        Clock = new NodeClock(history.Timeline);
+        Life = new SimulatedProcess { Died = Died };
+        Disk = NewDisk();
+    }
+
+    public NodeClock Clock { get; }
+
+    public SimulatedProcess Life { get; }
+
+    public SimulatedDisk Disk { get; private set; }
+
+    public BrokerProcess? Running => _last is { IsAlive: true } ? _last : null;
+
+    /// <summary>It copies nothing from leaders, and is well otherwise.</summary>
+    public bool IsStalled { get; set; }
+
+    /// <summary>It may have lost records, or cannot know, and has not caught up since.</summary>
+    public bool IsInDoubt { get; set; }
+
+    public void Start()
+    {
+        if (Running is not null) return;
+        Life.Restart();
+        Disk.CloseAll();
+        Disk.IsFull = Disk.FailsToSync = false;
+        _last = new BrokerProcess(this);
+        long named = _last.PreviousEpoch;
+        Tell($"starts after epoch {named}");
+
+        // Who has cut off committed records for an unclean leader takes that for a loss.
+        if (named != (_owedEpoch ?? named) && !(named < 0 && History.Swarm.Settings.ElectsUnclean))
+            throw new InvariantViolation("PreviousEpoch", $"broker {Id} names {named} instead of {_owedEpoch}");
+        History.Note(_wasStopped ? Situation.VouchedAfterStop : Situation.VouchedAfterKill, named >= 0);
+        _wasStopped = false;
+        History.Replicas.Recovered(_last);
+        _last.Spawn(_last.RunAsync);
+    }
+
+    public void Kill(int downMs)
+    {
+        if (Running is not { } broker) return;
+        Tell($"ends");
+        _owedEpoch = broker.Epoch >= 0 ? broker.Epoch : broker.PreviousEpoch;
+        broker.End();
+        if (Random.Chance(500)) History.Quorum.Guess(Random)?.NoticeDeath(Id, broker.Epoch);
+        After(downMs, Start);
+    }
+
+    /// <summary>The controller has let the broker go.</summary>
+    public void Stop(int downMs)
+    {
+        Life.DieIn(0);
+        Disk.IsFull = Disk.FailsToSync = false;
+        Running!.Logs.Close(clean: true, Running.Epoch);
+        Kill(downMs);
+        _wasStopped = true;
+    }
+
+    public void LosePower(int downMs)
+    {
+        Kill(downMs);
+        Tell($"loses power");
+        Disk.LosePower(Random);
+        if (!_wasStopped) _owedEpoch = -1;
+    }
+
+    public void Wipe(int downMs)
+    {
+        Kill(downMs);
+        (Disk, _owedEpoch) = (NewDisk(), -1);
+    }
+
+    private SimulatedDisk NewDisk() => new(ClusterSettings.Directory, Life, () => Clock.WallMs);
+
+    private void Died()
+    {
+        History.Note(Situation.KilledWhileWriting);
+        Kill(Random.Next(1_000));
+        _owedEpoch = null;
+    }
+}

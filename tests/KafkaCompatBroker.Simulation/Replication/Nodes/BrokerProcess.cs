@@ -1,0 +1,213 @@
+using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Logs;
+using KafkaCompatBroker.Storage;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace KafkaCompatBroker.Simulation.Replication.Nodes;
+
+/// <summary>One run of a broker: the product's logs, partitions and timers, taken through a broker's life in the product's order.</summary>
+internal sealed class BrokerProcess : Actor
+{
+    private const int RetryMs = 100;
+
+    private static readonly LogStoreOptions StoreOptions = new()
+    {
+        Directories = [ClusterSettings.Directory],
+        RecoveryThreads = 1,
+        HighWatermarkCheckpointMs = 1_000,
+        OffsetCheckpointMs = 2_000,
+        LogStartCheckpointMs = 2_000,
+        InitialTaskDelayMs = 1_000,
+        RetentionCheckMs = 2_000,
+    };
+
+    private static readonly BrokerRegistrationRequest.Feature[] Features =
+    [
+        .. FeatureCatalog.Supported.Select(feature => new BrokerRegistrationRequest.Feature
+        {
+            Name = feature.Key, MinSupportedVersion = feature.Value.Lowest, MaxSupportedVersion = feature.Value.Highest,
+        }),
+    ];
+
+    private readonly SimulatedLane _lane = new();
+    private readonly MetadataPublisher _publisher = new();
+    private readonly Dictionary<int, FollowerLane> _followers = [];
+    private long _wakeMs;
+    private int? _stopsForMs;
+    private bool _hasReplicas;
+
+    public BrokerProcess(BrokerMachine machine)
+        : base(machine.History, machine.Id)
+    {
+        Machine = machine;
+        Timers = new TimerQueue(machine.Clock, WakeIn);
+        Logs = LogStore.Open(StoreOptions, machine.Clock, NullLogger.Instance, _ => machine.Disk, _ => _lane);
+        Proposer = new IsrProposer(this);
+        Host = new(History.Swarm.Settings.OfBroker(Id), Logs, machine.Clock, NullLogger.Instance) { Propose = Proposer.Submit };
+        Host.Load(History.Metadata.Image);
+        PreviousEpoch = new NodeDirectories(Logs, Logs.Directories, Logs.Directories[0], ClusterSettings.ClusterId).PreviousEpoch;
+        Coordinators = new BrokerCoordinators(this);
+        Requests = new BrokerRequests(this);
+    }
+
+    public BrokerMachine Machine { get; }
+
+    public TimerQueue Timers { get; }
+
+    public LogStore Logs { get; }
+
+    public PartitionHost Host { get; }
+
+    public IsrProposer Proposer { get; }
+
+    public BrokerCoordinators Coordinators { get; }
+
+    public BrokerRequests Requests { get; }
+
+    public long PreviousEpoch { get; }
+
+    /// <summary>The broker epoch; -1 until it is registered.</summary>
+    public long Epoch { get; private set; } = -1;
+
+    public bool IsServing { get; private set; }
+
+    public bool IsStopping => _stopsForMs is not null;
+
+    /// <summary>A fault waits for it.</summary>
+    public bool IsDoomed { get; set; }
+
+    public long WallMs => Machine.Clock.WallMs;
+
+    public Partition? Find(TopicPartition name) =>
+        Host.Find(name.Topic, name.Partition, out Partition? partition) == ErrorCode.None ? partition : null;
+
+    /// <summary>The leader of a partition, as far as this broker knows.</summary>
+    public BrokerProcess? LeaderOf(TopicPartition name) => History.Serving(Host.Placement(name.Topic, name.Partition)?.Leader ?? -1);
+
+    /// <summary>Begins a controlled shutdown.</summary>
+    public void StopFor(int downMs) => _stopsForMs = downMs;
+
+    public override void Settle()
+    {
+        if (IsAlive) History.Replicas.Look(this);
+    }
+
+    public async Task RunAsync()
+    {
+        // Its only directory is gone, and with it what the kernel had not written.
+        Logs.DirectoryFailed += () =>
+        {
+            History.Note(Situation.SyncFailed);
+            if (!Machine.Disk.FailsToSync) Fail(Logs.Directories[0].Failure!);
+            After(0, () => Machine.LosePower(Random.Next(1_000)));
+        };
+        Spawn(FollowMetadataAsync);
+        Epoch = await RegisterAsync();
+        Logs.BeginRun(Epoch);
+        while (_publisher.Image.Offset < Epoch) await SleepAsync(20);
+        Host.SetAsideStrays(_publisher.Image);
+        Host.Follow(_publisher);
+        _hasReplicas = true;
+        TakeRoles(new MetadataChanges());
+        KeepHouse();
+        while (await BeatAsync() is not { ShouldShutDown: true })
+            await SleepAsync(IsServing && !IsStopping ? ClusterSettings.HeartbeatMs : RetryMs);
+        Host.Stop();
+        Machine.Stop(_stopsForMs!.Value);
+    }
+
+    private async Task<long> RegisterAsync()
+    {
+        BrokerRegistrationRequest request = new()
+        {
+            BrokerId = Id,
+            ClusterId = ClusterSettings.ClusterId,
+            IncarnationId = History.NextId(),
+            Features = Features,
+            LogDirs = [new Uuid(5, (ulong)Id)],
+            PreviousBrokerEpoch = PreviousEpoch,
+        };
+        History.Metadata.Registers(request);
+        while (true)
+        {
+            BrokerRegistrationResponse? answer = await History.Quorum.AskAsync(
+                this, (controller, nowMs) => controller.RegisterBroker(request, controller.Image.Offset + 1, nowMs));
+            if (answer is { ErrorCode: ErrorCode.None }) return answer.BrokerEpoch;
+            await SleepAsync(RetryMs);
+        }
+    }
+
+    private Task<BrokerHeartbeatResponse?> BeatAsync()
+    {
+        BrokerHeartbeatRequest request = new()
+        {
+            BrokerId = Id,
+            BrokerEpoch = Epoch,
+            CurrentMetadataOffset = _publisher.Image.Offset,
+            WantShutDown = IsStopping,
+        };
+        return History.Quorum.AskAsync(this, (controller, nowMs) => controller.BrokerHeartbeat(request, nowMs));
+    }
+
+    private async Task FollowMetadataAsync()
+    {
+        for (int known = 0; ;)
+        {
+            int asked = known;
+            ControllerProcess? source = History.Quorum.Guess(Random);
+            if (source is null) await SleepAsync(RetryMs);
+            if (await CallAsync(source, controller => controller.ReadAsync(asked)) is not { } steps) continue;
+            if (History.IsFaulty && History.Swarm.MetadataDelayMs > 0) await SleepAsync(Random.Exponential(History.Swarm.MetadataDelayMs));
+            known += steps.Count;
+            foreach (MetadataStep step in steps)
+            {
+                _publisher.Publish(step.Image, step.Changes);
+                if (_hasReplicas) TakeRoles(step.Changes);
+            }
+        }
+    }
+
+    private void TakeRoles(MetadataChanges changes)
+    {
+        IsServing |= Host.Image.IsAlive(Id);
+        foreach (int leader in Host.Image.Brokers.Keys)
+        {
+            if (leader == Id) continue;
+            if (!_followers.TryGetValue(leader, out FollowerLane? lane)) _followers[leader] = lane = new FollowerLane(this, leader);
+            lane.TakeReplicas();
+        }
+
+        Coordinators.MetadataChanged(changes);
+    }
+
+    private void KeepHouse()
+    {
+        After(Host.LagTimeMaxMs / 2, KeepHouse);
+
+        // The store takes its logs in an order that differs from one run of the simulation to the next: no kill falls in between.
+        Machine.Life.Unharmed(() =>
+        {
+            Logs.Tick(WallMs);
+            _lane.Run();
+        });
+        int open = Logs.Directories[0].LogCount;
+        Host.OpenOffline();
+        if (Logs.Directories[0].LogCount > open) TakeRoles(new MetadataChanges());
+        foreach (Partition partition in Host.Partitions) partition.LeaveLaggards(WallMs);
+    }
+
+    private void WakeIn(long delayMs)
+    {
+        long wakeMs = _wakeMs = Timers.NowMs + delayMs;
+        After(delayMs, () =>
+        {
+            if (_wakeMs == wakeMs && Timers.RunDue() is >= 0 and var waitMs) WakeIn(waitMs);
+        });
+    }
+}

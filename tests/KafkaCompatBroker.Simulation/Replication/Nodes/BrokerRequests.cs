@@ -1,0 +1,99 @@
+using System.Net;
+using KafkaCompatBroker.Broker.Handlers.Data;
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Policies;
+
+namespace KafkaCompatBroker.Simulation.Replication.Nodes;
+
+/// <summary>The way into a broker's own handlers of Produce, Fetch and ListOffsets.</summary>
+internal sealed class BrokerRequests(BrokerProcess broker)
+{
+    public const long Latest = -1;
+    public const long Earliest = -2;
+
+    /// <summary>How long a write waits for the replicas.</summary>
+    public const int CommitTimeoutMs = 300;
+
+    private static readonly ListenerIdentity Listener = new("PLAINTEXT", ApiListeners.Broker, "PLAINTEXT");
+    private static readonly IPEndPoint Address = new(IPAddress.Loopback, 0);
+
+    private readonly ListOffsetsHandler _offsets = new(broker.Host);
+    private readonly FetchHandler _fetches = new(
+        broker.Host,
+        new FetchSessions(slots: broker.Random.Pick([1, 100, 100]), FetchSessions.EvictionMs, broker.Random.Fork()),
+        new WaitingFetches(broker.Timers),
+        bytesMax: 8_000);
+
+    // The verifier reaches coordinators by sockets: records of transactions go another way here.
+    private readonly ProduceHandler _produces = new(broker.Host, broker.Timers, verifier: null!);
+
+    public async Task<FetchResponse?> FetchAsync(FetchRequest request, long connectionId = 0, CancellationToken closed = default)
+    {
+        RequestContext context = Context(ApiKey.Fetch, 17, connectionId, closed);
+        FetchResponse response = await _fetches.HandleAsync(context, request, closed);
+        foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
+            foreach (FetchResponse.PartitionData partition in topic.Partitions) partition.Records = partition.Records?.ToArray();
+        context.DisposeLeases();
+        return response;
+    }
+
+    public async Task<ListOffsetsResponse.ListOffsetsPartitionResponse?> ListOffsetAsync(
+        TopicPartition name, int leaderEpoch, long which, int replicaId)
+    {
+        ListOffsetsRequest.ListOffsetsPartition asked =
+            new() { PartitionIndex = name.Partition, CurrentLeaderEpoch = leaderEpoch, Timestamp = which };
+        ListOffsetsRequest request = new() { ReplicaId = replicaId, Topics = [new() { Name = name.Topic, Partitions = [asked] }] };
+        return (await _offsets.HandleAsync(Context(ApiKey.ListOffsets, 9), request, CancellationToken.None)).Topics[0].Partitions[0];
+    }
+
+    public async Task<ProduceResponse.PartitionProduceResponse?> ProduceAsync(TopicPartition name, byte[] batch, short acks)
+    {
+        ProduceRequest request = new()
+        {
+            Acks = acks,
+            TimeoutMs = CommitTimeoutMs,
+            TopicData = [new() { Name = name.Topic, PartitionData = [new() { Index = name.Partition, Records = batch }] }],
+        };
+        long? end = broker.Find(name)?.Log.LogEndOffset;
+        ProduceResponse? response = await _produces.HandleAsync(Context(ApiKey.Produce, 12), request, CancellationToken.None);
+        ProduceResponse.PartitionProduceResponse answer = response!.Responses[0].PartitionResponses[0];
+        broker.History.Note(Situation.DuplicateRecognized, answer.ErrorCode == ErrorCode.None && answer.BaseOffset < end);
+        broker.History.Note(Situation.AppendRefusedByDisk, answer.ErrorCode == ErrorCode.KafkaStorageError);
+        return answer;
+    }
+
+    public async Task<ProduceResponse.PartitionProduceResponse?> ProduceInTransactionAsync(
+        TopicPartition name, byte[] batch, ProducerClaim claim, int sequence, bool addsPartition)
+    {
+        if (broker.Find(name) is not { } partition) return new() { ErrorCode = ErrorCode.NotLeaderOrFollower };
+        (ErrorCode error, VerificationGuard? guard) = await broker.Coordinators.VerifyAsync(partition, claim, sequence, addsPartition);
+        if (error != ErrorCode.None) return new() { ErrorCode = error };
+        AppendOutcome outcome = partition.Append(batch, acks: -1, broker.WallMs, allowsZstd: true, out PartitionView view, guard);
+        ProduceResponse.PartitionProduceResponse answer = new() { ErrorCode = outcome.Error, BaseOffset = outcome.BaseOffset };
+        if (outcome.Error != ErrorCode.None) return answer;
+        WaitingProduce waiting = new(broker.Timers);
+        waiting.Add(partition, view.LeaderEpoch, outcome.LastOffset + 1, answer);
+        await waiting.WaitAsync(CommitTimeoutMs);
+        return answer;
+    }
+
+    private RequestContext Context(ApiKey key, short version, long connectionId = 0, CancellationToken closed = default) => new()
+    {
+        ApiKey = key,
+        ApiVersion = version,
+        CorrelationId = 0,
+        ClientId = null,
+        Session = new ClientSession(closed),
+        Listener = Listener,
+        ConnectionId = connectionId,
+        RemoteAddress = Address,
+        LocalAddress = Address,
+        NowMs = broker.WallMs,
+    };
+}

@@ -1,0 +1,38 @@
+using KafkaCompatBroker.Coordination;
+using KafkaCompatBroker.Coordination.Controller;
+using KafkaCompatBroker.Protocol.Wire;
+
+namespace KafkaCompatBroker.Simulation.Replication.Nodes;
+
+/// <summary>The controllers, and the disks that outlive their processes.</summary>
+internal sealed class ControllerQuorum(ClusterHistory history)
+{
+    private const int FirstId = 100;
+
+    private readonly ControllerProcess?[] _running = new ControllerProcess?[history.Swarm.Controllers];
+
+    public IEnumerable<int> Ids => Enumerable.Range(FirstId, _running.Length);
+
+    /// <summary>Every batch that was ever proposed; the quorum's log holds its number.</summary>
+    public List<IMessage[]> Batches { get; } = [];
+
+    public ControllerProcess? this[int id] => _running[id - FirstId];
+
+    public void StartAll()
+    {
+        foreach (int id in Ids.Where(id => this[id] is not { IsAlive: true }))
+            _running[id - FirstId] = new ControllerProcess(history, id, this[id]?.Disk ?? new());
+    }
+
+    /// <summary>One that holds itself for the active controller, rightly or not.</summary>
+    public ControllerProcess? Guess(SimulatedRandom random)
+    {
+        for (int first = random.Next(_running.Length), at = 0; at < _running.Length; at++)
+            if (_running[(first + at) % _running.Length] is { IsAlive: true, IsActive: true } controller) return controller;
+        return null;
+    }
+
+    /// <summary>Gives a command to the controller; null when its outcome is not known.</summary>
+    public Task<TResponse?> AskAsync<TResponse>(Actor client, Func<MetadataController, long, Decision<TResponse>> command)
+        where TResponse : class => client.CallAsync(Guess(client.Random), controller => controller.ExecuteAsync(command));
+}

@@ -1,0 +1,120 @@
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Following;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Simulation.Replication.Nodes;
+
+/// <summary>
+/// Copies what one other broker leads: carries the requests of <see cref="OutgoingFetches"/>, and their answers to the copies.
+/// </summary>
+internal sealed class FollowerLane(BrokerProcess broker, int leader)
+{
+    private const int BackoffMs = 80;
+
+    private readonly OutgoingFetches _fetches = new(
+        new FollowerLimits(broker.Id, BytesMin: 1, broker.History.Swarm.FetchBytes, BytesMax: 8_000, WaitMsMax: 250, BackoffMs));
+
+    private readonly Dictionary<TopicPartition, FollowerCopy> _copies = [];
+    private (BrokerProcess? Peer, long Id, CancellationTokenSource Closing)? _connection;
+    private bool _isRunning;
+
+    /// <summary>Follows what the broker's metadata says now.</summary>
+    public void TakeReplicas()
+    {
+        foreach (TopicPartition name in broker.History.Partitions)
+        {
+            PartitionImage? placement = broker.Host.Placement(name.Topic, name.Partition);
+            Partition? partition = placement?.Leader == leader ? broker.Find(name) : null;
+            if (_copies.TryGetValue(name, out FollowerCopy? known))
+            {
+                if (known.Partition == partition && known.LeaderEpoch == placement!.LeaderEpoch) continue;
+                known.Retire();
+                _fetches.Unfollow(known.Id);
+                _copies.Remove(name);
+            }
+
+            if (partition is not null)
+                _fetches.Follow(_copies[name] = new(partition, leader, placement!.LeaderEpoch, broker.Host.Throttles.Followers));
+        }
+
+        if (!_isRunning && _fetches.Count > 0) broker.Spawn(RunAsync);
+    }
+
+    private async Task RunAsync()
+    {
+        _isRunning = true;
+        while (_fetches.Count > 0)
+        {
+            if (broker.Machine.IsStalled || _fetches.Next(broker.Epoch, broker.WallMs) is not { } request || !await FetchAsync(request))
+                await broker.SleepAsync(BackoffMs);
+        }
+
+        _isRunning = false;
+    }
+
+    private async Task<bool> FetchAsync(FetchRequest request)
+    {
+        (BrokerProcess? peer, long id, CancellationTokenSource closing) =
+            _connection ??= (broker.History.Serving(leader), broker.History.NextNumber(), new CancellationTokenSource());
+        if (await broker.CallAsync(peer, other => other.Requests.FetchAsync(request, id, closing.Token)) is not { } response)
+        {
+            peer?.After(broker.Random.Exponential(100), closing.Cancel);
+            _connection = null;
+            _fetches.Lost();
+            return false;
+        }
+
+        broker.History.Note(Situation.FetchSessionRefused, response.ErrorCode != ErrorCode.None);
+        IReadOnlyList<FollowerStep> steps = _fetches.Digest(response, broker.WallMs, out bool mustPause);
+        foreach (FollowerStep step in steps)
+        {
+            if (await TakeAsync(step, (FollowerCopy)step.Replica) != ErrorCode.None && step.Kind != FollowerStepKind.Rest)
+                _fetches.Rest(step.Replica, broker.WallMs);
+        }
+
+        return !mustPause;
+    }
+
+    private async ValueTask<ErrorCode> TakeAsync(FollowerStep step, FollowerCopy copy)
+    {
+        try
+        {
+            return step.Kind switch
+            {
+                FollowerStepKind.Append => copy.Append(step.Answer, broker.WallMs, out _),
+                FollowerStepKind.Truncate => Truncate(copy, step.Answer.DivergingEpoch),
+                FollowerStepKind.FindOffsets => await MoveInsideAsync(copy),
+                _ => step.Answer.ErrorCode,
+            };
+        }
+        catch (IOException)
+        {
+            return ErrorCode.KafkaStorageError;
+        }
+    }
+
+    private ErrorCode Truncate(FollowerCopy copy, FetchResponse.EpochEndOffset diverging)
+    {
+        broker.Tell($"cuts {copy.Partition.Name} at {copy.Position}: epoch {diverging.Epoch} ends at {diverging.EndOffset}");
+        broker.History.Note(Situation.DivergingEpoch);
+        broker.History.Note(
+            Situation.DivergedOverSeveralEpochs, copy.Partition.Log.OffsetForEpoch(diverging.Epoch).Epoch < diverging.Epoch);
+        return copy.TruncateTo(diverging.Epoch, diverging.EndOffset, broker.WallMs);
+    }
+
+    private async Task<ErrorCode> MoveInsideAsync(FollowerCopy copy)
+    {
+        broker.History.Note(Situation.FollowerOutOfRange);
+        return await ListAsync(BrokerRequests.Latest) is { ErrorCode: ErrorCode.None } latest
+            && await ListAsync(BrokerRequests.Earliest) is { ErrorCode: ErrorCode.None } earliest
+            ? copy.MoveInside(earliest.Offset, latest.Offset, broker.WallMs)
+            : ErrorCode.OffsetOutOfRange;
+
+        Task<ListOffsetsResponse.ListOffsetsPartitionResponse?> ListAsync(long which) => broker.CallAsync(
+            broker.History.Serving(leader),
+            other => other.Requests.ListOffsetAsync(copy.Partition.Name, copy.LeaderEpoch, which, broker.Id));
+    }
+}

@@ -1,0 +1,51 @@
+namespace KafkaCompatBroker.Simulation.Replication;
+
+/// <summary>
+/// The true time and what is due in it. Tasks are completed by these events only and go on right there, so one thread does everything, in
+/// one order.
+/// </summary>
+internal sealed class Timeline
+{
+    private const int EventsMax = 300_000;
+
+    private readonly PriorityQueue<(Actor Actor, Action Work), long> _due = new();
+    private uint _added;
+
+    public long NowMs { get; private set; }
+
+    public int Events { get; private set; }
+
+    public TraceHash Trace { get; } = new();
+
+    /// <summary>The first thing that went wrong.</summary>
+    public Exception? Failure { get; set; }
+
+    public void Add(Actor actor, long delayMs, Action work) =>
+        _due.Enqueue((actor, work), ((NowMs + Math.Max(0, delayMs)) << 32) | _added++);
+
+    public void RunWhile(Actor director)
+    {
+        while (director.IsAlive && Failure is null && _due.TryDequeue(out (Actor Actor, Action Work) next, out long place))
+        {
+            NowMs = place >> 32;
+            if (!next.Actor.IsAlive) continue;
+            if (next.Actor.PausedUntilMs > NowMs) Add(next.Actor, next.Actor.PausedUntilMs - NowMs, next.Work);
+            else Run(next.Actor, next.Work);
+        }
+    }
+
+    private void Run(Actor actor, Action work)
+    {
+        Trace.Add(NowMs, actor.Id, _added);
+        try
+        {
+            if (++Events > EventsMax) throw new InvariantViolation("Restless", $"{Events} events in {NowMs} ms");
+            work();
+            actor.Settle();
+        }
+        catch (Exception failure)
+        {
+            actor.Fail(failure);
+        }
+    }
+}
