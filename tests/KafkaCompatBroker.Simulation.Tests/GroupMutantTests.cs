@@ -10,7 +10,7 @@ public sealed class GroupMutantTests(ITestOutputHelper output)
 {
     private const ulong Seeds = 6_000;
 
-    private static readonly Mutant[] Mutants =
+    internal static readonly Mutant[] Mutants = Mutant.In("Coordination",
     [
         new("counts_aborted_offsets", "Groups/Offsets/OffsetTable.cs", "if (isCommit) CommitAll(groupId, offsets);",
             "CommitAll(groupId, offsets);"),
@@ -47,7 +47,7 @@ public sealed class GroupMutantTests(ITestOutputHelper output)
         new("gives_tasks_that_others_own", "Groups/Streams/TaskReconciliation.cs", "group.IsFree(task, member.MemberId) && ", ""),
         new("gives_a_process_a_task_twice", "Groups/Streams/TaskReconciliation.cs", "!group.IsHeldBeside(task, member)", "true"),
         new("tells_tasks_only_once", "Groups/Streams/StreamsAnswer.cs", " || group.Talk.Reminds(after, owned, nowMs)", ""),
-    ];
+    ]);
 
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
 
@@ -55,9 +55,7 @@ public sealed class GroupMutantTests(ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public void A_bug_in_the_shard_is_caught(string name)
     {
-        var shard = new MutantProject("KafkaCompatBroker.Coordination", Mutants.Single(mutant => mutant.Name == name));
-        var violation = shard.FirstViolation(typeof(GroupSimulator), 0, Seeds);
-        shard.Unload();
+        var violation = MutatedProduct.FirstViolation(name, typeof(GroupSimulator), 0, Seeds);
         output.WriteLine(violation?.Split('\n')[0] ?? "not caught");
         Assert.NotNull(violation);
     }

@@ -8,7 +8,7 @@ public sealed class LogMutantTests(ITestOutputHelper output)
 {
     private const ulong Seeds = 3_000;
 
-    private static readonly Mutant[] Mutants =
+    internal static readonly Mutant[] Mutants = Mutant.In("Storage",
     [
         new("compacts_what_is_undecided", "Policies/CompactionPlan.cs", "segments[at].UpperOffset <= lastStableOffset",
             "segments[at].BaseOffset < lastStableOffset"),
@@ -28,7 +28,8 @@ public sealed class LogMutantTests(ITestOutputHelper output)
             "record.TimestampMs >= timestampMs"),
         new("compacts_before_it_flushes", "Compaction/LogCompactor.cs", "log.Flusher.Flush(log.Lock, log.LogEndOffset);", ""),
         new("inherits_from_deleted_logs", "LogStore.cs", "_housekeeping.Forget(directory, topicPartition);", ""),
-    ];
+        new("takes_a_lost_end_for_compaction", "LogRecovery.cs", " && !_unflushed.IsAnyLost(end, baseOffsets[at + 1])", ""),
+    ]);
 
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
 
@@ -36,9 +37,7 @@ public sealed class LogMutantTests(ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public void A_bug_in_the_storage_is_caught(string name)
     {
-        var storage = new MutantProject("KafkaCompatBroker.Storage", Mutants.Single(mutant => mutant.Name == name));
-        var violation = storage.FirstViolation(typeof(LogSimulator), 0, Seeds);
-        storage.Unload();
+        var violation = MutatedProduct.FirstViolation(name, typeof(LogSimulator), 0, Seeds);
         output.WriteLine(violation?.Split('\n')[0] ?? "not caught");
         Assert.NotNull(violation);
     }

@@ -3,13 +3,20 @@ namespace KafkaCompatBroker.Simulation.Tests;
 /// <summary>One change of the core's sources that makes it wrong.</summary>
 /// <param name="Name">What it does wrong.</param>
 /// <param name="File">The source file, from the project's folder.</param>
-/// <param name="Original">A text that stands in it exactly once.</param>
+/// <param name="Original">A text that stands in it exactly once, in the body of a method or property.</param>
 /// <param name="Replacement">What stands there instead.</param>
 /// <param name="SecondOriginal">Another text, where one change is not enough because two checks guard the same.</param>
 /// <param name="SecondReplacement">What stands there instead.</param>
 public sealed record Mutant(
     string Name, string File, string Original, string Replacement, string SecondOriginal = "", string SecondReplacement = "")
 {
+    /// <summary>Full name of the project under src.</summary>
+    public string Project { get; private init; } = "";
+
+    /// <summary>Says in which project some mutants are.</summary>
+    public static Mutant[] In(string project, Mutant[] mutants) =>
+        [.. mutants.Select(mutant => mutant with { Project = $"KafkaCompatBroker.{project}" })];
+
     /// <summary>The changed text.</summary>
     public string Apply(string text)
     {

@@ -9,7 +9,7 @@ public sealed class RaftMutantTests(ITestOutputHelper output)
 {
     private const ulong Seeds = 5_000;
 
-    private static readonly Mutant[] Mutants =
+    internal static readonly Mutant[] Mutants = Mutant.In("Raft",
     [
         new("votes_twice_in_an_epoch", "Roles/ElectionRules.cs", "if (state.Voted is { } voted) return voted.Covers(request.Candidate);",
             ""),
@@ -69,7 +69,7 @@ public sealed class RaftMutantTests(ITestOutputHelper output)
         new("serves_fetches_of_an_older_epoch", "RequestHandling.cs", "if (epoch < state.Epoch) return RaftError.FencedLeaderEpoch;", ""),
         new("serves_fetches_of_a_newer_epoch", "RequestHandling.cs", "if (epoch > state.Epoch) return RaftError.UnknownLeaderEpoch;", ""),
         new("never_steps_down", "Roles/Leader.cs", "if (!IsAlone && nowMs >= _checkQuorumMs)", "if (false)"),
-    ];
+    ]);
 
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
 
@@ -79,9 +79,7 @@ public sealed class RaftMutantTests(ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public void A_bug_in_the_core_is_caught(string name)
     {
-        var core = new MutantProject("KafkaCompatBroker.Raft", Mutants.Single(mutant => mutant.Name == name));
-        var violation = core.FirstViolation(typeof(Simulator), 0, Seeds);
-        core.Unload();
+        var violation = MutatedProduct.FirstViolation(name, typeof(Simulator), 0, Seeds);
         output.WriteLine(violation?.Split('\n')[0] ?? "not caught");
         Assert.NotNull(violation);
     }

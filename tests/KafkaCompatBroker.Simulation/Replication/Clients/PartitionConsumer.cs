@@ -63,11 +63,13 @@ internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition n
             MaxWaitMs = 100,
             Topics = [new() { TopicId = History.Metadata.Image.Topic(name.Topic)!.Id, Partitions = [asked] }],
         };
-        int source = _readsFollowers ? Random.Pick(placement.Replicas) : placement.Leader;
-        FetchResponse? response = await CallAsync(History.Serving(source), broker => broker.Requests.FetchAsync(request));
+        BrokerProcess? source = History.Serving(_readsFollowers ? Random.Pick(placement.Replicas) : placement.Leader);
+        FetchResponse? response = await CallAsync(source, broker => broker.Requests.FetchAsync(request));
         if (response is not { Responses: [{ Partitions: [var answer] }] }) return;
+        if (answer.ErrorCode == ErrorCode.None && source!.Host.Placement(name.Topic, name.Partition)?.LeaderEpoch < placement.LeaderEpoch)
+            throw new InvariantViolation("KnownEpoch", $"{source.Id} serves {name} in epoch {placement.LeaderEpoch} before it knows that");
         if (answer.ErrorCode == ErrorCode.None) Take(answer);
-        if (answer.ErrorCode != ErrorCode.OffsetOutOfRange || source != placement.Leader) return;
+        if (answer.ErrorCode != ErrorCode.OffsetOutOfRange || source!.Id != placement.Leader) return;
         if (!History.Swarm.DeletesRecords) throw new InvariantViolation("ConsistentRead", $"{name} has no offset {_position} any more");
         if (await ListAsync(placement, BrokerRequests.Earliest) is { } earliest) _position = Math.Max(_position, earliest.Offset);
     }

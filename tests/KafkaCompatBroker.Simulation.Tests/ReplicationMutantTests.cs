@@ -1,0 +1,90 @@
+using KafkaCompatBroker.Simulation.Replication;
+using Xunit.Abstractions;
+
+namespace KafkaCompatBroker.Simulation.Tests;
+
+/// <summary>Proof that the histories of clusters would notice: each of these bugs breaks an invariant within some seeds.</summary>
+public sealed class ReplicationMutantTests(ITestOutputHelper output)
+{
+    private const ulong Seeds = 2_000;
+    private const string Replica = "Partitions/LocalReplica.cs";
+    private const string InSync = "Partitions/InSyncReplicas.cs";
+    private const string Transition = "Controller/PartitionTransition.cs";
+
+    private static readonly Mutant[] OfPartitions = Mutant.In("Coordination",
+    [
+        new("commits_with_too_few_in_sync", Replica, "if (!IsLeader || !HasEnoughInSync)", "if (!IsLeader)"),
+        new("acknowledges_before_the_commit", Replica, "TakeProduces(HighWatermark,", "TakeProduces(LogEndOffset,"),
+        new("takes_all_that_it_copied_for_committed", Replica, "Math.Min(highWatermark, LogEndOffset)", "LogEndOffset"),
+        new("takes_all_that_it_finds_for_committed", Replica, "Math.Clamp(highWatermark, logStartOffset, logEndOffset)", "logEndOffset"),
+        new("tells_the_end_before_it_knows_it", Replica, "=> HighWatermark >= EpochStartOffset;", "=> true;"),
+        new("shows_what_is_not_committed", Replica, "ReadLimit.HighWatermark => HighWatermark,", ""),
+        new("shows_open_transactions", Replica, "Offset => LastStableOffset,", "Offset => HighWatermark,"),
+        new("ignores_the_epoch_of_a_request", Replica, "if (currentLeaderEpoch > LeaderEpoch)", "if (false)"),
+        new("counts_a_replica_too_early", InSync, "follower.LogEndOffset >= highWatermark && ", ""),
+        new("counts_a_replica_behind_the_epoch", InSync, " && follower.LogEndOffset >= epochStartOffset", ""),
+        new("does_not_wait_for_whom_it_proposed", InSync, "(follower.IsJoining || IsMaximal(follower.ReplicaId))",
+            "_assignment.Isr.Contains(follower.ReplicaId)"),
+        new("drops_a_laggard_before_the_controller", InSync, "if (_assignment.Isr.Contains(replica))",
+            "if (_proposal is null && _assignment.Isr.Contains(replica))"),
+        new("waits_for_laggards_for_ever", InSync, "members.Length < _assignment.Isr.Count", "false"),
+        new("keeps_a_refused_fetch_session", "Partitions/OutgoingFetches.cs", "_session.Refused(response.ErrorCode);", ""),
+        new("keeps_the_high_watermark_to_itself", "Partitions/FetchSession.cs", "answer.HighWatermark != _answeredHighWatermark", "false"),
+    ]);
+
+    private static readonly Mutant[] OfControllerAndCoordinators = Mutant.In("Coordination",
+    [
+        new("believes_every_broker", "Controller/BrokerCommands.cs", "request.PreviousBrokerEpoch != before.Epoch", "false"),
+        new("believes_no_broker", "Controller/BrokerCommands.cs", "request.PreviousBrokerEpoch != before.Epoch", "true"),
+        new("keeps_no_eligible_replicas", Transition, "EligibleLeaderReplicas.Concat(partition.Isr)", "EligibleLeaderReplicas"),
+        new("prefers_the_last_leader_to_eligible_replicas", Transition, " && elr.Length == 0", ""),
+        new("elects_whoever_is_up", Transition, "if (Election == ElectionKind.Unclean)", "if (true)"),
+        new("takes_proposals_of_old_epochs", "Controller/AlterPartitionCommand.cs",
+            "wish.PartitionEpoch < partition.PartitionEpoch", "false"),
+        new("leaves_decided_transactions_unfinished", "Transactions/TransactionShard.cs",
+            "foreach (TransactionState state in _states.Values)", "foreach (var state in _states.Values.Where(one => !one.IsPrepared))"),
+    ]);
+
+    private static readonly Mutant[] OfStorage = Mutant.In("Storage",
+    [
+        new("names_no_epoch_after_a_stop", "LogDirectory.cs", "WasCleanShutdown ? _closedEpoch :", "WasCleanShutdown ? -1 :"),
+        new("names_no_epoch_after_a_kill", "LogDirectory.cs", "run.ReadEpoch()", "-1"),
+        new("takes_a_loss_of_power_for_a_kill", "Checkpoints/RunRecord.cs", "== store.IdentityOf(_path)", "is not null"),
+        new("learns_no_producers_as_a_follower", "LogAppender.cs", "if (cursor.Current.HasProducerId)", "if (false)"),
+        new("appends_repeated_batches", "LogAppender.cs", "verdict == ProducerVerdict.Duplicate", "false",
+            "verdict != ProducerVerdict.Accepted", "verdict is not (ProducerVerdict.Accepted or ProducerVerdict.Duplicate)"),
+        new("remembers_batches_that_were_cut_off", "LogTrimmer.cs",
+            "LogRecovery.RebuildProducers(log.Producers, log.Segments, log.LogStartOffset, offset, log.Config, nowMs);", ""),
+    ]);
+
+    private static readonly Mutant[] OfBroker = Mutant.In("Broker",
+    [
+        new("truncates_to_the_high_watermark", "Partitions/Partition.cs", "if (isNewEpoch && _leader.IsLeader)",
+            "if (isNewEpoch && !_leader.IsLeader) { Log.TruncateTo(_leader.HighWatermark, nowMs); "
+            + "_leader.Truncated(Log.LogStartOffset, Log.LogEndOffset); } else if (isNewEpoch)"),
+        new("acknowledges_when_it_is_deposed", "Partitions/Partition.cs", "ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower",
+            "ErrorCode.KafkaStorageError : ErrorCode.None"),
+        new("ignores_the_epoch_of_a_copy", "Partitions/PartitionReader.cs", "asked.LastFetchedEpoch >= 0 &&", "false &&"),
+        new("coordinates_ahead_of_the_replicas", "Coordinators/ShardWriter.cs", "EndOffset <= HighWatermark ||", "true ||"),
+        new("loads_no_markers", "Coordinators/ShardLoader.cs", "ApplyControl(batch);", "{ }"),
+    ]);
+
+    internal static readonly Mutant[] Mutants = [.. OfPartitions, .. OfControllerAndCoordinators, .. OfStorage, .. OfBroker];
+
+    public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void A_bug_in_replication_is_caught(string name)
+    {
+        var violation = MutatedProduct.FirstViolation(name, typeof(ClusterSimulator), 0, Seeds);
+        output.WriteLine(violation?.Split('\n')[0] ?? "not caught");
+
+        // By an invariant: any exception would do otherwise, that of a project which does not compile too.
+        Assert.Matches(@"^seed \d+: \w+: ", violation);
+    }
+
+    [Fact]
+    public void Nothing_is_caught_while_no_bug_is_switched_on() =>
+        Assert.Null(MutatedProduct.FirstViolation(name: null, typeof(ClusterSimulator), 0, 30));
+}
