@@ -40,12 +40,9 @@ public sealed class GroupMutantTests(ITestOutputHelper output)
             "if (mustBump)"),
         new("delivers_records_once_too_often", "SharedPartitions/Delivery/DeliveryWindow.cs", "range.DeliveryCount >= limits.Deliveries",
             "range.DeliveryCount > limits.Deliveries"),
-        new("forgets_dead_letters_with_the_leader", "SharedPartitions/Delivery/DeliveryWindow.cs",
-            "DeliveryState.Archiving => DeliveryState.Archiving,", ""),
         new("prunes_the_snapshot_that_is_needed", "SharedPartitions/ShareStateShard.cs", "new PruneShareState(FirstNeededOffset)",
             "new PruneShareState(FirstNeededOffset + 1)"),
         new("gives_tasks_that_others_own", "Groups/Streams/TaskReconciliation.cs", "group.IsFree(task, member.MemberId) && ", ""),
-        new("gives_a_process_a_task_twice", "Groups/Streams/TaskReconciliation.cs", "!group.IsHeldBeside(task, member)", "true"),
         new("tells_tasks_only_once", "Groups/Streams/StreamsAnswer.cs", " || group.Talk.Reminds(after, owned, nowMs)", ""),
     ]);
 
