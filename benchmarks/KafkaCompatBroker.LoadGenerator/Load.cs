@@ -10,7 +10,8 @@ internal static class Load
     public static LoadResult Run(LoadOptions options, Func<WireClient, int, LoadConnection> connect)
     {
         var connections = new LoadConnection[options.Connections];
-        for (int i = 0; i < connections.Length; i++) connections[i] = connect(new WireClient(options.Bootstrap), i);
+        for (int i = 0; i < connections.Length; i++)
+            connections[i] = connect(new WireClient(options.Bootstrap).Secure(options.Certificate), i);
         foreach (LoadConnection connection in connections) connection.Start();
         Wait(options.WarmupSeconds, () => connections.Any(connection => connection.Errors > 0));
 

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
+using System.Net.Security;
 using System.Net.Sockets;
 
 namespace KafkaCompatBroker.LoadGenerator;
@@ -14,6 +15,7 @@ internal abstract class LoadConnection : IDisposable
     private const int SendBytesMax = 4 * 1024 * 1024;
 
     private readonly Socket _socket;
+    private readonly SslStream? _tls;
     private readonly SocketAsyncEventArgs _receive = new(unsafeSuppressExecutionContextFlow: true);
     private readonly SocketAsyncEventArgs _send = new(unsafeSuppressExecutionContextFlow: true);
     private readonly Lock _gate = new();
@@ -31,6 +33,7 @@ internal abstract class LoadConnection : IDisposable
     protected LoadConnection(WireClient client, int depth)
     {
         _socket = client.Socket;
+        _tls = client.Tls;
         _depth = depth;
         _receive.Completed += (_, _) => Run(OnReceived);
         _send.Completed += (_, _) => Run(OnSent);
@@ -62,7 +65,8 @@ internal abstract class LoadConnection : IDisposable
         SetFrame(FirstFrame());
         _waitingToSend = _depth;
         SendWaiting();
-        Receive();
+        if (_tls is null) Receive();
+        else IsPending(Task.Run(() => ReceiveAsync(_tls)), Stop);
     });
 
     /// <summary>Counts from now on.</summary>
@@ -140,7 +144,7 @@ internal abstract class LoadConnection : IDisposable
             _waitingToSend -= count;
             _send.SetBuffer(_frames, 0, count * _frameBytes);
             _isSending = true;
-            if (_socket.SendAsync(_send)) return;
+            if (_tls is null ? _socket.SendAsync(_send) : IsPending(_tls.WriteAsync(_frames, 0, count * _frameBytes), OnSent)) return;
             CheckSent();
         }
     }
@@ -155,6 +159,23 @@ internal abstract class LoadConnection : IDisposable
     {
         _isSending = false;
         if (_send.SocketError != SocketError.Success) throw new SocketException((int)_send.SocketError);
+    }
+
+    /// <summary>False when a transfer over TLS is done already; otherwise <paramref name="then"/> follows it.</summary>
+    private bool IsPending(Task transfer, Action then)
+    {
+        if (transfer.IsCompletedSuccessfully) return false;
+        transfer.GetAwaiter().UnsafeOnCompleted(() => Run((Action)transfer.GetAwaiter().GetResult + then));
+        return true;
+    }
+
+    private async Task ReceiveAsync(SslStream tls)
+    {
+        while (Errors == 0)
+        {
+            int bytes = await tls.ReadAsync(_received.AsMemory(_receivedBytes));
+            Run(() => Take(bytes));
+        }
     }
 
     private void Receive()
@@ -176,8 +197,13 @@ internal abstract class LoadConnection : IDisposable
     private void TakeReceived()
     {
         if (_receive.SocketError != SocketError.Success) throw new SocketException((int)_receive.SocketError);
-        if (_receive.BytesTransferred == 0) throw new IOException("the broker closed the connection");
-        _receivedBytes += _receive.BytesTransferred;
+        Take(_receive.BytesTransferred);
+    }
+
+    private void Take(int bytes)
+    {
+        if (bytes == 0) throw new IOException("the broker closed the connection");
+        _receivedBytes += bytes;
         int at = 0;
         long now = Stopwatch.GetTimestamp();
         while (_receivedBytes - at >= sizeof(int))

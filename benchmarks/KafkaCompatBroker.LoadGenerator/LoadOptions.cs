@@ -69,6 +69,12 @@ internal sealed class LoadOptions
 
     public bool IsIdempotent => _values.ContainsKey("idempotent");
 
+    /// <summary>The broker's certificate in DER; null without TLS.</summary>
+    public byte[]? Certificate => Values("tls") is [.., var file] ? File.ReadAllBytes(file) : null;
+
+    /// <summary>Name and password for SCRAM-SHA-256; null where nobody logs in.</summary>
+    public (string Name, string Password)? User => Text("scram", "").Split(':') is [var name, var password] ? (name, password) : null;
+
     public bool Verify => _values.ContainsKey("verify");
 
     public IReadOnlyList<string> Configs => Values("config");

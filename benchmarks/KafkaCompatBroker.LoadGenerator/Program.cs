@@ -26,6 +26,9 @@ internal static class Program
           heartbeat  --group G [--members M]                            members in groups of 20 that beat every 3 s
           transactions  --topic T [--partitions N] [--connections PRODUCERS]   one record a transaction, version 2
           librdkafka    --topic T [--connections PRODUCERS] [--config key=value]...   the same by that client
+          connect  [--connections C] [--scram USER:PASSWORD]            connects, asks for versions, logs in, and again
+          acls     [--topics N]                                         one ACL each for so many topics
+        connect, produce, ping, fetch: --tls FILE (the broker's certificate in DER)
         common: --seconds S (5)  --warmup S (2)  --bytes TOTAL (ends earlier)  --pid BROKER_PID (measures its CPU)...
         """;
 
@@ -61,6 +64,8 @@ internal static class Program
                 "heartbeat" => HeartbeatLoad.Run(options),
                 "librdkafka" => LibraryTransactionLoad.Run(options),
                 "transactions" => TransactionLoad.Run(options),
+                "connect" => SecurityLoad.Connect(options),
+                "acls" => SecurityLoad.CreateAcls(options),
                 _ => throw new ArgumentException($"unknown verb {arguments[0]}"),
             };
             Console.WriteLine(result.ToJson(arguments[0]));

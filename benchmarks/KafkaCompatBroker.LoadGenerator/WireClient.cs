@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
@@ -18,6 +20,23 @@ internal sealed class WireClient : IDisposable
     }
 
     public Socket Socket { get; }
+
+    /// <summary>What carries the load in place of the socket; null without TLS.</summary>
+    public SslStream? Tls { get; private set; }
+
+    /// <summary>Makes a full handshake, when there is a certificate that the broker has to show.</summary>
+    public WireClient Secure(byte[]? certificate)
+    {
+        if (certificate is null) return this;
+        Tls = new SslStream(new NetworkStream(Socket));
+        Tls.AuthenticateAsClient(new SslClientAuthenticationOptions
+        {
+            AllowTlsResume = false,
+            CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck },
+            RemoteCertificateValidationCallback = (_, shown, _, _) => certificate.AsSpan().SequenceEqual(shown?.GetRawCertData()),
+        });
+        return this;
+    }
 
     /// <summary>A whole frame, length prefix included.</summary>
     public static byte[] Frame<TRequest>(TRequest request, short version)
@@ -41,7 +60,8 @@ internal sealed class WireClient : IDisposable
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
     {
-        Socket.Send(Frame(request, version));
+        if (Tls is null) Socket.Send(Frame(request, version));
+        else Tls.Write(Frame(request, version));
         Memory<byte> answer = Read(BinaryPrimitives.ReadInt32BigEndian(Read(sizeof(int), buffer).Span), buffer);
         var reader = new WireReader(answer);
         reader.ReadInt32();
@@ -49,14 +69,18 @@ internal sealed class WireClient : IDisposable
         return TResponse.Read(ref reader, version);
     }
 
-    public void Dispose() => Socket.Dispose();
+    public void Dispose()
+    {
+        Tls?.Dispose();
+        Socket.Dispose();
+    }
 
     private Memory<byte> Read(int count, byte[]? buffer)
     {
         Memory<byte> bytes = (buffer ?? new byte[count]).AsMemory(0, count);
         for (int at = 0; at < count;)
         {
-            int received = Socket.Receive(bytes.Span[at..]);
+            int received = Tls?.Read(bytes.Span[at..]) ?? Socket.Receive(bytes.Span[at..]);
             if (received == 0) throw new IOException("the broker closed the connection");
             at += received;
         }
