@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace KafkaCompatBroker.Network;
@@ -12,13 +13,19 @@ namespace KafkaCompatBroker.Network;
 /// </summary>
 internal sealed class TlsTransport : ITransport
 {
+    // bad_certificate, fatal.
+    private static readonly byte[] CertificateAlert = [21, 3, 3, 0, 2, 2, 42];
+
     private readonly Socket _socket;
+    private readonly TlsWire _wire;
     private readonly SslStream _stream;
     private readonly EndPoint _remote;
     private readonly TlsTransportFactory _factory;
     private readonly Lock _gate = new();
     private ITransportEvents? _events;
+    private Task<int>? _waitBegun;
     private bool _isOpen;
+    private bool _isDistrusted;
     private bool _isWaitedFor;
     private volatile bool _mayRead;
     private volatile bool _isDisposed;
@@ -28,7 +35,8 @@ internal sealed class TlsTransport : ITransport
         _socket = socket;
         _remote = remote;
         _factory = factory;
-        _stream = new SslStream(new NetworkStream(socket, ownsSocket: false));
+        _wire = new TlsWire(socket);
+        _stream = new SslStream(_wire);
     }
 
     public X509Certificate2? PeerCertificate => _isOpen ? _stream.RemoteCertificate as X509Certificate2 : null;
@@ -47,6 +55,9 @@ internal sealed class TlsTransport : ITransport
         try
         {
             bytes = _isOpen ? _stream.Read(destination) : 0;
+            // One read gives one record.
+            for (int more = bytes; more > 0 && bytes < destination.Length && _wire.HasUnread && IsDecrypted(); bytes += more)
+                more = _stream.Read(destination[bytes..]);
             return bytes > 0 ? TransferStatus.Done : TransferStatus.Closed;
         }
         catch (Exception cause) when (IsEnd(cause))
@@ -66,25 +77,16 @@ internal sealed class TlsTransport : ITransport
             }
         }
 
-        if (!_isOpen) return true;
-        try
+        if (!_isOpen || (_waitBegun is null && IsDecrypted())) return _mayRead = true;
+        (Task wait, _waitBegun) = (_waitBegun!, null);
+        wait.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() =>
         {
-            ValueTask<int> wait = _stream.ReadAsync(Memory<byte>.Empty);
-            if (!wait.IsCompleted)
-            {
-                _ = SignalAsync(wait);
-                return false;
-            }
-
-            _ = wait.GetAwaiter().GetResult();
-        }
-        catch (Exception cause) when (IsEnd(cause))
-        {
-            // The read that follows finds it, too.
-        }
-
-        _mayRead = true;
-        return true;
+            // A failure is found again by the read that follows.
+            _ = wait.Exception;
+            _mayRead = true;
+            _events!.OnReadable();
+        });
+        return false;
     }
 
     public TransferStatus Send(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes)
@@ -96,13 +98,14 @@ internal sealed class TlsTransport : ITransport
 
     public bool SendWaiting(ReadOnlyMemory<byte> piece, out int bytes, out TransferStatus status)
     {
-        (bytes, status) = (piece.Length, TransferStatus.Done);
+        (bytes, status) = (Math.Min(piece.Length, TlsWire.PlainBytesMax), TransferStatus.Done);
         try
         {
-            ValueTask write = _stream.WriteAsync(piece);
+            _stream.Write(piece.Span[..bytes]);
+            ValueTask write = _wire.SendAsync();
             if (!write.IsCompleted)
             {
-                _ = FinishAsync(write, piece.Length);
+                _ = FinishAsync(write, bytes);
                 return false;
             }
 
@@ -140,9 +143,14 @@ internal sealed class TlsTransport : ITransport
         {
             _factory.Failed(_remote, "the handshake took too long");
         }
-        catch (Exception cause) when (cause is AuthenticationException || IsEnd(cause))
+        catch (Exception cause) when (cause is AuthenticationException or CryptographicException)
         {
-            _factory.Failed(_remote, cause.InnerException?.Message ?? cause.Message);
+            _isDistrusted = cause is InvalidCredentialException;
+            _factory.Failed(_remote, cause.GetBaseException().Message);
+        }
+        catch (Exception cause) when (IsEnd(cause))
+        {
+            // He has gone without a word, as health checks do.
         }
 
         bool isWaitedFor;
@@ -157,19 +165,20 @@ internal sealed class TlsTransport : ITransport
         if (isWaitedFor) events.OnReadable();
     }
 
-    private async Task SignalAsync(ValueTask<int> wait)
+    /// <summary>True when a read finds bytes or the end. Otherwise the wait for that has begun.</summary>
+    private bool IsDecrypted()
     {
         try
         {
-            await wait.ConfigureAwait(false);
+            Task<int> wait = _stream.ReadAsync(Memory<byte>.Empty).AsTask();
+            if (!wait.IsCompletedSuccessfully) _waitBegun = wait;
         }
         catch (Exception cause) when (IsEnd(cause))
         {
             // The read that follows finds it, too.
         }
 
-        _mayRead = true;
-        _events!.OnReadable();
+        return _waitBegun is null;
     }
 
     private async Task FinishAsync(ValueTask write, int bytes)
@@ -193,6 +202,9 @@ internal sealed class TlsTransport : ITransport
         try
         {
             if (_isOpen) await _stream.ShutdownAsync().WaitAsync(_factory.FarewellTimeMax).ConfigureAwait(false);
+            // SslStream judges a certificate when the handshake is over and tells the client nothing, who would try again and again.
+            // The keys are not to be had, but even an alert without them is a failure of TLS to him and none of the network.
+            if (_isDistrusted) await _socket.SendAsync(CertificateAlert).WaitAsync(_factory.FarewellTimeMax).ConfigureAwait(false);
         }
         catch (Exception cause) when (IsEnd(cause) || cause is TimeoutException)
         {

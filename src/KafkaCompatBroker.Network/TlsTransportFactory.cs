@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>Puts accepted sockets behind TLS.</summary>
-/// <param name="options">Certificate, protocols and what is asked of clients, as they are now.</param>
+/// <param name="options">Certificate, protocols and what is asked of clients, as they are now. Their callback refuses a client by an
+/// <see cref="System.Security.Authentication.InvalidCredentialException"/> that says why.</param>
 /// <param name="time">Limits log lines.</param>
 /// <param name="logger">Told why handshakes fail.</param>
 public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> options, TimeProvider time, ILogger logger) : ITransportFactory

@@ -24,6 +24,20 @@ public sealed class TlsTests
     }
 
     [Fact]
+    public async Task Frames_of_many_records_pass_whole_in_both_directions()
+    {
+        using TestCertificates certificates = new();
+        await using TestBroker broker = await StartAsync(certificates, certificates.IssueStore("CN=broker"));
+        using TestClient client = await ConnectAsync(broker, certificates.Issue("CN=Ann"));
+        foreach (int count in (int[])[1, 2, 7, 300, 1])
+        {
+            string[] names = [.. Enumerable.Range(0, count).Select(static at => at + new string((char)('a' + (at % 26)), 16_350))];
+            var answer = await client.CallAsync<DeleteGroupsRequest, DeleteGroupsResponse>(new() { GroupsNames = names }, 2);
+            Assert.Equal(names, answer.Results.Select(static result => result.GroupId));
+        }
+    }
+
+    [Fact]
     public async Task Strangers_and_plain_bytes_are_sent_away()
     {
         using TestCertificates certificates = new();

@@ -20,16 +20,14 @@ public sealed class TlsListener
     private readonly string _clientAuth;
     private readonly SslProtocols _protocols;
     private readonly CipherSuitesPolicy? _suites;
-    private readonly Action<string> _refused;
     private volatile KnownOptions? _known;
 
     /// <param name="properties">Those of the listener.</param>
     /// <param name="withSasl">Clients log in as well: then only the listener's own ssl.client.auth counts.</param>
-    /// <param name="refused">Told of certificates and stores that are not taken.</param>
+    /// <param name="refused">Told of stores that are not taken.</param>
     /// <exception cref="BrokerConfigException">A store cannot be opened, or a property not read.</exception>
     public TlsListener(ListenerProperties properties, bool withSasl, Action<string> refused)
     {
-        _refused = refused;
         Stores = new TlsStores(properties, refused);
         if (Stores.Now().Own is null)
         {
@@ -91,10 +89,9 @@ public sealed class TlsListener
     private bool IsWelcome(X509Certificate? shown, X509Chain? chain, X509Certificate2Collection? trusted)
     {
         if (_clientAuth == None) return true;
-        if (shown is not X509Certificate2 certificate) return _clientAuth != Required;
-        if (PeerTrust.ProblemOf(certificate, chain!, trusted) is not { } problem) return true;
-        _refused($"A client's certificate is refused: {problem}.");
-        return false;
+        string? problem = shown is X509Certificate2 certificate ? PeerTrust.ProblemOf(certificate, chain!, trusted)
+            : _clientAuth == Required ? "there is none, and ssl.client.auth is required" : null;
+        return problem is null ? true : throw new InvalidCredentialException($"the client's certificate is refused: {problem}");
     }
 
     // One object, so that handshakes on other threads see both or neither.

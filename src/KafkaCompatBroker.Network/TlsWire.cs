@@ -1,0 +1,66 @@
+using System.Buffers;
+using System.Net.Sockets;
+
+namespace KafkaCompatBroker.Network;
+
+/// <summary>
+/// The socket under an SslStream, which would call the kernel for each record of 16 KiB: here several come and go at once. Buffers are
+/// borrowed only while they hold something. One reader and one writer at a time.
+/// </summary>
+internal sealed class TlsWire(Socket socket) : NetworkStream(socket, ownsSocket: false)
+{
+    public const int PlainBytesMax = 64 * 1024;
+
+    // Room for that much in the smallest records that a peer may ask for.
+    private const int BufferBytes = 2 * PlainBytesMax;
+
+    private byte[]? _received;
+    private Memory<byte> _unread;
+    private byte[]? _collected;
+    private int _collectedBytes;
+
+    public bool HasUnread => !_unread.IsEmpty;
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        HasUnread ? new(Read(buffer.Span)) : ReceiveAsync(buffer, cancellationToken);
+
+    /// <summary>Takes of what has come, and never waits: nothing means the end.</summary>
+    public override int Read(Span<byte> buffer)
+    {
+        int bytes = Math.Min(buffer.Length, _unread.Length);
+        _unread.Span[..bytes].CopyTo(buffer);
+        _unread = _unread[bytes..];
+        if (HasUnread) return bytes;
+        _unread = default;
+        GiveBack(ref _received);
+        return bytes;
+    }
+
+    /// <summary>Collects for <see cref="SendAsync"/>. What is written asynchronously, as the handshake is, leaves at once.</summary>
+    public override void Write(ReadOnlySpan<byte> buffer)
+    {
+        buffer.CopyTo((_collected ??= ArrayPool<byte>.Shared.Rent(BufferBytes)).AsSpan(_collectedBytes));
+        _collectedBytes += buffer.Length;
+    }
+
+    public async ValueTask SendAsync()
+    {
+        await WriteAsync(_collected.AsMemory(0, _collectedBytes)).ConfigureAwait(false);
+        _collectedBytes = 0;
+        GiveBack(ref _collected);
+    }
+
+    private async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken token)
+    {
+        await Socket.ReceiveAsync(Memory<byte>.Empty, token).ConfigureAwait(false);
+        _received = ArrayPool<byte>.Shared.Rent(BufferBytes);
+        _unread = _received.AsMemory(0, await Socket.ReceiveAsync(_received, token).ConfigureAwait(false));
+        return Read(buffer.Span);
+    }
+
+    private static void GiveBack(ref byte[]? buffer)
+    {
+        if (buffer is not null) ArrayPool<byte>.Shared.Return(buffer);
+        buffer = null;
+    }
+}
