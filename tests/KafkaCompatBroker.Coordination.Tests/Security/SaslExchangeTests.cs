@@ -23,6 +23,21 @@ public sealed class SaslExchangeTests
     }
 
     [Theory]
+    [InlineData("mine", true)]
+    [InlineData("minemine", false)]
+    public void Scram_takes_the_doubled_nonce_of_old_librdkafka_and_no_other(string before, bool isTaken)
+    {
+        ScramHash hash = ScramHash.Sha256;
+        ScramCredential kept = ScramCredential.Of(hash, "pencil", [1], 1, new SaslIdentity("ann"));
+        ScramExchange exchange = new(hash, (_, _) => kept, "yours");
+        string challenge = Encoding.UTF8.GetString(exchange.Take("n,,n=ann,r=mine"u8).Answer);
+        string last = $"c=biws,r={before}mineyours";
+        byte[] proof = ScramHash.Xor(
+            hash.Sign(hash.Salt("pencil", [1], 1), "Client Key"), hash.Sign(kept.StoredKey, $"n=ann,r=mine,{challenge},{last}"));
+        Assert.Equal(isTaken, exchange.Take(Encoding.UTF8.GetBytes($"{last},p={Convert.ToBase64String(proof)}")).Identity is not null);
+    }
+
+    [Theory]
     [InlineData("n,,n=other,r=abc", null)]
     [InlineData("p=tls-unique,,n=user,r=abc", null)]
     [InlineData("y,,n=user,r=abc", null)]

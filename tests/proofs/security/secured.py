@@ -11,7 +11,7 @@ PORT = int(os.environ.get("PORT", "21400"))
 WORK = pathlib.Path(tempfile.mkdtemp(prefix="secured-"))
 MODULES = "org.apache.kafka.common.security."
 MECHANISMS = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI"]
-JAVA = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", f"-Djava.security.krb5.conf={WORK}/krb5.conf"]
+JAVA = ["-XX:TieredStopAtLevel=1", f"-Djava.security.krb5.conf={WORK}/krb5.conf"]
 # For programs in C. Nodes and tools learn of the realm from KAFKA_OPTS, as Kafka's do.
 REALM = {"KRB5_CONFIG": f"{WORK}/krb5.conf", "KRB5_KDC_PROFILE": f"{WORK}/krb5.conf"}
 os.environ.update(KAFKA_OPTS=" ".join(JAVA), KAFKA_HEAP_OPTS="-Xmx300M", LOG_DIR=str(WORK))
