@@ -10,7 +10,6 @@ namespace KafkaCompatBroker.Broker.Handlers.Security.Rights;
 /// <summary>The rights to properties, resource by resource: those of brokers, loggers and subscriptions belong to the cluster.</summary>
 internal static class ConfigGuards
 {
-    private const sbyte Node = (sbyte)ConfigResourceType.Broker;
     private const sbyte Logger = (sbyte)ConfigResourceType.BrokerLogger;
 
     public static Passage<DescribeConfigsResponse> Describe(RequestContext context, DescribeConfigsRequest request)
@@ -72,7 +71,7 @@ internal static class ConfigGuards
         Refusal Refuse(sbyte type, string name) =>
             twice.Contains((type, name)) || !IsKnown(type) || (type == Logger && context.ApiKey == ApiKey.AlterConfigs)
                 ? new(type, name, ErrorCode.InvalidRequest, "The resource is named twice, or is of a type that this request cannot change.")
-                : new(type, name, RefusalOf(type), isAtBroker && type is Logger or Node ? null : RefusalOf(type).Message());
+                : new(type, name, RefusalOf(type), isAtBroker && type == Logger ? null : RefusalOf(type).Message());
     }
 
     private static bool IsKnown(sbyte type) => type > 0 && Enum.IsDefined((ConfigResourceType)type);
