@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
@@ -70,6 +71,12 @@ public sealed class ServerConnection : IDisposable
             // Trying again would not make a certificate right.
             socket.Dispose();
             throw new AuthenticationException($"SSL handshake failed with {address.Host}:{address.Port}: {cause.Message}", cause);
+        }
+        catch (IOException cause) when (cause.GetBaseException() is CryptographicException)
+        {
+            // In TLS 1.3 a server judges its client after that has finished the handshake.
+            socket.Dispose();
+            throw new AuthenticationException($"SSL handshake failed with {address.Host}:{address.Port}: is this client trusted?", cause);
         }
         catch
         {

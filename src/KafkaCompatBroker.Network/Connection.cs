@@ -130,6 +130,8 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     {
         int usual = Origin.Listener.FrameBytesMax ?? _services.Options.FrameBytesMax;
         _frames.FrameBytesMax = bytesMax is { } limit ? Math.Min(limit, usual) : usual;
+        // A step of a log-in may have nothing to say.
+        _frames.FrameBytesMin = bytesMax is null ? 1 : 0;
     }
 
     /// <summary>Starts no further request until <see cref="Unmute"/>; answers still leave (KIP-219 throttling).</summary>

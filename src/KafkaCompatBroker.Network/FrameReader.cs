@@ -36,6 +36,8 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
     /// <summary>The largest frame that is taken.</summary>
     public int FrameBytesMax { get; set; } = frameBytesMax;
 
+    public int FrameBytesMin { get; set; } = 1;
+
     /// <summary>What the peer speaks, as far as that is known.</summary>
     public Framing Framing { get; private set; } = framing;
 
@@ -52,7 +54,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
         if (Framing == Framing.Http) return TryPeekHttp(out frame);
         if (BufferedBytes < PrefixBytes) return FrameStatus.Incomplete;
         int bytes = AnnouncedBytes;
-        if (bytes <= 0) return FrameStatus.SizeInvalid;
+        if (bytes < FrameBytesMin) return FrameStatus.SizeInvalid;
         if (bytes > FrameBytesMax) return FrameStatus.TooLarge;
         if (BufferedBytes - PrefixBytes < bytes) return FrameStatus.Incomplete;
         frame = _buffer!.Bytes.AsMemory(_start + PrefixBytes, bytes);
