@@ -8,8 +8,7 @@ using KafkaCompatBroker.Testing;
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 
 /// <summary>What clients report of their quotas.</summary>
-[Collection(BrokerCollection.Name)]
-public sealed class ClientQuotaTests(RunningBroker broker)
+public sealed class ClientQuotaTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     private const int Records = 240;
 

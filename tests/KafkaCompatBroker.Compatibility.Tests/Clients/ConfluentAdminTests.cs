@@ -4,8 +4,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 
-[Collection(BrokerCollection.Name)]
-public sealed class ConfluentAdminTests(RunningBroker broker)
+public sealed class ConfluentAdminTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 

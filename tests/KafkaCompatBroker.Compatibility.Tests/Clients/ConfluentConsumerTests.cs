@@ -3,8 +3,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 
-[Collection(BrokerCollection.Name)]
-public sealed class ConfluentConsumerTests(RunningBroker broker)
+public sealed class ConfluentConsumerTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     private const long FirstMs = 1_760_000_000_000;
 

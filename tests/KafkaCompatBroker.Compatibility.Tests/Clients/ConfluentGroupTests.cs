@@ -4,8 +4,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 
-[Collection(BrokerCollection.Name)]
-public sealed class ConfluentGroupTests(RunningBroker broker)
+public sealed class ConfluentGroupTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     private const int Partitions = 6;
 

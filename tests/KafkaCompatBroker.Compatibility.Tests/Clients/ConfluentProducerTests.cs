@@ -4,8 +4,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 
-[Collection(BrokerCollection.Name)]
-public sealed class ConfluentProducerTests(RunningBroker broker)
+public sealed class ConfluentProducerTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     [Theory]
     [InlineData(CompressionType.None)]

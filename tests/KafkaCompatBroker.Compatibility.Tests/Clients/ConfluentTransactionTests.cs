@@ -4,8 +4,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 
 /// <summary>Transactional producers of librdkafka, and what consumers of committed records see of them.</summary>
-[Collection(BrokerCollection.Name)]
-public sealed class ConfluentTransactionTests(RunningBroker broker)
+public sealed class ConfluentTransactionTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 

@@ -3,8 +3,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 
 /// <summary>A client of its own make in JavaScript, which uses no flexible version of any API.</summary>
-[Collection(BrokerCollection.Name)]
-public sealed class KafkaJsTests(RunningBroker broker)
+public sealed class KafkaJsTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     [KafkaJsTheory]
     [InlineData("records")]

@@ -3,8 +3,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 
 /// <summary>A client of its own make in Python, of 2020: it takes the release from ApiVersions or is told an old one.</summary>
-[Collection(BrokerCollection.Name)]
-public sealed class KafkaPythonTests(RunningBroker broker)
+public sealed class KafkaPythonTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     [KafkaPythonTheory]
     [InlineData("records")]

@@ -2,8 +2,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 
-[Collection(BrokerCollection.Name)]
-public sealed class KcatTests(RunningBroker broker)
+public sealed class KcatTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     [KcatFact]
     public async Task Produces_and_consumes_with_every_codec()

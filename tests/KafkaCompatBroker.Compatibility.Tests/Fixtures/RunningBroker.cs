@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
-/// <summary>One broker for all tests that only need some broker; each of them uses topics of its own.</summary>
+/// <summary>One broker for the tests of a class that only need some broker; each of them uses topics of its own.</summary>
 public sealed class RunningBroker : IAsyncLifetime
 {
     private readonly BrokerNode _node = new();
@@ -27,11 +27,4 @@ public sealed class RunningBroker : IAsyncLifetime
 
         _node.Dispose();
     }
-}
-
-/// <summary>Serial: two cores are shared by the broker, its clients and the JVMs of the tools.</summary>
-[CollectionDefinition(Name)]
-public sealed class BrokerCollection : ICollectionFixture<RunningBroker>
-{
-    public const string Name = "one running broker";
 }

@@ -3,8 +3,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;
 
 /// <summary>Tools that ask what the cluster is.</summary>
-[Collection(BrokerCollection.Name)]
-public sealed class ClusterToolTests(RunningBroker broker)
+public sealed class ClusterToolTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     [KafkaToolsFact]
     public async Task The_version_tool_finds_every_api_it_asks_for_usable()

@@ -3,8 +3,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;
 
 /// <summary>Kafka Connect and Kafka Streams, which use groups of their own kinds.</summary>
-[Collection(BrokerCollection.Name)]
-public sealed class EngineTests(RunningBroker broker)
+public sealed class EngineTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     private static readonly string[] Words = ["all", "streams", "lead", "to", "kafka", "hello", "kafka", "streams"];
 

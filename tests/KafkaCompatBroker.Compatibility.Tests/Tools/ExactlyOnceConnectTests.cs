@@ -5,8 +5,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;
 
 /// <summary>A worker of Kafka Connect that writes the records of a source and its offsets in transactions (KIP-618).</summary>
-[Collection(BrokerCollection.Name)]
-public sealed class ExactlyOnceConnectTests(RunningBroker broker)
+public sealed class ExactlyOnceConnectTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     private const int Lines = 100;
 

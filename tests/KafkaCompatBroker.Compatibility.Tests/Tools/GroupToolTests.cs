@@ -4,8 +4,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;
 
 /// <summary>Kafka's tools for groups and their offsets, and those that look into the log behind them.</summary>
-[Collection(BrokerCollection.Name)]
-public sealed class GroupToolTests(RunningBroker broker)
+public sealed class GroupToolTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     private const int Records = 60;
     private const int Partitions = 3;

@@ -4,8 +4,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;
 
 /// <summary>Tools that write, read, count and delete records.</summary>
-[Collection(BrokerCollection.Name)]
-public sealed partial class RecordToolTests(RunningBroker broker)
+public sealed partial class RecordToolTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     [KafkaToolsFact]
     public async Task What_the_console_producer_writes_the_console_consumer_reads()

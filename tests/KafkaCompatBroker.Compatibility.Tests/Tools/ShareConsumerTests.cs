@@ -7,8 +7,7 @@ using KafkaCompatBroker.Testing;
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;
 
 /// <summary>Apache Kafka's share consumer (KIP-932).</summary>
-[Collection(BrokerCollection.Name)]
-public sealed class ShareConsumerTests(RunningBroker broker)
+public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     private const int RecordCount = 700;
     private const sbyte GroupResource = 32;

@@ -3,8 +3,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;
 
 /// <summary>Tools that create, describe and change. A JVM takes seconds to start, so each test uses several tools on one topic.</summary>
-[Collection(BrokerCollection.Name)]
-public sealed class TopicToolTests(RunningBroker broker)
+public sealed class TopicToolTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     [KafkaToolsFact]
     public async Task A_topic_is_created_listed_described_grown_and_deleted()

@@ -4,8 +4,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;
 
 /// <summary>Kafka's tools for transactions, and those that look into the logs behind them.</summary>
-[Collection(BrokerCollection.Name)]
-public sealed class TransactionToolTests(RunningBroker broker)
+public sealed class TransactionToolTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
