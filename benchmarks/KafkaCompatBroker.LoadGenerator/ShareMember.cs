@@ -36,7 +36,9 @@ internal sealed class ShareMember(WireClient client, string group, Uuid topic, L
         ShareFetchRequest.AcknowledgementBatch[] accepted = !accepts ? [] : Array.ConvertAll(_held, static range =>
             new ShareFetchRequest.AcknowledgementBatch
             {
-                FirstOffset = range.FirstOffset, LastOffset = range.LastOffset, AcknowledgeTypes = [Accept],
+                FirstOffset = range.FirstOffset,
+                LastOffset = range.LastOffset,
+                AcknowledgeTypes = [Accept],
             });
         ShareFetchResponse answer = client.Ask<ShareFetchRequest, ShareFetchResponse>(new()
         {

@@ -144,8 +144,10 @@ public sealed class LeaderTests
         {
             node.Tick(nowMs);
             foreach (var request in Carry(node).OfType<RaftVoteRequest>())
+            {
                 node.Step(
                     new RaftVoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, request.Epoch, -1, true), nowMs);
+            }
         }
         Assert.Equal((RoleKind.Leader, 2), (node.Role, node.Epoch));
         Carry(node);

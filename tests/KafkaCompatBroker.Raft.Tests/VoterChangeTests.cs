@@ -165,8 +165,10 @@ public sealed class VoterChangeTests
             node.Tick(nowMs);
             Carry(node);
             foreach (var request in _sent.OfType<RaftVoteRequest>().ToList())
+            {
                 node.Step(
                     new RaftVoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, request.Epoch, -1, true), nowMs);
+            }
         }
         Carry(node);
         if (commits) Fetch(node, 2, node.EndOffset);

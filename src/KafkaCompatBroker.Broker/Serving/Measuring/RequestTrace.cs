@@ -34,11 +34,13 @@ internal sealed class RequestTrace(ActivitySource spans, TimeSpan? slow, TimePro
         if (!logger.IsEnabled(level))
             return;
 
+#pragma warning disable CA1873 // Guarded above, by a level that the analyzer cannot follow.
         BrokerLog.RequestCompleted(
             logger, level, request.ApiKey, request.ApiVersion, request.CorrelationId, request.ClientId, request.ConnectionId,
             request.ClientHost, request.ListenerName, timing.Error.WireName(), Ms(total), Ms(timing[RequestStage.Queue]),
             Ms(timing[RequestStage.Local]), Ms(timing[RequestStage.Remote]), Ms(timing[RequestStage.ResponseQueue]),
             Ms(timing[RequestStage.ResponseSend]));
+#pragma warning restore CA1873
     }
 
     private static double Ms(TimeSpan duration) => Math.Round(duration.TotalMilliseconds, 3);

@@ -13,7 +13,8 @@ internal sealed record AssignmentConfigs(int StandbyReplicas, IReadOnlyList<stri
     {
         LastAssignmentConfig standby = new()
         {
-            Key = "num.standby.replicas", Value = StandbyReplicas.ToString(CultureInfo.InvariantCulture),
+            Key = "num.standby.replicas",
+            Value = StandbyReplicas.ToString(CultureInfo.InvariantCulture),
         };
         return RackTags.Count == 0
             ? [standby] : [standby, new() { Key = "rack.aware.assignment.tags", Value = string.Join(',', RackTags) }];

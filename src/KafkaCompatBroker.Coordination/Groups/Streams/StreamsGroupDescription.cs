@@ -88,7 +88,9 @@ internal static class StreamsGroupDescription
 
     private static AssignmentData Of(StreamsTasks tasks) => new()
     {
-        ActiveTasks = Of(tasks.Active), StandbyTasks = Of(tasks.Standby), WarmupTasks = Of(tasks.Warmup),
+        ActiveTasks = Of(tasks.Active),
+        StandbyTasks = Of(tasks.Standby),
+        WarmupTasks = Of(tasks.Warmup),
     };
 
     private static TaskIds[] Of(TaskSet tasks) => [.. tasks.BySubtopology().Select(static part => new TaskIds

@@ -65,7 +65,9 @@ internal sealed class TaskReconciliation(
         {
             return member.MoveTo(epoch) with
             {
-                State = StreamsMemberState.UnrevokedTasks, Assigned = kept, PendingRevocation = going,
+                State = StreamsMemberState.UnrevokedTasks,
+                Assigned = kept,
+                PendingRevocation = going,
             };
         }
 
