@@ -5,12 +5,10 @@ namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
 /// <summary>
 /// Every property of Kafka is either acted on, which means that the product's source names it outside the tables and rules of
-/// Coordination/Configs, or is in the table of the Broker's README: nothing is silently pretended.
+/// Coordination/Configs, or is in the table of properties-without-effect.md: nothing is silently pretended.
 /// </summary>
 public partial class KnownPropertiesTests
 {
-    private const string Heading = "## Properties that are known but not acted on yet";
-
     private static string Root
     {
         get
@@ -65,10 +63,9 @@ public partial class KnownPropertiesTests
 
     private static SortedSet<string> Listed()
     {
-        string readme = File.ReadAllText(Path.Combine(Root, "src/KafkaCompatBroker.Broker/README.md"));
-        string section = readme[readme.IndexOf(Heading, StringComparison.Ordinal)..];
+        string page = File.ReadAllText(Path.Combine(Root, "src/KafkaCompatBroker.Host/properties-without-effect.md"));
         var listed = new SortedSet<string>(StringComparer.Ordinal);
-        foreach (Match row in Row().Matches(section))
+        foreach (Match row in Row().Matches(page))
         {
             foreach (Match name in Name().Matches(row.Groups["names"].Value))
                 listed.Add($"{row.Groups["kind"].Value} {name.Groups[1].Value}");
