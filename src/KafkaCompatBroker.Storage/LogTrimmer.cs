@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -30,6 +31,13 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         Drop(NewestFirst(log.Segments.RemoveAfter(offset)));
         EndAt(log.Segments.Active.Truncate(offset, nowMs).NextOffset, nowMs);
         log.Segments.Active.File.Flush();
+
+        // An empty segment behind a gap: no reader or replica would come to the end of the log.
+        if (log.Segments.All is [.., { SizeBytes: > 0 } before, { SizeBytes: 0 }]
+            && SegmentSearch.NextOffsetAt(before, before.SizeBytes) is var end && end < log.LogEndOffset && end >= log.HighWatermark)
+        {
+            TruncateTo(end, nowMs);
+        }
     }
 
     /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
@@ -37,7 +45,17 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     {
         Segment[] old = NewestFirst(log.Segments.All.ToArray());
         DelayedDeletions.MarkNow(old);
-        log.Segments.Replace([appender.NewSegment(offset, nowMs)]);
+        try
+        {
+            log.Segments.Replace([appender.NewSegment(offset, nowMs)]);
+        }
+        catch (DiskFullException)
+        {
+            // The log goes on as it was, and the next start must find it.
+            foreach (Segment segment in log.Segments.All) segment.Rename(life: "");
+            throw;
+        }
+
         log.Producers.RemoveAll(offset);
         log.Epochs.Changed(log.Epochs.History.Clear());
         log.LogStartOffset = offset;

@@ -40,6 +40,9 @@ public sealed class LogHistoryTests
     }
 
     [Fact]
+    public void A_log_that_was_cut_behind_a_gap_can_be_moved() => Assert.Null(LogSimulator.Run(11740).Violation);
+
+    [Fact]
     public void One_seed_gives_one_history()
     {
         HashSet<string> histories = [];

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Simulation.Logs;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Simulation.Tests;
@@ -32,6 +33,18 @@ public sealed class LogTruncationTests
         }
 
         Assert.InRange(finished, 10, 90);
+    }
+
+    [Fact]
+    public void A_log_without_room_to_start_anew_stays_as_it_was()
+    {
+        LogBroker broker = WithFlushedSegments(seed: 0);
+        Array.ForEach(broker.Disks, disk => disk.IsFull = true);
+
+        Assert.Throws<DiskFullException>(() => broker.Log.TruncateFullyAndStartAt(100, broker.Time.NowMs));
+        broker.Restart(losesPower: false);
+
+        Assert.Equal((0, 12), (broker.Log.LogStartOffset, broker.Log.LogEndOffset));
     }
 
     private static LogBroker WithFlushedSegments(ulong seed)
