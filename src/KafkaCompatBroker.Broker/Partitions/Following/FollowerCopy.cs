@@ -53,6 +53,14 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
             if (!batches.IsEmpty)
             {
                 AppendOutcome outcome = log.AppendFromLeader(batches, nowMs);
+                if (outcome.Error == ErrorCode.OffsetOutOfRange && log.LogEndOffset == answer.LogStartOffset)
+                {
+                    // The leader's first batch overlaps the copy, which differs where the leader has deleted its epochs.
+                    log.TruncateFullyAndStartAt(answer.LogStartOffset, nowMs);
+                    state.Truncated(log.LogStartOffset, log.LogEndOffset);
+                    outcome = log.AppendFromLeader(batches, nowMs);
+                }
+
                 message = outcome.Message;
                 if (outcome.Error != ErrorCode.None)
                     return outcome.Error;
