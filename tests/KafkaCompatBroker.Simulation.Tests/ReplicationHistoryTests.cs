@@ -24,6 +24,12 @@ public sealed class ReplicationHistoryTests
         Assert.True(acknowledged > 15_000, $"{acknowledged} writes say little");
     }
 
+    [Theory]
+    [InlineData(3527)] // A follower differs below the leader's log start.
+    [InlineData(13023)] // The leader's first batch overlaps such a follower.
+    [InlineData(10423)] // The registration of a start that has ended overtakes that of the next.
+    public void A_rare_history_keeps_it_too(ulong seed) => Assert.Null(ClusterSimulator.Run(seed).Violation);
+
     [Fact]
     public void One_seed_gives_one_history()
     {

@@ -99,14 +99,17 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
         };
 
     /// <summary>Lets the broker lead its partitions; completes when the controller has unfenced it.</summary>
+    /// <exception cref="BrokerStartException">It never will: a twin, or a late request of an earlier start, has the id now.</exception>
     public async Task UnfenceAsync(CancellationToken token)
     {
         while (true)
         {
             try
             {
-                if (await BeatAsync(wantsShutDown: false, token).ConfigureAwait(false) is { ErrorCode: ErrorCode.None, IsFenced: false })
-                    return;
+                BrokerHeartbeatResponse answer = await BeatAsync(wantsShutDown: false, token).ConfigureAwait(false);
+                if (answer is { ErrorCode: ErrorCode.None, IsFenced: false }) return;
+                if (answer.ErrorCode == ErrorCode.StaleBrokerEpoch)
+                    throw new BrokerStartException($"Another start of broker {cluster.NodeId} has registered in the place of this one.");
             }
             catch (TimeoutException cause)
             {

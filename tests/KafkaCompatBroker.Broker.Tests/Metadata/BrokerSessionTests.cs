@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Membership;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Configs;
@@ -8,6 +9,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
@@ -33,6 +35,16 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
     }
 
     private bool IsFenced => _publisher.Image.Brokers[Broker].IsFenced;
+
+    [Fact]
+    public async Task A_start_whose_registration_was_replaced_ends_instead_of_waiting()
+    {
+        using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
+        using BrokerLifecycle replaced = new(fixture.Controller, fixture.Cluster, TimeProvider.System, NullLogger.Instance);
+        using CancellationTokenSource deadline = new(TimeSpan.FromSeconds(30));
+
+        await Assert.ThrowsAsync<BrokerStartException>(() => replaced.UnfenceAsync(deadline.Token));
+    }
 
     [Fact]
     public async Task A_broker_that_is_heard_is_alive_however_slow_the_disk_is()

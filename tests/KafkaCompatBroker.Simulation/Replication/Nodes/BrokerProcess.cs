@@ -116,8 +116,13 @@ internal sealed class BrokerProcess : Actor
         _hasReplicas = true;
         TakeRoles(new MetadataChanges());
         KeepHouse();
-        while (await BeatAsync() is not { ShouldShutDown: true })
+        while (await BeatAsync() is var answer && answer is not { ShouldShutDown: true })
+        {
+            // A start that cannot succeed ends, and is tried again.
+            if (!IsServing && answer?.ErrorCode == ErrorCode.StaleBrokerEpoch) Machine.Kill(RetryMs);
             await SleepAsync(IsServing && !IsStopping ? ClusterSettings.HeartbeatMs : RetryMs);
+        }
+
         Host.Stop();
         Machine.Stop(_stopsForMs!.Value);
     }
