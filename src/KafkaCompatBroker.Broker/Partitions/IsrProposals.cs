@@ -9,12 +9,15 @@ namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
 /// Takes what the leaders of this broker propose about their in-sync replicas to the active controller (KIP-497): one request at a time,
-/// with everything that has been proposed since the last. A proposal is sent until the controller has decided, or the partition has
+/// with what has been proposed since the last. A proposal is sent until the controller has decided, or the partition has
 /// another assignment. Any thread.
 /// </summary>
 public sealed class IsrProposals(IActiveController controller, int brokerId, Func<long> brokerEpoch, TimeProvider time, ILogger logger)
     : IDisposable
 {
+    // Heartbeats and other commands get their turn at the controller while a broker with very many replicas comes back.
+    private const int ProposalsMax = 5_000;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<TopicIdPartition, (Partition Partition, IsrProposal Proposal)> _unsent = [];
     private readonly CancellationTokenSource _stopping = new();
@@ -97,8 +100,8 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
                 return null;
             }
 
-            Dictionary<TopicIdPartition, (Partition Partition, IsrProposal Proposal)> batch = new(_unsent);
-            _unsent.Clear();
+            Dictionary<TopicIdPartition, (Partition Partition, IsrProposal Proposal)> batch = new(_unsent.Take(ProposalsMax));
+            foreach (TopicIdPartition id in batch.Keys) _unsent.Remove(id);
             return batch;
         }
     }
