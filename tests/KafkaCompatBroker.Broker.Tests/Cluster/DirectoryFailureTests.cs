@@ -22,6 +22,7 @@ public sealed class DirectoryFailureTests
         TestBroker first = quorum.Nodes[0];
         await CreateAsync(first, "t", [.. Enumerable.Range(0, Partitions).Select(static _ => (int[])[1, 2])]);
         using TestClient other = await quorum.Nodes[1].ConnectAsync();
+        await SeeAsync(first, []);
         int[] lost = HeldIn(first, "two", "t");
         Assert.InRange(lost.Length, 1, Partitions - 1);
         await WaitAsync(other, "t", partition => partition.IsrNodes.Length == 2);
@@ -40,6 +41,7 @@ public sealed class DirectoryFailureTests
         await CreateAsync(leader, "t", [.. Enumerable.Range(0, Partitions).Select(static _ => (int[])[1, 2])]);
         using TestClient client = await leader.ConnectAsync();
         await WaitAsync(client, "t", partition => partition.IsrNodes.Length == 2);
+        await SeeAsync(follower, []);
         int[] lost = HeldIn(follower, "two", "t");
         Assert.InRange(lost.Length, 1, Partitions - 1);
 
