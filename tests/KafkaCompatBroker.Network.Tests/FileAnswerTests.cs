@@ -26,12 +26,14 @@ public sealed class FileAnswerTests : IDisposable
         for (int i = 0; i < 3; i++) Assert.True(expected.AsSpan().SequenceEqual(client.ReadFrame()));
     }
 
-    [Fact]
-    public async Task A_file_that_ends_too_early_ends_the_connection_with_its_reason()
+    [Theory]
+    [InlineData(60_000)]
+    [InlineData(600_000)]
+    public async Task A_file_that_ends_too_early_ends_the_connection_with_its_reason(int length)
     {
         await File.WriteAllBytesAsync(_path, new byte[50_000]);
         using SafeFileHandle file = File.OpenHandle(_path);
-        await using TestServer server = Serve((7, new FileBytes(file, 0, 60_000).Bytes), (8, default), isPortable: false);
+        await using TestServer server = Serve((7, new FileBytes(file, 0, length).Bytes), (8, default), isPortable: false);
         using RawClient client = server.Connect();
         client.SendFrame(1);
         Assert.Equal(CloseReason.AnswerUnreadable, server.Handler.NextClose());
