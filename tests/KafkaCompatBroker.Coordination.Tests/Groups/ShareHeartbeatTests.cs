@@ -79,6 +79,15 @@ public sealed class ShareHeartbeatTests
         Assert.Equal("4 [0,1,2]", Text(Beat("a", 2)));
     }
 
+    [Fact]
+    public void A_topic_that_is_given_up_goes_before_the_next_assignment_is_due()
+    {
+        Beat("a", 0, "t");
+        Assert.Equal("3 [0,1]", Text(Beat("a", 2)));
+        _run.Settings = new() { ShareAssignmentIntervalMs = 1_000 };
+        Assert.Equal("3 []", Text(Beat("a", 3, "other")));
+    }
+
     [Theory]
     [InlineData("", "m", 0, "t", ErrorCode.InvalidRequest, "GroupId can't be empty.")]
     [InlineData("g", "", 0, "t", ErrorCode.InvalidRequest, null)]

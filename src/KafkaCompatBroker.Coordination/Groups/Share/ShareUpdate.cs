@@ -30,11 +30,17 @@ internal static class ShareUpdate
         }
 
         (int targetEpoch, PartitionsByTopic target) = Assign(context, step, group, after, epoch);
+        if (targetEpoch < epoch) target = StillWanted(target, after, context.Table.Image);
         if (after.Epoch == targetEpoch && after.Assigned.Equals(target)) return after;
         after = after with { PreviousEpoch = after.Epoch, Epoch = targetEpoch, Assigned = target };
         step.Write(ShareRecords.Assignment(group.GroupId, after));
         return after;
     }
+
+    /// <summary>A topic that is deleted or given up goes at once, not with the next assignment.</summary>
+    private static PartitionsByTopic StillWanted(PartitionsByTopic target, ShareMember member, MetadataImage image) =>
+        PartitionsByTopic.Of(target.Topics.Where(one => image.Topic(one.Topic) is { } topic && member.TopicNames.Contains(topic.Name))
+            .Select(static one => (one.Topic, (IEnumerable<int>)one.Partitions)));
 
     private static bool IsInitializationOverdue(ShardStep step, ShareGroup group) =>
         group.State.InitializingTopics.Length > 0 && step.NowMs >= group.InitializingUntilMs;
