@@ -22,10 +22,10 @@ public class CompactionCrashTests
             {
                 Fill(test, 24);
                 test.Log.Config = test.Log.Config with { SegmentBytes = segmentBytesAfter };
-                steps!.BeforeChange = () => images.Add(TestDirectory.CrashImageOf(test.Path));
+                steps!.BeforeChange = () => images.Add(TestDirectory.CrashImageOf(test.Path, inMemory: true));
                 Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
                 steps.BeforeChange = null;
-                images.Add(TestDirectory.CrashImageOf(test.Path));
+                images.Add(TestDirectory.CrashImageOf(test.Path, inMemory: true));
             }
 
             Assert.True(images.Count > 10);

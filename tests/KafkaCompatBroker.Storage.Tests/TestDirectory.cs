@@ -5,12 +5,16 @@ internal sealed class TestDirectory : IDisposable
 {
     public TestDirectory() => Path = Directory.CreateTempSubdirectory("kcb-storage-").FullName;
 
+    private TestDirectory(string parent) => Path = Directory.CreateDirectory($"{parent}/kcb-storage-{Guid.NewGuid():N}").FullName;
+
     public string Path { get; }
 
     /// <summary>What a kill -9 at this moment leaves behind: the page cache as it is.</summary>
-    public static TestDirectory CrashImageOf(string source)
+    /// <param name="source">The directory of a running store.</param>
+    /// <param name="inMemory">For images by the hundred, whose syncs take minutes on a busy disk.</param>
+    public static TestDirectory CrashImageOf(string source, bool inMemory = false)
     {
-        var image = new TestDirectory();
+        TestDirectory image = inMemory && Directory.Exists("/dev/shm") ? new("/dev/shm") : new();
         Copy(source, image.Path);
         return image;
     }
