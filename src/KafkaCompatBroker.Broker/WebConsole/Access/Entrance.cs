@@ -84,6 +84,8 @@ internal sealed class Entrance
         {
             for (byte[]? message = client.First(); message is not null;)
             {
+                // Not waited for: new keys of an issuer count from the next attempt on.
+                _ = Listener.Sasl.PrepareFor(client.Mechanism, message);
                 SaslStep step = exchange.Take(message);
                 if (step.Identity is not null || step.Refusal is not null) return step.Identity;
                 message = client.Next(step.Answer);
