@@ -25,7 +25,10 @@ internal sealed class TestDirectory : IDisposable
         foreach (string file in Directory.GetFiles(source))
         {
             string name = System.IO.Path.GetFileName(file);
-            if (name != ".lock" && !name.EndsWith(".tmp", StringComparison.Ordinal))
+
+            // Background work takes these away at any moment.
+            bool isPassing = name.EndsWith(".tmp", StringComparison.Ordinal) || name.Contains(".unflushed.", StringComparison.Ordinal);
+            if (name != ".lock" && !isPassing)
             {
                 using var from = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
                 using FileStream to = File.Create(System.IO.Path.Combine(target, name));
