@@ -25,14 +25,14 @@ public sealed class ShareGroupTests
 
         ShareGroupHeartbeatResponse answer = await BeatAsync(0, "t");
         // The state of one partition may be kept before that of the other.
-        for (int attempt = 0; answer.Assignment?.TopicPartitions is not [{ Partitions.Length: 2 }]; attempt++)
+        await UntilAsync(async () =>
         {
-            Assert.True(attempt < 500, $"{answer.ErrorCode} {answer.ErrorMessage}, epoch {answer.MemberEpoch}, no partitions");
-            await Task.Delay(20);
+            if (answer.Assignment?.TopicPartitions is [{ Partitions.Length: 2 }]) return true;
             answer = answer.ErrorCode == ErrorCode.None ? await BeatAsync(answer.MemberEpoch) : await BeatAsync(0, "t");
-        }
+            return false;
+        });
 
-        ShareGroupHeartbeatResponse.TopicPartitionsData assigned = Assert.Single(answer.Assignment.TopicPartitions);
+        ShareGroupHeartbeatResponse.TopicPartitionsData assigned = Assert.Single(answer.Assignment!.TopicPartitions);
         Assert.Equal(topic, assigned.TopicId);
         Assert.Equal([0, 1], assigned.Partitions);
         Assert.Equal(-1, (await BeatAsync(-1)).MemberEpoch);
@@ -57,13 +57,9 @@ public sealed class ShareGroupTests
         using TestClient client = await broker.ConnectAsync();
         await client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = ["g"], KeyType = 0 }, 5);
 
-        AlterShareGroupOffsetsResponse altered = await AlterAsync(7);
-        for (int attempt = 0; altered is not { Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None }, _] }] }; attempt++)
-        {
-            Assert.True(attempt < 500, $"{altered.ErrorCode} {altered.ErrorMessage}");
-            await Task.Delay(20);
-            altered = await AlterAsync(7);
-        }
+        AlterShareGroupOffsetsResponse altered = await UntilAsync(
+            () => AlterAsync(7), static one => one is { Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None }, _] }] },
+            static one => $"{one.ErrorCode} {one.ErrorMessage}");
 
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, altered.Responses[0].Partitions[1].ErrorCode);
         Assert.Equal(7, (await DescribeAsync()).Single().Partitions.Single().StartOffset);

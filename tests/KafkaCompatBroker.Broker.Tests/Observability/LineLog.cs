@@ -26,13 +26,10 @@ internal sealed class LineLog : ILoggerFactory, ILogger
     /// <summary>Waits for a line that contains some words: what follows an answer may come a moment later.</summary>
     public async Task<string> FindAsync(string words)
     {
-        for (int attempt = 0; attempt < 1_000; attempt++)
-        {
-            if (Lines.FirstOrDefault(line => line.Contains(words, StringComparison.Ordinal)) is { } found) return found;
-            await Task.Delay(10);
-        }
+        await UntilAsync(() => Lines.Any(Has), () => $"'{words}' is not in the log:\n{string.Join('\n', Lines)}");
+        return Lines.First(Has);
 
-        throw new TimeoutException($"'{words}' is not in the log:\n{string.Join('\n', Lines)}");
+        bool Has(string line) => line.Contains(words, StringComparison.Ordinal);
     }
 
     public void Dispose()
