@@ -34,7 +34,7 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
             if (before.Topic(id) is not { } old)
                 BrokerLog.TopicCreated(logger, topic.Name, id, topic.Partitions.Length, topic.Partitions[0].Replicas.Length);
             else
-                TellPartitions(old, topic, ref elections);
+                TellPartitions(old, topic, isAlone: after.Brokers.Count == 1, ref elections);
         }
 
         if (elections > ElectionsToldMax)
@@ -50,7 +50,7 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
             TellBroker(id, before.Brokers.GetValueOrDefault(id), after.Brokers.GetValueOrDefault(id));
     }
 
-    private void TellPartitions(TopicImage before, TopicImage after, ref int elections)
+    private void TellPartitions(TopicImage before, TopicImage after, bool isAlone, ref int elections)
     {
         if (after.Partitions.Length > before.Partitions.Length)
             BrokerLog.PartitionsAdded(logger, after.Name, before.Partitions.Length, after.Partitions.Length);
@@ -58,7 +58,8 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
         {
             PartitionImage old = before.Partitions[index];
             PartitionImage now = after.Partitions[index];
-            if (now.Leader == old.Leader)
+            // That the only broker has gone, or a directory of it, has a line of its own.
+            if (now.Leader == old.Leader || (isAlone && now.Leader == PartitionImage.NoLeader))
                 continue;
 
             TopicPartition name = new(after.Name, index);

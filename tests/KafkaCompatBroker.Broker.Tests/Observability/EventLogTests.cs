@@ -30,6 +30,14 @@ public sealed class EventLogTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_stop_of_the_only_broker_is_no_warning()
+    {
+        await _broker.CreateTopicAsync("orders", 3);
+        await _broker.Server.StopAsync();
+        Assert.DoesNotContain(_log.Lines, static line => line.StartsWith("Warning", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task An_election_of_the_quorum_is_told()
     {
         await _log.FindAsync("Completed transition to leader of the metadata quorum in epoch 1");
