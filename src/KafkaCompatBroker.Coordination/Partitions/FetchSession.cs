@@ -65,8 +65,8 @@ public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<Fetche
     /// <param name="answer">The outcome of reading it.</param>
     public void Answered(in FetchedPartitionAnswer answer)
     {
-        // An error must be told again next time, and recovery from it too.
-        _answeredHighWatermark = answer.HasError ? -1 : answer.HighWatermark;
+        // An error must be told again next time, and recovery from it too. Who is told to cut his log takes nothing else of the answer.
+        _answeredHighWatermark = answer.HasError || answer.IsDiverging ? -1 : answer.HighWatermark;
         _answeredLogStartOffset = answer.LogStartOffset;
     }
 }

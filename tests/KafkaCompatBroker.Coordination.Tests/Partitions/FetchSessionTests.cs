@@ -9,6 +9,15 @@ public sealed class FetchSessionTests
     private static readonly FetchedPartitionAnswer Nothing = new(false, false, 0, 10, 0);
 
     [Fact]
+    public void A_follower_that_had_to_cut_its_log_is_told_the_high_watermark_again()
+    {
+        FetchedPartition partition = new(new(default, "t", 0));
+        FetchedPartitionAnswer plain = new(HasError: false, IsDiverging: false, 0, HighWatermark: 24, 0);
+        partition.Answered(plain with { IsDiverging = true });
+        Assert.True(partition.HasNews(plain));
+    }
+
+    [Fact]
     public void Epochs_count_up_and_wrap_to_one()
     {
         FetchSession session = Open(Named("t", 0));
