@@ -167,6 +167,7 @@ public sealed class BrokerServer : IAsyncDisposable
         if (_broker is not null)
         {
             await _broker.StartAsync(publisher, _incarnationId, Advertised(isController: false), token).ConfigureAwait(false);
+            administration.RecentlyFenced.Follow(publisher);
             _listeners.Start(isController: false);
             _listeners.Follow(publisher);
             BrokerLog.Running(_logger, NodeId);

@@ -15,6 +15,8 @@ public sealed class AdministrationHandlers(ClusterView cluster, IActiveControlle
 {
     internal TelemetryReception Telemetry { get; } = new(cluster, time);
 
+    internal RecentlyFenced RecentlyFenced { get; } = new(time);
+
     /// <summary>Creates topics for those who use them before anybody created them.</summary>
     public TopicCreation Creation { get; } = new(controller, cluster, time);
 
@@ -25,7 +27,7 @@ public sealed class AdministrationHandlers(ClusterView cluster, IActiveControlle
         table.OffersHidden = () => Telemetry.IsWanted;
         return AddCommon(table)
             .Add(new IncrementalAlterConfigsHandler(controller, loggers, cluster))
-            .Add(new MetadataHandler(cluster, Creation))
+            .Add(new MetadataHandler(cluster, Creation) { RecentlyFenced = RecentlyFenced })
             .Add(new FindCoordinatorHandler(cluster, Creation))
             .Add(new DescribeClientQuotasHandler(cluster))
             .Add(new DescribeUserScramCredentialsHandler(cluster))

@@ -44,6 +44,29 @@ public sealed class BrokerWatchTests
         foreach (TestBroker node in quorum.Nodes) await node.Server.StopAsync().WaitAsync(Deadline);
     }
 
+    [Theory]
+    [InlineData("librdkafka", true)]
+    [InlineData("confluent-kafka-dotnet", true)]
+    [InlineData("apache-kafka-java", false)]
+    public async Task A_broker_that_was_just_fenced_is_still_named_to_producers_of_librdkafka(string software, bool isNamed)
+    {
+        await using TestBroker node = await TestBroker.StartAsync(LongSessions);
+        using PlayedFollower dead = await PlayedFollower.StartAsync(2, node, listens: true);
+        await KnockAsync(dead);
+        using TestClient client = await node.ConnectAsync();
+        await client.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
+            new() { ClientSoftwareName = software, ClientSoftwareVersion = "2.15.1" }, 3);
+        dead.Dispose();
+        await BrokersWithoutAsync(node, dead.Id);
+
+        MetadataResponse ofTopic = await client.CallAsync<MetadataRequest, MetadataResponse>(
+            new() { Topics = [new() { Name = "t" }], AllowAutoTopicCreation = false }, 13);
+        MetadataResponse ofCluster = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 13);
+
+        Assert.Equal(isNamed, ofTopic.Brokers.Any(broker => broker.NodeId == dead.Id));
+        Assert.Equal(1, Assert.Single(ofCluster.Brokers).NodeId);
+    }
+
     private static async Task KnockAsync(PlayedFollower broker) => (await broker.Listener.AcceptAsync().WaitAsync(Deadline)).Dispose();
 
     private static async Task<int[]> BrokersWithoutAsync(TestBroker node, int gone)

@@ -20,10 +20,10 @@ public sealed class CoordinatorFailoverTests
         await using GroupMember member = new(
             topics.Bootstrap, "readers", ExactCopy.Target, GroupProtocol.Classic,
             static config => config.IsolationLevel = IsolationLevel.ReadCommitted);
-        await copy.UntilAsync(Records / 3);
+        await copy.UntilCopiedAsync(Records / 3);
 
         await KillLeaderAsync(cluster, topics, "__transaction_state");
-        await copy.UntilAsync(Records * 2 / 3);
+        await copy.UntilCopiedAsync(Records * 2 / 3);
         await KillLeaderAsync(cluster, topics, "__consumer_offsets");
         await copy.Copying;
 

@@ -19,7 +19,7 @@ public sealed class ExactlyOnceTests
         var copy = await ExactCopy.StartAsync(node.Bootstrap, Records);
         for (var kill = 1; kill <= Kills; kill++)
         {
-            await copy.UntilAsync(kill * Records / (Kills + 1));
+            await copy.UntilCopiedAsync(kill * Records / (Kills + 1));
             await process.KillAsync();
             await process.DisposeAsync();
             process = await node.StartAsync();

@@ -30,18 +30,14 @@ internal sealed class ExactCopy(string bootstrap, int records)
         }
 
         ExactCopy copy = new(bootstrap, records);
-        copy.Copying = Task.Run(copy.Copy);
+        // A call of the client that never returns shall fail one test, not end the run.
+        copy.Copying = Task.Run(copy.Copy).WaitAsync(3 * Limit);
         return copy;
     }
 
     /// <summary>Waits until so many records are copied.</summary>
-    public async Task UntilAsync(int count)
-    {
-        while (!Copying.IsCompleted && Volatile.Read(ref _copied) < count)
-        {
-            await Task.Delay(5);
-        }
-    }
+    public Task UntilCopiedAsync(int count) =>
+        UntilAsync(() => Copying.IsCompleted || Volatile.Read(ref _copied) >= count, () => $"{_copied} of {count} records are copied");
 
     /// <summary>The committed records of the copy.</summary>
     public List<int> ReadCommitted()

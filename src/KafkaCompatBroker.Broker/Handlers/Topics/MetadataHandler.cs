@@ -21,6 +21,9 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation)
     private const short FirstVersionWithListenerErrors = 6;
     private const short FirstVersionWithTopicIds = 10;
     private const short FirstVersionByTopicId = 12;
+    private const short FirstVersionWithRebootstrap = 13;
+
+    internal RecentlyFenced? RecentlyFenced { get; init; }
 
     public async ValueTask<MetadataResponse> HandleAsync(RequestContext context, MetadataRequest request, CancellationToken token)
     {
@@ -139,7 +142,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation)
         RequestContext context, MetadataRequest request, MetadataImage image, IEnumerable<TopicImage> topics,
         IEnumerable<MetadataResponseTopic> missing) => new()
         {
-            Brokers = BrokersOf(image, context.ListenerName),
+            Brokers = BrokersOf(image, context.ListenerName, NeedsTimeToLeave(context, request) ? RecentlyFenced : null),
             ClusterId = cluster.ClusterId,
             ControllerId = cluster.AnyLiveBroker(),
             Topics = [.. topics.Select(topic => Describe(context, request, image, topic)), .. missing],
@@ -147,12 +150,19 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation)
                 ? AuthorizedOperations.EveryClusterOperation : AuthorizedOperations.Omitted,
         };
 
-    private static MetadataResponseBroker[] BrokersOf(MetadataImage image, string listener)
+    // From 2.10 on, which brought v13, librdkafka ends the thread of a broker that is no longer named. A transaction that has it as its
+    // group's coordinator then waits for ever, and partitions forget the new leader of the same answer for up to a second. Its producers
+    // and consumers, which name their topics, find their way by themselves while they know the broker as one that is down.
+    private static bool NeedsTimeToLeave(RequestContext context, MetadataRequest request) =>
+        context.ApiVersion >= FirstVersionWithRebootstrap && request.Topics is { Length: > 0 } && context.Session.SoftwareName is var name
+        && (name.Contains("rdkafka", StringComparison.Ordinal) || name.StartsWith("confluent-kafka", StringComparison.Ordinal));
+
+    private static MetadataResponseBroker[] BrokersOf(MetadataImage image, string listener, RecentlyFenced? alsoNamed)
     {
         var brokers = new List<MetadataResponseBroker>(image.Brokers.Count);
         foreach (BrokerImage broker in image.Brokers.Values)
         {
-            if (!broker.IsFenced && broker.EndpointOf(listener) is { } endpoint)
+            if ((!broker.IsFenced || alsoNamed?.Contains(broker.Id) == true) && broker.EndpointOf(listener) is { } endpoint)
             {
                 brokers.Add(
                     new MetadataResponseBroker { NodeId = broker.Id, Host = endpoint.Host, Port = endpoint.Port, Rack = broker.Rack });

@@ -1,0 +1,24 @@
+using System.Collections.Concurrent;
+
+namespace KafkaCompatBroker.Broker.Image;
+
+/// <summary>The brokers that were fenced a moment ago. Any thread.</summary>
+internal sealed class RecentlyFenced(TimeProvider time)
+{
+    // As long as Apache Kafka goes on naming a killed broker, with its default session.
+    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(9);
+
+    private readonly ConcurrentDictionary<int, long> _fencedAt = [];
+
+    /// <summary>For a node that has caught up: of what it replays it does not know when it happened.</summary>
+    public void Follow(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
+    {
+        foreach (int id in changes.ChangedBrokers)
+        {
+            if (after.Brokers.GetValueOrDefault(id) is not { } broker) _fencedAt.TryRemove(id, out _);
+            else if (broker.IsFenced && before.Brokers.GetValueOrDefault(id) is { IsFenced: false }) _fencedAt[id] = time.GetTimestamp();
+        }
+    });
+
+    public bool Contains(int brokerId) => _fencedAt.TryGetValue(brokerId, out long at) && time.GetElapsedTime(at) < Moment;
+}
