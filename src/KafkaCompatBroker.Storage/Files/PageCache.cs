@@ -21,7 +21,8 @@ internal static unsafe partial class PageCache
     {
         byte one;
         nint* piece = stackalloc nint[] { (nint)(&one), 1 };
-        for (long at = position + length - 1; CanAsk && at >= position; at -= StrideBytes)
+        // Upwards: a miss makes the kernel read that page, and one far in front of a reader would end its read-ahead.
+        for (long at = position + ((length - 1) % StrideBytes); CanAsk && length > 0 && at < position + length; at += StrideBytes)
         {
             if (ReadPieces(file, piece, 1, at, DoNotWait) < 0) return Marshal.GetLastPInvokeError() != TryAgainError;
         }

@@ -192,8 +192,9 @@ internal sealed class SegmentFile : ISegmentFile
         return descriptor;
     }
 
+    // Consumers read on from where they are; told so, the kernel reads twice as far ahead.
     private SafeFileHandle OpenHandle(FileMode mode)
-        => File.OpenHandle(Path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+        => File.OpenHandle(Path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, FileOptions.SequentialScan);
 
     private void RestLocked()
     {
