@@ -56,7 +56,8 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
         lock (_lock)
         {
             _fetches.Unfollow(id);
-            _changed.TrySetResult();
+            // Woken for each of thousands, it would ask a dead leader for all the others each time.
+            if (_fetches.Count == 0) _changed.TrySetResult();
         }
     }
 
