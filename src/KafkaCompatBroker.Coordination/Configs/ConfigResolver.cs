@@ -8,6 +8,7 @@ public sealed class ConfigResolver
 {
     private const string ListenerPrefix = "listener.name.";
     private readonly IReadOnlyDictionary<string, string> _static;
+    private ConfigValues? _staticValues;
 
     /// <param name="staticConfigs">The properties file as read; unknown names are allowed.</param>
     public ConfigResolver(IReadOnlyDictionary<string, string> staticConfigs) => _static = WithBothIds(staticConfigs);
@@ -105,17 +106,23 @@ public sealed class ConfigResolver
     }
 
     /// <summary>The broker's values for its own use.</summary>
-    public ConfigValues BrokerValues(DynamicBrokerConfigs dynamic) =>
-        Values(ConfigDefinitions.Broker, definition => BrokerValue(definition.Name, dynamic));
+    public ConfigValues BrokerValues(DynamicBrokerConfigs dynamic)
+    {
+        // Hundreds of properties, of which a few are ever set while it runs.
+        _staticValues ??= Values(ConfigDefinitions.Broker.Definitions, one => BrokerValue(one.Name, DynamicBrokerConfigs.None));
+        ConfigDefinition[] set =
+            [.. dynamic.OfBroker.Keys.Concat(dynamic.OfCluster.Keys).Select(ConfigDefinitions.Broker.Find).OfType<ConfigDefinition>()];
+        return set.Length == 0 ? _staticValues : Values(set, one => BrokerValue(one.Name, dynamic), _staticValues);
+    }
 
     /// <summary>A topic's values: what its logs and partitions act on.</summary>
     public ConfigValues TopicValues(IReadOnlyDictionary<string, string> topicConfigs, DynamicBrokerConfigs dynamic) =>
-        Values(ConfigDefinitions.Topic, definition => topicConfigs.GetValueOrDefault(definition.Name)
+        Values(ConfigDefinitions.Topic.Definitions, definition => topicConfigs.GetValueOrDefault(definition.Name)
             ?? InheritedTopicValue(definition, dynamic));
 
     /// <summary>A group's values.</summary>
     public ConfigValues GroupValues(IReadOnlyDictionary<string, string> groupConfigs, DynamicBrokerConfigs dynamic) =>
-        Values(ConfigDefinitions.Group, definition => groupConfigs.GetValueOrDefault(definition.Name)
+        Values(ConfigDefinitions.Group.Definitions, definition => groupConfigs.GetValueOrDefault(definition.Name)
             ?? InheritedTopicValue(definition, dynamic));
 
     /// <summary>A broker property's text by the strength of its sources, or null.</summary>
@@ -136,17 +143,18 @@ public sealed class ConfigResolver
             : new Dictionary<string, string>(configs, StringComparer.Ordinal) { [NodeId] = configs[BrokerId] };
     }
 
-    private static ConfigValues Values(ConfigSchema schema, Func<ConfigDefinition, string?> textOf)
+    private static ConfigValues Values(
+        IReadOnlyList<ConfigDefinition> definitions, Func<ConfigDefinition, string?> textOf, ConfigValues? weaker = null)
     {
-        var values = new Dictionary<string, object?>(schema.Definitions.Count, StringComparer.Ordinal);
-        foreach (ConfigDefinition definition in schema.Definitions)
+        var values = new Dictionary<string, object?>(definitions.Count, StringComparer.Ordinal);
+        foreach (ConfigDefinition definition in definitions)
         {
             if (definition.Parse(textOf(definition), out object? value) is not null)
                 definition.Parse(definition.Default, out value);
             values[definition.Name] = value;
         }
 
-        return new ConfigValues(values);
+        return new ConfigValues(values, weaker);
     }
 
     private string? InheritedTopicValue(ConfigDefinition definition, DynamicBrokerConfigs dynamic)

@@ -7,8 +7,9 @@ namespace KafkaCompatBroker.Coordination.Configs;
 public sealed class ConfigValues
 {
     private readonly Dictionary<string, object?> _values;
+    private readonly ConfigValues? _weaker;
 
-    internal ConfigValues(Dictionary<string, object?> values) => _values = values;
+    internal ConfigValues(Dictionary<string, object?> values, ConfigValues? weaker = null) => (_values, _weaker) = (values, weaker);
 
     /// <summary>Value of a BOOLEAN property.</summary>
     /// <exception cref="InvalidOperationException">The property has no value or another type.</exception>
@@ -31,21 +32,23 @@ public sealed class ConfigValues
     public double Double(string name) => Require<double>(name);
 
     /// <summary>Value of a LIST property; empty when it is not set.</summary>
-    public IReadOnlyList<string> List(string name) => _values.GetValueOrDefault(name) as string[] ?? [];
+    public IReadOnlyList<string> List(string name) => Find(name) as string[] ?? [];
 
     /// <summary>Value of a STRING, CLASS or PASSWORD property, or null.</summary>
-    public string? Text(string name) => _values.GetValueOrDefault(name) as string;
+    public string? Text(string name) => Find(name) as string;
 
     /// <summary>Value of an INT property that may be unset.</summary>
-    public int? IntOrNull(string name) => _values.GetValueOrDefault(name) as int?;
+    public int? IntOrNull(string name) => Find(name) as int?;
 
     /// <summary>Value of a LONG property that may be unset.</summary>
-    public long? LongOrNull(string name) => _values.GetValueOrDefault(name) as long?;
+    public long? LongOrNull(string name) => Find(name) as long?;
 
     /// <summary>The value as DescribeConfigs prints it, or null.</summary>
-    public string? Printed(string name) => ConfigText.Print(_values.GetValueOrDefault(name));
+    public string? Printed(string name) => ConfigText.Print(Find(name));
 
-    private T Require<T>(string name) => _values.GetValueOrDefault(name) is T value
+    private object? Find(string name) => _values.TryGetValue(name, out object? value) ? value : _weaker?.Find(name);
+
+    private T Require<T>(string name) => Find(name) is T value
         ? value
         : throw new InvalidOperationException($"Property '{name}' has no {typeof(T).Name} value.");
 }
