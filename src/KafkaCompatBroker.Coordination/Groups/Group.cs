@@ -75,9 +75,6 @@ public abstract class Group(string groupId)
     /// <summary>The group is removed from this shard: cancels its deadlines and answers everybody who waits.</summary>
     public abstract void Unload(ShardStep step, ErrorCode error);
 
-    public virtual void JoinGroup(ShardStep step, GroupClient client, JoinGroupRequest request, Reply<JoinGroupResponse> reply) =>
-        step.Answer(reply, new JoinGroupResponse { ErrorCode = ErrorCode.InconsistentGroupProtocol });
-
     public virtual void SyncGroup(ShardStep step, GroupClient client, SyncGroupRequest request, Reply<SyncGroupResponse> reply) =>
         step.Answer(reply, new SyncGroupResponse { ErrorCode = ErrorCode.UnknownMemberId });
 

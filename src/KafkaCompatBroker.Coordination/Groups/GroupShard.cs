@@ -32,12 +32,12 @@ public sealed class GroupShard : ICoordinatorShard
     public GroupShard(Func<GroupSettings> settings, Func<Uuid> newId)
     {
         _table = new GroupTable(settings, newId);
-        _classic = new ClassicRequests(_table);
         _offsetCommands = new OffsetCommands(_table, _offsets);
         _offsetQueries = new OffsetQueries(_table, _offsets);
         _retention = new OffsetRetention(_table, _offsets);
         _catalog = new GroupCatalog(_table, _offsets, _retention);
         _consumers = new ConsumerGroupContext(_table);
+        _classic = new ClassicRequests(_table, _consumers);
         _shares = new ShareGroups(_table);
         _streams = new StreamsGroups(_table);
     }
@@ -50,6 +50,7 @@ public sealed class GroupShard : ICoordinatorShard
 
     /// <inheritdoc/>
     public void TickRefused(long againMs) => _table.Deadlines.RunAgain(againMs);
+
     /// <inheritdoc/>
     public void Apply(in CoordinatorRecord record, in RecordOrigin origin)
     {

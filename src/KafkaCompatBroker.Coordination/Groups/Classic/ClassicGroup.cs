@@ -207,10 +207,6 @@ internal sealed class ClassicGroup : Group
     }
 
     /// <inheritdoc/>
-    public override void JoinGroup(ShardStep step, GroupClient client, JoinGroupRequest request, Reply<JoinGroupResponse> reply) =>
-        ClassicJoin.Handle(this, step, client, request, reply);
-
-    /// <inheritdoc/>
     public override void SyncGroup(ShardStep step, GroupClient client, SyncGroupRequest request, Reply<SyncGroupResponse> reply) =>
         ClassicSync.Handle(this, step, request, reply);
 

@@ -1,10 +1,11 @@
 using KafkaCompatBroker.Coordination.Coordinators;
+using KafkaCompatBroker.Coordination.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
 /// <summary>The requests of the classic protocol: finds the group, makes it if need be, and refuses what no group would take.</summary>
-internal sealed class ClassicRequests(GroupTable table)
+internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext consumers)
 {
     /// <summary>From this version on SyncGroup says which protocol it means (KIP-559).</summary>
     private const short FirstSyncVersionWithProtocol = 5;
@@ -44,10 +45,17 @@ internal sealed class ClassicRequests(GroupTable table)
         {
             step.Answer(reply, ClassicJoin.Refusal(client.ApiVersion, "", error));
         }
-        else if (table.TryFind(request.GroupId, out Group? group)
-            && !(group is { Kind: GroupKind.Consumer or GroupKind.Streams, IsEmpty: true }))
+        else if (table.TryFind(request.GroupId, out Group? group) && group is ClassicGroup classic)
         {
-            group.JoinGroup(step, client, request, reply);
+            ClassicJoin.Handle(classic, step, client, request, reply);
+        }
+        else if (group is ConsumerGroup { IsEmpty: false } consumer)
+        {
+            ClassicMemberJoin.Run(consumers, step, consumer, client, request, reply);
+        }
+        else if (group is not (null or { Kind: GroupKind.Consumer or GroupKind.Streams, IsEmpty: true }))
+        {
+            step.Answer(reply, new JoinGroupResponse { ErrorCode = ErrorCode.InconsistentGroupProtocol });
         }
         else if (request.MemberId.Length > 0)
         {
@@ -111,6 +119,6 @@ internal sealed class ClassicRequests(GroupTable table)
         var group = new ClassicGroup(table, request.GroupId);
         table.Put(group);
         group.WriteCreated(step);
-        group.JoinGroup(step, client, request, reply);
+        ClassicJoin.Handle(group, step, client, request, reply);
     }
 }

@@ -202,10 +202,6 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
     }
 
     /// <inheritdoc/>
-    public override void JoinGroup(ShardStep step, GroupClient client, JoinGroupRequest request, Reply<JoinGroupResponse> reply) =>
-        ClassicMemberJoin.Run(context, step, this, client, request, reply);
-
-    /// <inheritdoc/>
     public override void SyncGroup(ShardStep step, GroupClient client, SyncGroupRequest request, Reply<SyncGroupResponse> reply) =>
         ClassicMemberRequests.Sync(context, step, this, request, reply);
 
