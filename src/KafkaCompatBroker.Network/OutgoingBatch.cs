@@ -18,7 +18,7 @@ internal sealed class OutgoingBatch
     private const int ReadBytesMax = 512 * 1024;
 
     // Each piece of a file is a call and a packet of its own; smaller ones cost less when they are copied and leave together.
-    private const int SentFromFileBytesMin = 128 * 1024;
+    private const int SentFromFileBytesMin = 32 * 1024;
 
     // Pinned: it is handed to the kernel many times a second and is pooled for the life of the process.
     private readonly byte[] _staging = GC.AllocateUninitializedArray<byte>(StagingBytes, pinned: true);
