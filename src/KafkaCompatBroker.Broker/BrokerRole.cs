@@ -79,12 +79,14 @@ internal sealed class BrokerRole
         new GroupHandlers(_groups, cluster, _shares.States).AddToBroker(brokers);
         _transactions = new TransactionServices(site, ProducerIdsFrom(controller), peers, _groups.WriteMarkerAsync);
         new TransactionHandlers(_transactions, _groups, host, cluster).AddToBroker(brokers);
+        node.Observation.Watch(new FlushMetrics(directories.Logs));
+        node.Observation.Health.LoadProgress = () => directories.Logs.LoadProgress;
         node.Observation.Watch(host, _groups, cluster, peers);
         node.Stops.Add("questions for lag", _ => node.Observation.Stop());
         FetchSessions sessions = new(
             node.Config.Values.Int("max.incremental.fetch.session.cache.slots"), FetchSessions.EvictionMs, new Random());
         DataHandlers data = new(host, directories.Logs, cluster, node.Timers, _transactions.Verifier, sessions);
-        node.Observation.Watch(new FetchMetrics(sessions, data.WaitingFetches, host.Fetchers, node.Time));
+        node.Observation.Watch(new FetchMetrics(sessions, node.Timers, host.Fetchers, node.Time));
         WaitingFetches = data.WaitingFetches;
         data.AddToBroker(brokers);
     }

@@ -36,8 +36,13 @@ internal sealed class NodeHttp(ConsoleNode node, NodeProtection protection) : ID
     /// <summary>Before listeners accept. A port that is taken is no reason not to serve Kafka's clients.</summary>
     public void Open(NodePages pages, ClientMetrics clients, params IHttpSite[] sites)
     {
-        _console = new(node with { WriteClientMetrics = clients.WriteAsync });
-        _handler = new(pages, node.Logger) { Sites = [_console, .. sites] };
+        ConsoleNode open = node with
+        {
+            WriteClientMetrics = clients.WriteAsync,
+            OwnWay = new(() => new(node.Config.InterBrokerListener, protection.AtBrokers()), LazyThreadSafetyMode.PublicationOnly),
+        };
+        _console = new(open);
+        _handler = new(pages, [_console, new ClusterMetricsSite(open), .. sites], node.Logger);
         if (Config.Port is not { } port) return;
         TlsListener? tls =
             Config.Console.HasTls ? protection.Of(new(ListenerName, "SSL", Config.Host, port, null, null, IsController: false)).Tls : null;

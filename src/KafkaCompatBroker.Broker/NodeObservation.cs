@@ -22,7 +22,7 @@ namespace KafkaCompatBroker.Broker;
 /// </summary>
 internal sealed class NodeObservation(ObservationConfig config, TimeProvider time, LeveledLoggers loggers, ILogger logger)
 {
-    private readonly List<IMetricsSource> _sources = [new ProcessMetrics()];
+    private readonly List<IMetricsSource> _sources = [new ProcessMetrics(time)];
 
     private PartitionEnds? _ends;
     private ClientMetrics? _clients;
@@ -79,6 +79,7 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
     public void Open(
         NodeHttp http, NetworkServer network, Meter meter, ClusterView cluster, IQuorumView quorum, ActiveController controller)
     {
+        Health.Threads = () => network.Threads;
         Watch(new ServerMetrics(Health, network, loggers, time));
         NodeMetrics metrics = new(config, _sources, logger);
         new NodeInstruments(meter, metrics, cluster.NodeId, time).Publish();

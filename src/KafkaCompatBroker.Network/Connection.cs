@@ -86,7 +86,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     internal ConnectionOrigin Origin { get; }
 
     /// <summary>Bytes of answers that the peer has not taken.</summary>
-    internal long UnsentBytes => _responses.UnsentBytes;
+    public long UnsentBytes => _responses.UnsentBytes;
 
     /// <summary>When the timer last saw that something had gone over the connection.</summary>
     internal long ActiveMs => _watch.ActiveMs;

@@ -51,6 +51,9 @@ public sealed class NetworkServer : IAsyncDisposable
     /// <summary>How long each network thread has worked, in ticks of <see cref="Stopwatch"/>; empty where .NET's threads serve.</summary>
     public IReadOnlyList<long> BusyTicks => NativeEpoll.IsSupported ? _services.Loops.BusyTicks : [];
 
+    /// <summary>What each network thread has before it now.</summary>
+    public ThreadLoad[] Threads => NativeEpoll.IsSupported ? _services.Loops.Loads : [];
+
     internal long ReceiveMemoryUsedBytes => _services.Memory.UsedBytes;
 
     /// <summary>Tries whether a listener could be bound now. Waits for the look-up of its host.</summary>

@@ -21,6 +21,8 @@ internal sealed class ReadinessLoop
     private EpollTransport?[] _transports = new EpollTransport?[16];
     private uint _generation;
     private long _busyTicks;
+    private long _wokenTicks;
+    private int _waiting;
     private volatile bool _isStopped;
 
     /// <param name="name">Name of the thread.</param>
@@ -35,6 +37,9 @@ internal sealed class ReadinessLoop
 
     /// <summary>How long it has worked since its start, in ticks of <see cref="Stopwatch"/>.</summary>
     public long BusyTicks => Volatile.Read(ref _busyTicks);
+
+    public ThreadLoad Load => Volatile.Read(ref _wokenTicks) is not 0 and var woken
+        ? new(Volatile.Read(ref _waiting), Stopwatch.GetElapsedTime(woken)) : default;
 
     /// <summary>Watches a transport's socket. False: the socket is closed, this loop has stopped, or the kernel has no room.</summary>
     public bool TryAdd(EpollTransport transport, SafeHandle socket)
@@ -95,13 +100,15 @@ internal sealed class ReadinessLoop
         while (!_isStopped)
         {
             int count = NativeEpoll.Wait(_epoll, events);
-            long wokenTicks = Stopwatch.GetTimestamp();
+            long wokenTicks = _wokenTicks = Stopwatch.GetTimestamp();
             for (int index = 0; index < count; index++)
             {
+                _waiting = count - index - 1;
                 (uint mask, long token) = NativeEpoll.Event(events, index);
                 if (token != BellToken) Tell(mask, token, wokenTicks);
             }
 
+            _wokenTicks = 0;
             Volatile.Write(ref _busyTicks, _busyTicks + Stopwatch.GetTimestamp() - wokenTicks);
             if (_restMs > 0) Thread.Sleep(_restMs);
         }

@@ -26,6 +26,14 @@ internal sealed class ReadinessLoops
         }
     }
 
+    public ThreadLoad[] Loads
+    {
+        get
+        {
+            lock (_gate) return Array.ConvertAll([.. _prompt, _patient], static loop => loop?.Load ?? default);
+        }
+    }
+
     /// <summary>The loop for a new connection; null after <see cref="Stop"/>.</summary>
     public ReadinessLoop? Prompt()
     {

@@ -37,6 +37,9 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     internal void LogClosed(TopicPartition topicPartition) => _ = topicPartition == LogStore.MetadataPartition
         ? 0 : Interlocked.Decrement(ref _logCount);
 
+    /// <inheritdoc cref="LogStore.WatchFlushes"/>
+    internal Action<TimeSpan>? Flushed { get; set; }
+
     /// <summary>Called once, with the first failure.</summary>
     public event Action<StorageException>? Failed;
 

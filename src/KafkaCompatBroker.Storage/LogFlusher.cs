@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
@@ -224,7 +225,9 @@ internal sealed class LogFlusher
         try
         {
             _isFlushing = durable;
+            long beganTicks = Stopwatch.GetTimestamp();
             Persist(due, active, offset, snapshots, closing, durable);
+            if (durable && due.Length > 0) _environment.Flushed?.Invoke(Stopwatch.GetElapsedTime(beganTicks));
         }
         catch (DiskFullException)
         {

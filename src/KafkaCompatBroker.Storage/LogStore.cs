@@ -32,6 +32,8 @@ public sealed class LogStore : IDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly LogCleaner _cleaner;
     private CleanerLane? _cleanerLane;
+    private int _foundCount;
+    private int _loadedCount;
 
     private LogStore(LogStoreOptions options, TimeProvider time, ILogger logger, IReadOnlyList<LogDirectory> directories)
     {
@@ -62,6 +64,9 @@ public sealed class LogStore : IDisposable
 
     /// <summary>Copies of logs that move to another directory.</summary>
     public FutureLogs Futures { get; }
+
+    /// <summary>How many of the logs that <see cref="Load"/> has found so far it is done with. Any thread.</summary>
+    public (int Done, int All) LoadProgress => (Volatile.Read(ref _loadedCount), Volatile.Read(ref _foundCount));
 
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -127,8 +132,12 @@ public sealed class LogStore : IDisposable
             directory.ReadCheckpoints();
             string[] names = [];
             directory.Attempt("list", () => names = directory.Store.DirectoryNames(directory.Path));
-            ForEach(names, _options.RecoveryThreads,
-                name => directory.Attempt($"load {name}", () => LoadLog(directory, name, configOf)));
+            Interlocked.Add(ref _foundCount, names.Length);
+            ForEach(names, _options.RecoveryThreads, name =>
+            {
+                directory.Attempt($"load {name}", () => LoadLog(directory, name, configOf));
+                Interlocked.Increment(ref _loadedCount);
+            });
             StorageLog.DirectoryLoaded(_logger, names.Length, directory.Path, NowMs - startedMs, directory.WasCleanShutdown);
         });
         foreach (LogDirectory directory in Directories)
@@ -170,6 +179,12 @@ public sealed class LogStore : IDisposable
         {
             directory.Attempt("write run record", () => directory.Environment.Run.Begin(brokerEpoch));
         }
+    }
+
+    /// <summary>Who is told how long each flush of a log to its device took; must not block.</summary>
+    public void WatchFlushes(Action<TimeSpan> flushed)
+    {
+        foreach (LogDirectory directory in Directories) directory.Environment.Flushed = flushed;
     }
 
     public PartitionLog? Find(TopicPartition topicPartition) => _logs.GetValueOrDefault(topicPartition);

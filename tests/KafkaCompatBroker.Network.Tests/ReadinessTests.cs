@@ -8,6 +8,31 @@ public sealed class ReadinessTests
     private const byte Routine = 1;
 
     [Fact]
+    public async Task A_thread_tells_for_how_long_a_handler_has_held_it()
+    {
+        using var held = new ManualResetEventSlim();
+        using var released = new ManualResetEventSlim();
+        await using var server = new TestServer((connection, frame) =>
+        {
+            // The first frames may be read by the thread that accepted the connection.
+            if (Thread.CurrentThread.Name?.StartsWith("network", StringComparison.Ordinal) != true)
+                return TestServer.Echo(connection, frame);
+            held.Set();
+            return released.Wait(TimeSpan.FromMinutes(1)) && TestServer.Echo(connection, frame);
+        });
+        using RawClient client = server.Connect();
+        await UntilAsync(() =>
+        {
+            client.SendFrame(2);
+            return held.IsSet;
+        });
+
+        await UntilAsync(() => server.Network.Threads.Any(static thread => thread.Working.TotalMilliseconds > 20));
+        released.Set();
+        await UntilAsync(() => server.Network.Threads.All(static thread => thread == default));
+    }
+
+    [Fact]
     public async Task A_connection_of_routine_moves_to_the_patient_thread_and_back()
     {
         var time = new ManualTime();

@@ -16,9 +16,10 @@ internal sealed class BeanPattern
         _domain = halves[0];
         foreach (string part in Parts(halves.ElementAtOrDefault(1) ?? ""))
         {
+            // Metricbeat's own list names a key twice.
             if (part == "*")
                 _admitsMore = true;
-            else if (part.Split('=', 2) is not [{ Length: > 0 } key, var value] || !_keys.TryAdd(key, value))
+            else if (part.Split('=', 2) is not [{ Length: > 0 } key, var value] || !(_keys.TryAdd(key, value) || _keys[key] == value))
                 throw new FormatException($"{text} is no name of an MBean.");
         }
 

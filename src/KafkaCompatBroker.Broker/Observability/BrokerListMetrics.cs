@@ -12,14 +12,18 @@ internal sealed class BrokerListMetrics(ClusterView cluster, string listener) : 
 
     public ValueTask WriteAsync(MetricsWriter writer)
     {
-        BrokerImage[] live = [.. cluster.Image.Brokers.Values.Where(static broker => !broker.IsFenced)];
-        if (live.Length == 0 || live[0].Id != cluster.NodeId)
-            return ValueTask.CompletedTask;
+        MetadataImage image = cluster.Image;
+        if (image.Brokers.Values.FirstOrDefault(static broker => !broker.IsFenced)?.Id == cluster.NodeId)
+            Write(writer, image, listener);
+        return ValueTask.CompletedTask;
+    }
 
+    public static void Write(MetricsWriter writer, MetadataImage image, string listener)
+    {
+        BrokerImage[] live = [.. image.Brokers.Values.Where(static broker => !broker.IsFenced)];
         writer.Add(Metric.Gauge("kafka_brokers", "Brokers that serve."), live.Length);
         Metric info = Metric.Gauge("kafka_broker_info", "1 for each broker that serves.");
         foreach (BrokerImage broker in live)
             writer.Add(info, 1, ("id", $"{broker.Id}"), ("address", broker.EndpointOf(listener) is { } at ? $"{at.Host}:{at.Port}" : ""));
-        return ValueTask.CompletedTask;
     }
 }

@@ -43,7 +43,6 @@ internal sealed class ControllerMetrics(ClusterView cluster, ControllerShell con
 
         void Add(string name, string help, double value) => writer.Add(BeanType.Controller.Gauge(name, help), value);
 
-        void AddTimes(string name, string help, RecentDurations durations) => writer.AddPercentiles(
-            Events.Gauge(name, help), RecentDurations.Percentiles([durations], RecentDurations.CurrentSpan, MetricsWriter.Shares));
+        void AddTimes(string name, string help, RecentDurations durations) => writer.AddPercentiles(Events.Gauge(name, help), durations);
     }
 }

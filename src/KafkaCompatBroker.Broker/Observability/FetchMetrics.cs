@@ -1,10 +1,12 @@
+using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Partitions.Following;
+using KafkaCompatBroker.Broker.Timing;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
-/// <summary>The fetches that this broker serves, and those with which it follows others.</summary>
-internal sealed class FetchMetrics(FetchSessions sessions, WaitingFetches waiting, ReplicaFetchers fetchers, TimeProvider time)
+/// <summary>The fetches that this broker serves, those with which it follows others, and the requests that wait.</summary>
+internal sealed class FetchMetrics(FetchSessions sessions, TimerQueue timers, ReplicaFetchers fetchers, TimeProvider time)
     : IMetricsSource
 {
     private static readonly BeanType Sessions = new("kafka.server", "FetchSessionCache");
@@ -28,7 +30,10 @@ internal sealed class FetchMetrics(FetchSessions sessions, WaitingFetches waitin
         writer.Add(Sessions.Gauge("NumIncrementalFetchSessions", "Open fetch sessions."), sessions.Count);
         writer.Add(Sessions.Gauge("NumIncrementalFetchPartitionsCached", "Partitions of all fetch sessions."), partitions);
         writer.Add(Sessions.Meter("IncrementalFetchSessionEvictionsPerSec", "Fetch sessions that had to make room."), evicted);
-        writer.Add(Waiting.Gauge("PurgatorySize", "Requests that wait."), waiting.Count, ("delayedOperation", "Fetch"));
+        Metric waiting = Waiting.Gauge("PurgatorySize", "Requests that wait for records or for replicas.");
+        writer.Add(waiting, timers.CountOf<FetchOperation>(), ("delayedOperation", "Fetch"));
+        writer.Add(waiting, timers.CountOf<WaitingProduce>(), ("delayedOperation", "Produce"));
+        writer.Add(waiting, timers.CountOf<WaitingDeletion>(), ("delayedOperation", "DeleteRecords"));
 
         List<WatchedCopy> behind = [];
         Dictionary<ReplicaFetchLane, double> rates = [];

@@ -1,4 +1,3 @@
-using System.Net;
 using KafkaCompatBroker.Network;
 using Microsoft.Extensions.Logging;
 
@@ -7,10 +6,16 @@ namespace KafkaCompatBroker.Broker.Observability;
 /// <summary>
 /// Answers HTTP requests of a listener: what the node is asked often and quickly on the socket callback, pages that take time aside.
 /// </summary>
-internal sealed class HttpEndpoint(NodePages pages, ILogger logger) : IConnectionHandler
+/// <param name="pages">Those of the node.</param>
+/// <param name="sites">Others beside them, which are asked first.</param>
+/// <param name="logger">Told of pages that fail.</param>
+internal sealed class HttpEndpoint(NodePages pages, IHttpSite[] sites, ILogger logger) : IConnectionHandler
 {
-    /// <summary>Pages beside those of the node, which are asked first.</summary>
-    public IReadOnlyList<IHttpSite> Sites { get; init; } = [];
+    // Apart, so that a crowd at the console does not keep Prometheus out.
+    private readonly PageBudget[] _ofSites = Array.ConvertAll(sites, static _ => new PageBudget());
+    private readonly PageBudget _ofNode = new();
+
+    private static HttpAnswer Busy => HttpAnswer.Of(503, "Too many pages are asked for at once.\n");
 
     public void OnOpened(Connection connection)
     {
@@ -33,18 +38,26 @@ internal sealed class HttpEndpoint(NodePages pages, ILogger logger) : IConnectio
         slot.ReleaseFrame();
         if (request is null)
             Send(slot, null, HttpAnswer.Of(400, "This is no request for a page.\n"));
-        else if (Sites.FirstOrDefault(one => one.Serves(request)) is { } site)
-            _ = Task.Run(() => MakeAsync(slot, request, () => site.AnswerAsync(request, (IPEndPoint)connection.RemoteAddress)));
+        else if (Array.FindIndex(sites, one => one.Serves(request)) is >= 0 and var site)
+            Begin(slot, request, _ofSites[site], () => sites[site].AnswerAsync(request, connection));
         else if (request.Method is not ("GET" or "HEAD"))
             Send(slot, null, HttpAnswer.Of(405, "Only GET and HEAD are answered.\n"));
         else if (pages.Find(request) is { } answer)
             Send(slot, request, answer);
         else
-            _ = Task.Run(() => MakeAsync(slot, request, () => pages.MakeAsync(request)));
+            Begin(slot, request, _ofNode, () => pages.MakeAsync(request));
         return true;
     }
 
-    private async Task MakeAsync(ResponseSlot slot, HttpRequest request, Func<Task<HttpAnswer>> make)
+    private void Begin(ResponseSlot slot, HttpRequest request, PageBudget budget, Func<Task<HttpAnswer>> make)
+    {
+        if (budget.TryBegin())
+            _ = Task.Run(() => MakeAsync(slot, request, budget, make));
+        else
+            Send(slot, request, Busy);
+    }
+
+    private async Task MakeAsync(ResponseSlot slot, HttpRequest request, PageBudget budget, Func<Task<HttpAnswer>> make)
     {
         HttpAnswer answer;
         try
@@ -58,12 +71,17 @@ internal sealed class HttpEndpoint(NodePages pages, ILogger logger) : IConnectio
             answer = HttpAnswer.Of(500, "The page could not be made; the log of the node says why.\n");
         }
 
-        Send(slot, request, answer);
+        IDisposable? room = budget.End(answer.Body.Sum(static piece => (long)piece.Length));
+        if (room is null)
+            answer.Lease?.Dispose();
+        Send(slot, request, room is null ? Busy : answer, room);
     }
 
-    private static void Send(ResponseSlot slot, HttpRequest? request, HttpAnswer answer)
+    private static void Send(ResponseSlot slot, HttpRequest? request, HttpAnswer answer, IDisposable? room = null)
     {
         ResponseFrame frame = answer.ToFrame(request);
+        if (room is not null)
+            frame.AddLease(room);
         if (request is { KeepsConnection: true })
             slot.Complete(frame);
         else

@@ -1,4 +1,4 @@
-using System.Net;
+using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
@@ -9,5 +9,5 @@ internal interface IHttpSite
     bool Serves(HttpRequest request);
 
     /// <summary>Answers one that is, on a thread of the pool.</summary>
-    Task<HttpAnswer> AnswerAsync(HttpRequest request, IPEndPoint peer);
+    Task<HttpAnswer> AnswerAsync(HttpRequest request, Connection connection);
 }

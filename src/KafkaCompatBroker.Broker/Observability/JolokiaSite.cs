@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Globalization;
-using System.Net;
 using System.Text.Json;
+using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
@@ -19,7 +19,7 @@ internal sealed class JolokiaSite(NodeBeans beans, TimeProvider time) : IHttpSit
 
     public bool Serves(HttpRequest request) => request.Path == Root || request.Path.StartsWith($"{Root}/", StringComparison.Ordinal);
 
-    public async Task<HttpAnswer> AnswerAsync(HttpRequest request, IPEndPoint peer)
+    public async Task<HttpAnswer> AnswerAsync(HttpRequest request, Connection connection)
     {
         List<JolokiaRequest> asked;
         bool isList;

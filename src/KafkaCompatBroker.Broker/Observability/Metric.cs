@@ -18,4 +18,7 @@ internal sealed record Metric(string Name, MetricKind Kind, string Help)
     public static Metric Gauge(string name, string help) => new(name, MetricKind.Gauge, help);
 
     public static Metric Counter(string name, string help) => new(name, MetricKind.Counter, help);
+
+    /// <summary>The count that goes with these percentiles.</summary>
+    public Metric CountOf(string help) => Counter($"{Name}_count", help) with { Bean = Bean, Attribute = "Count" };
 }

@@ -19,6 +19,7 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
     private const int PlainPiecesMax = 4;
 
     private readonly List<ArraySegment<byte>> _full = [];
+    private readonly List<ReadOnlyMemory<byte>> _compressed = [];
     private GZipStream? _gzip;
     private byte[] _piece = ArrayPool<byte>.Shared.Rent(PieceBytes);
     private int _used;
@@ -29,6 +30,23 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
     public static bool IsLabelName(string name) =>
         name.Length > 0 && char.IsAsciiLetter(name[0]) && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
 
+    /// <summary>Makes the page that answers a request.</summary>
+    public static async Task<HttpAnswer> AnswerAsync(
+        HttpRequest request, ObservationConfig config, MetricNaming naming, Func<MetricsWriter, Task> write)
+    {
+        MetricsText text = new(config, naming, request.TakesGzip);
+        try
+        {
+            await write(text).ConfigureAwait(false);
+            return new(200, "text/plain; version=0.0.4; charset=utf-8", text.Finish(), text) { IsCompressed = text.IsCompressed };
+        }
+        catch
+        {
+            text.Dispose();
+            throw;
+        }
+    }
+
     /// <summary>Ends the page and gives it, in pieces that are valid until this is disposed.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Finish()
     {
@@ -37,7 +55,7 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
 
         _gzip.Write(_piece, 0, _used);
         _gzip.Dispose();
-        return [compressed.GetBuffer().AsMemory(0, (int)compressed.Length)];
+        return [.. _compressed, compressed.GetBuffer().AsMemory(0, (int)compressed.Length)];
     }
 
     public void Dispose()
@@ -134,6 +152,13 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
         _gzip ??= new(new MemoryStream(), CompressionLevel.Fastest, leaveOpen: true);
         _full.ForEach(piece => _gzip.Write(piece));
         ReturnFull();
+
+        // Taken out in small pieces: a buffer that doubles would leave megabytes to the rare collections of large objects.
+        if (_gzip.BaseStream is MemoryStream { Length: > 0 } compressed)
+        {
+            _compressed.Add(compressed.ToArray());
+            compressed.SetLength(0);
+        }
     }
 
     private void ReturnFull()
@@ -151,6 +176,9 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
                 CompressFull();
             _piece = ArrayPool<byte>.Shared.Rent(Math.Max(PieceBytes, bytes));
             _used = 0;
+
+            // A network thread that waits for this processor should not wait for a whole time slice.
+            Thread.Yield();
         }
 
         return _piece.AsSpan(_used);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Broker.Serving.Measuring;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
@@ -11,6 +12,9 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
 {
     /// <summary>The value of a label that is folded.</summary>
     public const string All = "all";
+
+    private static readonly Metric FoldedMetrics =
+        Metric.Gauge("kafka_metrics_folded", "1 for a metric that has too many series: one stands for all partitions of a topic.");
 
     // Dashboards look for exactly these texts.
     private static readonly string[] Quantiles = ["0.50", "0.75", "0.95", "0.98", "0.99", "0.999"];
@@ -50,11 +54,18 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
             Add(metric, Math.Round(values[index], 3), [.. labels, ("quantile", Quantiles[index])]);
     }
 
+    public void AddPercentiles(Metric metric, RecentDurations durations) =>
+        AddPercentiles(metric, RecentDurations.Percentiles([durations], RecentDurations.CurrentSpan, Shares));
+
     /// <summary>Writes several metrics about the same subjects.</summary>
     public void Add<TSubject>(MetricRow<TSubject>[] rows, IReadOnlyList<TSubject> subjects)
+        where TSubject : IMetricSubject<TSubject> => Add(rows, subjects, subjects.Count);
+
+    /// <summary>The same for subjects that are too many to keep in a list: they are gone through once for each metric.</summary>
+    public void Add<TSubject>(MetricRow<TSubject>[] rows, IEnumerable<TSubject> subjects, int count)
         where TSubject : IMetricSubject<TSubject>
     {
-        bool isFolded = subjects.Count > config.SeriesMax;
+        bool isFolded = count > config.SeriesMax;
         foreach (MetricRow<TSubject> row in rows)
         {
             if (!Wants(row.Metric))
@@ -64,6 +75,13 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
             if (!isFolded || row.IsSummable)
                 Add(row, subjects, isFolded);
         }
+    }
+
+    /// <summary>Names the metrics that were folded; after all others.</summary>
+    public void AddFolded()
+    {
+        foreach (string metric in _folded.Distinct())
+            Add(FoldedMetrics, 1, ("family", metric));
     }
 
     /// <summary>A subject says one of its labels.</summary>
@@ -78,16 +96,18 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
 
     protected abstract void Write(Metric metric, string part, ReadOnlySpan<(string Name, string Value)> labels, double value);
 
-    private void Add<TSubject>(MetricRow<TSubject> row, IReadOnlyList<TSubject> subjects, bool isFolded)
+    private void Add<TSubject>(MetricRow<TSubject> row, IEnumerable<TSubject> subjects, bool isFolded)
         where TSubject : IMetricSubject<TSubject>
     {
         double? sum = null;
-        for (int index = 0; index < subjects.Count; index++)
+        using IEnumerator<TSubject> next = subjects.GetEnumerator();
+        for (bool hasNext = next.MoveNext(); hasNext;)
         {
-            TSubject subject = subjects[index];
+            TSubject subject = next.Current;
+            hasNext = next.MoveNext();
             if (row.Read(subject) is { } value)
                 sum = sum.GetValueOrDefault() + value;
-            if (sum is null || (isFolded && index + 1 < subjects.Count && subject.FoldsWith(subjects[index + 1])))
+            if (sum is null || (isFolded && hasNext && subject.FoldsWith(next.Current)))
                 continue;
 
             _labels.Clear();

@@ -19,6 +19,7 @@ internal sealed class NodeBeans(NodeMetrics metrics, TimeProvider time)
     private static readonly (string Name, int Seconds)[] Rates =
         [("OneMinuteRate", 60), ("FiveMinuteRate", 300), ("FifteenMinuteRate", 900)];
 
+    private static readonly string[] Rated = ["PerSec", "RateAndTimeMs"];
     private static readonly string[] Events = ["messages", "bytes", "shrinks", "expands", "elections", "evictions"];
     private static readonly TimeSpan ForgottenAfter = TimeSpan.FromHours(1);
 
@@ -67,7 +68,7 @@ internal sealed class NodeBeans(NodeMetrics metrics, TimeProvider time)
         if (!beans.TryGetValue(name, out Bean? bean))
             beans[name] = bean = new(name);
         bean.Attributes[attribute] = value;
-        if (sample.Metric.Bean!.EndsWith("PerSec", StringComparison.Ordinal))
+        if (attribute == "Count" && Array.Exists(Rated, end => sample.Metric.Bean!.EndsWith(end, StringComparison.Ordinal)))
             AddRates(bean, sample.Value);
     }
 

@@ -11,6 +11,7 @@ internal sealed class NodeInstruments(Meter meter, NodeMetrics metrics, int node
     private const string Traffic = "kafka_server_brokertopicmetrics_";
     private const string Replicas = "kafka_server_replicamanager_";
     private const string Controller = "kafka_controller_kafkacontroller_";
+    private const string Flushes = "kafka_log_logflushstats_logflushrateandtimems";
     private const string Requests = "kafka_network_requestmetrics_";
 
     private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
@@ -50,6 +51,9 @@ internal sealed class NodeInstruments(Meter meter, NodeMetrics metrics, int node
         Gauge("kafka.request.queue", "{request}", new Part("kafka_network_requestchannel_requestqueuesize"));
         Gauge("kafka.request.time.50p", "ms", new Part(Requests + "totaltimems", Where: ("quantile", "0.50")));
         Gauge("kafka.request.time.99p", "ms", new Part(Requests + "totaltimems", Where: ("quantile", "0.99")));
+        Gauge("kafka.logs.flush.time.50p", "ms", new Part(Flushes, Where: ("quantile", "0.50")));
+        Gauge("kafka.logs.flush.time.99p", "ms", new Part(Flushes, Where: ("quantile", "0.99")));
+        Counter("kafka.logs.flush.count", "{flush}", new Part(Flushes + "_count"));
         Counter("kafka.request.errors", "{error}", new Part(Requests + "errors_total"));
         Counter("kafka.message.count", "{message}", OfAllTopics("messagesin"));
         Counter("kafka.network.io", "By", OfAllTopics("bytesin", ("direction", "in")), OfAllTopics("bytesout", ("direction", "out")));

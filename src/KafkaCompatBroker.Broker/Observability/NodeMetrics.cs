@@ -5,9 +5,6 @@ namespace KafkaCompatBroker.Broker.Observability;
 /// <summary>Everything that a node measures. Pages, MBeans and the meter all read it here, one reader at a time.</summary>
 internal sealed class NodeMetrics(ObservationConfig config, IReadOnlyList<IMetricsSource> sources, ILogger logger) : IDisposable
 {
-    private static readonly Metric Folded =
-        Metric.Gauge("kafka_metrics_folded", "1 for a metric that has too many series: one stands for all partitions of a topic.");
-
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly HashSet<string> _toldFolded = [];
 
@@ -27,8 +24,7 @@ internal sealed class NodeMetrics(ObservationConfig config, IReadOnlyList<IMetri
                     await source.WriteAsync(writer).ConfigureAwait(false);
             }
 
-            foreach (string metric in writer.Folded.Distinct())
-                writer.Add(Folded, 1, ("family", metric));
+            writer.AddFolded();
             if (string.Join(", ", writer.Folded.Where(_toldFolded.Add)) is { Length: > 0 } news)
                 BrokerLog.MetricsFolded(logger, config.SeriesMax, news);
         }

@@ -6,12 +6,14 @@ namespace KafkaCompatBroker.Broker.Observability;
 /// <summary>The pages of a node: its metrics, and whether it lives and serves under the paths that people use elsewhere.</summary>
 internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetrics metrics, ClientMetrics clients, StopCheck stop)
 {
+    /// <summary>Answered by a site of its own.</summary>
+    public const string ClusterPath = "/metrics/cluster";
+
     private const string Json = "application/json";
     private const string StoppablePath = "/health/stoppable";
     private const string ConfluentPath = "/metrics/confluent";
     private const string ClientsPath = "/metrics/clients";
     private const int PartitionsNamedMax = 10;
-    private const string PrometheusText = "text/plain; version=0.0.4; charset=utf-8";
     private const int IdleBytesMax = 2 * 1024 * 1024;
 
     private long _allocatedBytes;
@@ -21,11 +23,12 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
     {
         "/metrics" or ConfluentPath or ClientsPath or StoppablePath => null,
         "/" => HttpAnswer.Of(
-            200, $"/metrics\n{ConfluentPath}\n{ClientsPath}\n/health/live\n/health/ready\n{StoppablePath}\n/v1/broker-state\n"),
-        "/health/live" or "/livez" => HttpAnswer.Of(200, """{"status":"live"}""", Json),
+            200,
+            $"/metrics\n{ConfluentPath}\n{ClusterPath}\n{ClientsPath}\n/health/live\n/health/ready\n{StoppablePath}\n/v1/broker-state\n"),
+        "/health/live" or "/livez" => Live(),
         "/health/ready" or "/readyz" or "/healthz" => Ready(200),
         "/v1/ready" => Ready(204),
-        "/v1/broker-state" => HttpAnswer.Of(200, $$"""{"brokerState":{{(int)health.State}}}""", Json),
+        "/v1/broker-state" => HttpAnswer.Of(200, State(), Json),
         _ => HttpAnswer.Of(404, "There is no such page.\n"),
     };
 
@@ -46,25 +49,16 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
     private async Task<HttpAnswer> WriteAsync(HttpRequest request, MetricNaming naming, Func<MetricsWriter, Task> write)
     {
         CollectIfIdle();
-        MetricsText text = new(metrics.Config, naming, request.TakesGzip);
-        try
-        {
-            await write(text).ConfigureAwait(false);
-            return new HttpAnswer(200, PrometheusText, text.Finish(), text) { IsCompressed = text.IsCompressed };
-        }
-        catch
-        {
-            text.Dispose();
-            throw;
-        }
+        HttpAnswer page = await MetricsText.AnswerAsync(request, metrics.Config, naming, write).ConfigureAwait(false);
+        Volatile.Write(ref _allocatedBytes, GC.GetTotalAllocatedBytes());
+        return page;
     }
 
     // Scrapes alone would slowly fill the collector's youngest generation, which is larger than the rest of an idle node.
     private void CollectIfIdle()
     {
-        long allocatedBytes = GC.GetTotalAllocatedBytes();
-        if (allocatedBytes - Interlocked.Exchange(ref _allocatedBytes, allocatedBytes) < IdleBytesMax)
-            GC.Collect(0);
+        if (GC.GetTotalAllocatedBytes() - Volatile.Read(ref _allocatedBytes) < IdleBytesMax)
+            GC.Collect(1);
     }
 
     private async Task<HttpAnswer> MayStopAsync(bool acceptsUnavoidable)
@@ -82,6 +76,13 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
         return HttpAnswer.Of(
             503, $$"""{"status":"not stoppable","reason":"{{reason}}","partitions":[{{string.Join(',', named)}}]}""", Json);
     }
+
+    private HttpAnswer Live() => health.WhyNotLive() is { } reason
+        ? HttpAnswer.Of(503, $$"""{"status":"not live","reason":"{{reason}}"}""", Json) : HttpAnswer.Of(200, """{"status":"live"}""", Json);
+
+    private string State() => health.Recovery is var (done, all)
+        ? $$$"""{"brokerState":{{{(int)NodeState.Recovery}}},"recoveryState":{"remainingLogsToRecover":{{{all - done}}}}}"""
+        : $$"""{"brokerState":{{(int)health.State}}}""";
 
     private HttpAnswer Ready(int status) => health.WhyNotReady(quorum) is { } reason
         ? HttpAnswer.Of(503, $$"""{"status":"not ready","reason":"{{reason}}"}""", Json)

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Broker.Observability;
 
 /// <summary>
 /// Tells where partitions end: those with a replica here as that knows it, which on a follower is one fetch behind; the others by one
-/// question to each broker that leads some. One that does not answer in time leaves its partitions out.
+/// question to each broker that leads some. The ends of one that does not answer in time are null.
 /// </summary>
 internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, TimeProvider time) : IDisposable
 {
@@ -16,13 +16,14 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
     private const int ConsumerReplicaId = -1;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    public async Task<IReadOnlyDictionary<TopicPartition, PartitionEnd>> FindAsync(IReadOnlyCollection<TopicPartition> partitions)
+    public async Task<Dictionary<TopicPartition, PartitionEnd?>> FindAsync(IReadOnlyCollection<TopicPartition> partitions)
     {
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        Dictionary<TopicPartition, PartitionEnd> found = new(partitions.Count);
+        Dictionary<TopicPartition, PartitionEnd?> found = new(partitions.Count);
         Dictionary<int, List<TopicPartition>> elsewhere = [];
         foreach (TopicPartition name in partitions)
         {
+            found[name] = null;
             if (host.Find(name.Topic, name.Partition, out Partition? partition) == ErrorCode.None)
                 found[name] = new PartitionEnd(partition!.HighWatermark, partition.Log, nowMs);
             else if (host.Placement(name.Topic, name.Partition) is { Leader: >= 0 } placement && placement.Leader != host.BrokerId)

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Broker.Partitions;
-using static KafkaCompatBroker.Broker.Observability.Metric;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
@@ -30,24 +29,6 @@ internal sealed class PartitionMetrics(PartitionHost host) : IMetricsSource
         new(Log.Gauge("LogEndOffset", "Next offset to be written to a replica."), static one => one.Report.Log.LogEndOffset),
     ];
 
-    private static readonly MetricRow<WatchedReplica>[] Led =
-    [
-        new(Gauge("kafka_topic_partition_current_offset", "First offset of a partition that consumers cannot read yet."),
-            static one => one.Report.HighWatermark),
-        new(Gauge("kafka_topic_partition_oldest_offset", "First offset of a partition."), static one => one.Report.Log.LogStartOffset),
-        new(Gauge("kafka_topic_partition_leader", "Broker that leads a partition."), static one => one.Report.Assignment.Leader)
-        {
-            IsSummable = false,
-        },
-        new(Gauge("kafka_topic_partition_leader_is_preferred", "1 when the first replica of a partition leads it."),
-            static one => one.Report.Assignment.Replicas[0] == one.Report.Assignment.Leader ? 1 : 0),
-        new(Gauge("kafka_topic_partition_replicas", "Replicas of a partition."), static one => one.Report.Assignment.Replicas.Count),
-        new(Gauge("kafka_topic_partition_in_sync_replica", "Replicas of a partition that are in sync."),
-            static one => one.Report.Assignment.Isr.Count),
-        new(Gauge("kafka_topic_partition_under_replicated_partition", "1 when not all replicas of a partition are in sync."),
-            static one => one.Report.IsUnderReplicated ? 1 : 0),
-    ];
-
     public bool? IsOfBroker => true;
 
     public ValueTask WriteAsync(MetricsWriter writer)
@@ -65,15 +46,14 @@ internal sealed class PartitionMetrics(PartitionHost host) : IMetricsSource
         Count("OfflineReplicaCount", "Replicas in log directories that failed.", static one => one.Report.Log.IsOffline);
 
         all.RemoveAll(one => !writer.Config.Topics.Admits(one.Report.Name.Topic));
-        List<WatchedReplica> led = all.FindAll(static one => one.Report.IsLeader);
+        List<LeaderSeries> led = [.. all.Where(static one => one.Report.IsLeader).Select(static one => Lead(one.Report))];
         writer.Add(Replicas, all);
-        writer.Add(Led, led);
+        writer.Add(LeaderSeries.Rows, led);
         // Told by one broker a topic, so that a count of it is the number of topics.
-        Metric partitions = Gauge("kafka_topic_partitions", "Partitions of a topic.");
-        foreach (WatchedReplica one in led)
+        foreach (LeaderSeries one in led)
         {
-            if (one.Report.Name.Partition == 0 && host.Image.Topic(one.Report.Name.Topic) is { } topic)
-                writer.Add(partitions, topic.Partitions.Length, ("topic", topic.Name));
+            if (one.Name.Partition == 0 && host.Image.Topic(one.Name.Topic) is { } topic)
+                writer.Add(LeaderSeries.Partitions, topic.Partitions.Length, ("topic", topic.Name));
         }
 
         return ValueTask.CompletedTask;
@@ -81,6 +61,9 @@ internal sealed class PartitionMetrics(PartitionHost host) : IMetricsSource
         void Count(string name, string help, Func<WatchedReplica, bool> counts) =>
             writer.Add(BeanType.Replicas.Gauge(name, help), all.Count(counts));
     }
+
+    private static LeaderSeries Lead(ReplicaReport one) => new(
+        one.Name, one.Assignment.Leader, one.Assignment.Replicas, one.Assignment.Isr.Count, one.Log.LogStartOffset, one.HighWatermark);
 
     private sealed record WatchedReplica(ReplicaReport Report) : IMetricSubject<WatchedReplica>
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using static KafkaCompatBroker.Broker.Observability.Metric;
 
@@ -6,51 +5,51 @@ namespace KafkaCompatBroker.Broker.Observability;
 
 /// <summary>
 /// The process, under the names that exporters give it. Memory, garbage collection and threads of .NET stand under the names of a JVM,
-/// too: dashboards and alerts for Kafka ask for those.
+/// too: dashboards and alerts for Kafka ask for those. Not by the class Process: what that leaves to finalizers adds megabytes.
 /// </summary>
-internal sealed class ProcessMetrics : IMetricsSource
+internal sealed class ProcessMetrics(TimeProvider time) : IMetricsSource
 {
+    private readonly DateTimeOffset _started = time.GetUtcNow();
     private int _threadsMax;
-    private double? _startedSeconds;
 
     public bool? IsOfBroker => null;
 
     public ValueTask WriteAsync(MetricsWriter writer)
     {
-        using Process process = Process.GetCurrentProcess();
-        _startedSeconds ??= new DateTimeOffset(process.StartTime).ToUnixTimeMilliseconds() / 1000.0;
         writer.Add(Counter("process_cpu_seconds_total", "Processor time of the process."), Environment.CpuUsage.TotalTime.TotalSeconds);
-        writer.Add(Gauge("process_start_time_seconds", "When the process started, in seconds since 1970."), _startedSeconds.Value);
-        writer.Add(Gauge("process_resident_memory_bytes", "Memory that the process occupies."), process.WorkingSet64);
-        writer.Add(Gauge("process_virtual_memory_bytes", "Addresses that the process uses."), process.VirtualMemorySize64);
+        writer.Add(
+            Gauge("process_start_time_seconds", "When the node started, in seconds since 1970."),
+            _started.ToUnixTimeMilliseconds() / 1000.0);
+        long residentBytes = Environment.WorkingSet;
+        writer.Add(Gauge("process_resident_memory_bytes", "Memory that the process occupies."), residentBytes);
         long heapBytes = GC.GetTotalMemory(forceFullCollection: false);
         writer.Add(Gauge("dotnet_total_memory_bytes", "Bytes in use on the heap of .NET."), heapBytes);
         if (OperatingSystem.IsLinux())
             AddOfLinux(writer);
         if (writer.Config.HasJvmNames)
-        {
-            AddMemory(writer, heapBytes, process.WorkingSet64);
-            AddThreads(writer, process.Threads);
-        }
-
+            AddMemory(writer, heapBytes, residentBytes);
         return ValueTask.CompletedTask;
     }
 
-    private static void AddOfLinux(MetricsWriter writer)
+    private void AddOfLinux(MetricsWriter writer)
     {
         Metric open = Gauge("process_open_fds", "Open files and sockets.");
         if (writer.Wants(open))
             writer.Add(open, Directory.EnumerateFileSystemEntries("/proc/self/fd").Count());
+        Add(Gauge("process_virtual_memory_bytes", "Addresses that the process uses."), "/proc/self/status", "VmSize:", unit: 1024);
         Add(Gauge("process_max_fds", "Most files and sockets that may be open."), "/proc/self/limits", "Max open files");
         Add(BeanType.Server.Gauge("linux-disk-read-bytes", "Bytes read from disks."), "/proc/self/io", "read_bytes:");
         Add(BeanType.Server.Gauge("linux-disk-write-bytes", "Bytes written to disks."), "/proc/self/io", "write_bytes:");
         if (writer.Config.HasJvmNames)
+        {
             Add(Gauge("java_lang_operatingsystem_systemloadaverage", "Load of the machine in the last minute."), "/proc/loadavg", "");
+            AddThreads(writer);
+        }
 
-        void Add(Metric metric, string file, string words)
+        void Add(Metric metric, string file, string words, int unit = 1)
         {
             if (writer.Wants(metric) && NumberIn(file, words) is { } value)
-                writer.Add(metric, value);
+                writer.Add(metric, value * unit);
         }
     }
 
@@ -78,31 +77,43 @@ internal sealed class ProcessMetrics : IMetricsSource
         }
     }
 
-    private void AddThreads(MetricsWriter writer, ProcessThreadCollection threads)
+    private void AddThreads(MetricsWriter writer)
     {
+        List<string> threads =
+        [
+            .. Directory.EnumerateDirectories("/proc/self/task").Select(static one => WordIn($"{one}/status", "State:")).OfType<string>(),
+        ];
         _threadsMax = Math.Max(_threadsMax, threads.Count);
-        int running = threads.Cast<ProcessThread>().Count(static thread => thread.ThreadState == System.Diagnostics.ThreadState.Running);
+        int running = threads.Count(static state => state == "R");
         writer.Add(Gauge("jvm_threads_current", "Threads of the process."), threads.Count);
         writer.Add(Gauge("jvm_threads_daemon", "Threads beside the main one."), threads.Count - 1);
         writer.Add(Gauge("jvm_threads_peak", "Most threads that a reader of the metrics has seen."), _threadsMax);
-        writer.Add(Gauge("jvm_threads_deadlocked", "Always 0: .NET does not look for deadlocks."), 0);
         Metric states = Gauge("jvm_threads_state", "Threads that run, and those that wait.");
         writer.Add(states, running, ("state", "RUNNABLE"));
         writer.Add(states, threads.Count - running, ("state", "WAITING"));
     }
 
-    // The first number behind some words; none when there is no such line, or it says "unlimited".
-    private static double? NumberIn(string file, string words)
+    // None where the line says "unlimited".
+    private static double? NumberIn(string file, string words) =>
+        double.TryParse(WordIn(file, words), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double value) ? value : null;
+
+    // The first word behind some others; none when no line begins with those.
+    private static string? WordIn(string file, string words)
     {
         try
         {
-            string? line = File.ReadLines(file).FirstOrDefault(line => line.StartsWith(words, StringComparison.Ordinal));
-            string? number = line?[words.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault();
-            return double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double value) ? value : null;
+            using StreamReader lines = new(file, new FileStreamOptions { BufferSize = 0 });
+            while (lines.ReadLine() is { } line)
+            {
+                if (line.StartsWith(words, StringComparison.Ordinal))
+                    return line[words.Length..].TrimStart().Split(' ')[0];
+            }
+
+            return null;
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {
-            // A container may hide it.
+            // A container may hide it, and threads end.
             return null;
         }
     }

@@ -82,11 +82,7 @@ internal sealed class RequestTimes(RequestMetrics requests) : IMetricsSource
                 metric, RecentDurations.Percentiles(rows.Select(row => row[stage]), span, MetricsWriter.Shares), ("request", request));
         }
 
-        Metric count = Metric.Counter($"{metric.Name}_count", "Requests that were answered.") with
-        {
-            Bean = metric.Bean,
-            Attribute = "Count",
-        };
+        Metric count = metric.CountOf("Requests that were answered.");
         foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all)
             writer.Add(count, rows.Sum(static row => row.ByVersion.Sum()), ("request", request));
     }

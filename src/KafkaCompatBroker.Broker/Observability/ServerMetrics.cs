@@ -74,8 +74,14 @@ internal sealed class ServerMetrics(NodeHealth health, NetworkServer network, Le
 
     private void AddThreads(MetricsWriter writer)
     {
-        writer.Add(Channel.Gauge("RequestQueueSize", "Always 0: the thread that reads a request handles it."), 0);
-        writer.Add(Channel.Gauge("ResponseQueueSize", "Always 0: the thread that makes an answer sends it."), 0);
+        writer.Add(
+            Channel.Gauge("RequestQueueSize", "Connections that network threads have found ready and not come to yet."),
+            network.Threads.Sum(static thread => thread.Waiting));
+        writer.Add(
+            Channel.Gauge("ResponseQueueSize", "Connections with answers that their peers have not taken yet."),
+            network.Connections.Count(static connection => connection.UnsentBytes > 0));
+        if (writer.Config.HasJvmNames)
+            writer.Add(Metric.Gauge("jvm_threads_deadlocked", "Network threads that have hung for 30 seconds."), health.HungThreads);
         if (network.BusyTicks is not { Count: > 0 } threads)
             return;
 

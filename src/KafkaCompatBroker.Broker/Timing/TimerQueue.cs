@@ -39,6 +39,13 @@ public sealed class TimerQueue : IDisposable
         }
     }
 
+    /// <summary>Number of deadlines of one kind; looks at all of them, so that nobody has to count while they come and go.</summary>
+    internal int CountOf<TEntry>()
+    {
+        lock (_lock)
+            return _heap.Take(_count).Count(static entry => entry is TEntry);
+    }
+
     /// <summary>Queues a deadline <paramref name="delayMs"/> milliseconds from now.</summary>
     public void Add(TimerEntry entry, long delayMs)
     {

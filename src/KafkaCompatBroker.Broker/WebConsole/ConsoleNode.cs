@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Observability;
+using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Network;
@@ -28,6 +29,9 @@ internal sealed record ConsoleNode(
 
     /// <summary>Tells what clients have pushed.</summary>
     public Func<MetricsWriter, Task> WriteClientMetrics { get; init; } = static _ => Task.CompletedTask;
+
+    /// <summary>How it reaches brokers in its own name; null until its endpoint opens.</summary>
+    public Lazy<PeerListener>? OwnWay { get; init; }
 
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Broker.WebConsole.Access;
 using KafkaCompatBroker.Broker.WebConsole.Api;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;
+using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker.Broker.WebConsole;
 
@@ -28,7 +29,7 @@ internal sealed class ConsoleSite(ConsoleNode node) : IHttpSite, IDisposable
         ? request.Header("Accept")?.Contains("text/html", StringComparison.Ordinal) == true
         : request.Path == Root || request.Path.StartsWith(Folder, StringComparison.Ordinal));
 
-    public async Task<HttpAnswer> AnswerAsync(HttpRequest request, IPEndPoint peer)
+    public async Task<HttpAnswer> AnswerAsync(HttpRequest request, Connection connection)
     {
         // Relative, as all addresses of the page: a proxy may put it under any path.
         if (!request.Target.StartsWith(Folder, StringComparison.Ordinal))
@@ -37,7 +38,7 @@ internal sealed class ConsoleSite(ConsoleNode node) : IHttpSite, IDisposable
             return ConsoleFiles.Find(request.Path == Root ? "index.html" : request.Path[Folder.Length..]);
         try
         {
-            return await CallAsync(request.Path[ApiFolder.Length..], request, peer).ConfigureAwait(false);
+            return await CallAsync(request.Path[ApiFolder.Length..], request, connection).ConfigureAwait(false);
         }
         catch (Exception cause) when (cause is RefusedCallException || ClusterLink.IsUnreachable(cause))
         {
@@ -48,8 +49,9 @@ internal sealed class ConsoleSite(ConsoleNode node) : IHttpSite, IDisposable
 
     public void Dispose() => _sessions.Dispose();
 
-    private async Task<HttpAnswer> CallAsync(string name, HttpRequest request, IPEndPoint peer)
+    private async Task<HttpAnswer> CallAsync(string name, HttpRequest request, Connection connection)
     {
+        var peer = (IPEndPoint)connection.RemoteAddress;
         RequestOrigin.Check(request, node.Config);
         Entrance entrance = _sessions.FindEntrance();
         bool mayChange = Config.Mode == ConsoleMode.Full

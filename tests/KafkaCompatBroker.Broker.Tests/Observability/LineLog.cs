@@ -8,6 +8,9 @@ internal sealed class LineLog : ILoggerFactory, ILogger
 {
     public ConcurrentQueue<string> Lines { get; } = [];
 
+    /// <summary>Called with each line, on the thread that writes it.</summary>
+    public Action<string>? Writing { get; set; }
+
     public ILogger CreateLogger(string categoryName) => this;
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
@@ -20,7 +23,10 @@ internal sealed class LineLog : ILoggerFactory, ILogger
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel)) Lines.Enqueue($"{logLevel} {formatter(state, exception)}");
+        if (!IsEnabled(logLevel)) return;
+        string line = $"{logLevel} {formatter(state, exception)}";
+        Lines.Enqueue(line);
+        Writing?.Invoke(line);
     }
 
     /// <summary>Waits for a line that contains some words: what follows an answer may come a moment later.</summary>

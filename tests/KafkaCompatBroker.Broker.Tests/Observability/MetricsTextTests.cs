@@ -50,7 +50,8 @@ public class MetricsTextTests
 
         using MetricsText compressed = Text(int.MaxValue, takesGzip: true);
         compressed.Add(Rows[..1], parts);
-        using GZipStream unpacked = new(new MemoryStream(Assert.Single(compressed.Finish()).ToArray()), CompressionMode.Decompress);
+        byte[] packed = [.. compressed.Finish().SelectMany(static piece => piece.ToArray())];
+        using GZipStream unpacked = new(new MemoryStream(packed), CompressionMode.Decompress);
         Assert.Equal(lines, new StreamReader(unpacked).ReadToEnd().Split('\n'));
     }
 

@@ -177,6 +177,34 @@ public sealed class SeriesTests
     }
 
     [Fact]
+    public async Task One_page_has_the_lag_and_the_offsets_of_all_brokers()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(2, WatchedNode.Properties("metrics.topics.exclude=__.*"));
+        (TestBroker first, TestBroker second) = (cluster.Brokers[0], cluster.Brokers[1]);
+        await first.CreateTopicAsync("orders", 2);
+        using TestClient client = await first.ConnectAsync();
+        FindCoordinatorResponse found = await UntilAsync(
+            () => client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "g" }, 3), static one => one.NodeId > 0);
+        await cluster.Brokers[found.NodeId - 1].CommitAsync("g", 1, 0);
+        await UntilAsync(async () =>
+        {
+            await Task.WhenAll(cluster.Brokers.Select(static broker => broker.AppendAsync("orders", Batches.Of("a", "b"))));
+            return (await first.ScrapeAsync("/metrics/cluster"))
+                .GetValueOrDefault("""kafka_consumergroup_lag_sum{consumergroup="g",topic="orders"}""") > 0;
+        });
+
+        foreach (TestBroker broker in cluster.Brokers)
+        {
+            await UntilAsync(async () => OfExporter([.. await first.ScrapeAsync(), .. await second.ScrapeAsync()])
+                .SequenceEqual(OfExporter(await broker.ScrapeAsync("/metrics/cluster"))));
+        }
+
+        static IEnumerable<string> OfExporter(IEnumerable<KeyValuePair<string, double>> series) => series
+            .Where(static one => one.Key.Split('_') is ["kafka", "topic" or "consumergroup" or "broker", ..] or ["kafka", "brokers"])
+            .Select(static one => $"{one}").Order(StringComparer.Ordinal);
+    }
+
+    [Fact]
     public async Task No_second_controller_of_three_may_stop()
     {
         await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, WatchedNode.Properties());

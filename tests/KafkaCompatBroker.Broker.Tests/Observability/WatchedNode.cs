@@ -24,6 +24,9 @@ internal static class WatchedNode
         return node;
     }
 
+    /// <summary>The series of the requests of an API that wait.</summary>
+    public static string Waiting(string api) => $$"""kafka_server_delayedoperationpurgatory_purgatorysize{delayedOperation="{{api}}"}""";
+
     public static async Task<string> AskAsync(this TestBroker node, string path, string? body = null)
     {
         string address = $"http://{node.Server.HttpEndpoint}{path}";

@@ -17,11 +17,21 @@ internal sealed class OffsetTable
     public GroupOffsets? Of(string groupId) => _committed.GetValueOrDefault(groupId);
 
     /// <summary>The offsets that count of one group, topic by topic.</summary>
-    public CommittedPosition[] PositionsOf(string groupId) => Of(groupId) is not { } ofGroup
-        ? []
-        : [.. from topic in ofGroup.Topics
-              from partition in topic.Value
-              select new CommittedPosition(topic.Key, partition.Key, partition.Value.Offset)];
+    public CommittedPosition[] PositionsOf(string groupId)
+    {
+        if (Of(groupId) is not { } ofGroup) return [];
+
+        // Without garbage: each scrape asks for those of all groups.
+        var positions = new CommittedPosition[ofGroup.Topics.Sum(static topic => topic.Value.Count)];
+        int count = 0;
+        foreach ((string topic, Dictionary<int, CommittedOffset> partitions) in ofGroup.Topics)
+        {
+            foreach ((int partition, CommittedOffset committed) in partitions)
+                positions[count++] = new(topic, partition, committed.Offset);
+        }
+
+        return positions;
+    }
 
     public CommittedOffset? Find(string groupId, TopicPartition partition) => Of(groupId)?.Find(partition);
 

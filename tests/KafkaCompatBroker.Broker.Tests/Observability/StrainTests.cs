@@ -1,0 +1,69 @@
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Broker.Observability;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Observability;
+
+/// <summary>What a node tells while disks, threads or readers hold it up.</summary>
+public sealed class StrainTests
+{
+    [Fact]
+    public async Task Flushes_are_counted_and_timed_also_for_Metricbeat()
+    {
+        const string Flushes = "kafka_log_logflushstats_logflushrateandtimems";
+        await using TestBroker node = await WatchedNode.StartAsync(["log.flush.interval.messages=1", "metadata.max.idle.interval.ms=0"]);
+        double before = (await node.ScrapeAsync())[Flushes + "_count"];
+        await node.AppendAsync("orders", Batches.Of("a"));
+        await UntilAsync(() => node.ScrapeAsync(), all => all[Flushes + "_count"] > before && all[Flushes + """{quantile="0.99"}"""] > 0);
+
+        JsonArray answers = JsonNode.Parse(await node.AskAsync("/jolokia", """
+            [{"type":"read","mbean":"kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs","attribute":["MeanRate"]},
+             {"type":"read","mbean":"kafka.server:topic=*,name=BytesInPerSec,type=BrokerTopicMetrics,topic=*"}]
+            """))!.AsArray();
+        Assert.Equal([200, 200], answers.Select(static answer => (int)answer!["status"]!));
+    }
+
+    [Fact]
+    public async Task A_fetch_that_waits_and_a_reader_that_stalls_are_counted()
+    {
+        const string Stalled = "kafka_network_requestchannel_responsequeuesize";
+        await using TestBroker node = await WatchedNode.StartAsync();
+        await node.CommitAsync(new string('g', 30_000), 0, 0, 0);
+        using (TestClient consumer = await node.ConnectAsync())
+        using (Socket reader = new(SocketType.Stream, ProtocolType.Tcp) { ReceiveBufferSize = 1024 })
+        {
+            await consumer.SendAsync(
+                new FetchRequest { MaxWaitMs = 600_000, MinBytes = 1, Topics = [new() { Topic = "orders", Partitions = [new()] }] }, 11);
+            await reader.ConnectAsync(node.Server.HttpEndpoint!);
+            for (int page = 0; page < 30; page++)
+                await reader.SendAsync("GET /metrics HTTP/1.1\r\n\r\n"u8.ToArray());
+            await UntilAsync(() => node.ScrapeAsync(), static all => (all[Stalled], all[WatchedNode.Waiting("Fetch")]) == (1, 1));
+        }
+
+        await UntilAsync(() => node.ScrapeAsync(), static all => all[Stalled] == 0);
+        await node.Server.KillAsync();
+    }
+
+    [Fact]
+    public void Pages_that_are_made_and_bytes_that_wait_are_bounded()
+    {
+        PageBudget budget = new();
+        Assert.Equal(PageBudget.PagesMax, Enumerable.Range(0, 1_000).Count(_ => budget.TryBegin()));
+        using (budget.End(PageBudget.UnsentBytesMax))
+        {
+            Assert.Null(budget.End(1_000_000));
+            Assert.NotNull(budget.End(100));
+        }
+
+        Assert.NotNull(budget.End(1_000_000));
+        Assert.Equal(4, Enumerable.Range(0, 1_000).Count(_ => budget.TryBegin()));
+    }
+
+    [Theory]
+    [InlineData(29, true)]
+    [InlineData(30, false)]
+    public void A_node_with_a_thread_that_hangs_does_not_live(int seconds, bool lives) =>
+        Assert.Equal(lives, new NodeHealth { Threads = () => [default, new(0, TimeSpan.FromSeconds(seconds))] }.WhyNotLive() is null);
+}
