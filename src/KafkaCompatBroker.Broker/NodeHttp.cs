@@ -39,13 +39,14 @@ internal sealed class NodeHttp(ConsoleNode node, NodeProtection protection) : ID
         ConsoleNode open = node with
         {
             WriteClientMetrics = clients.WriteAsync,
+            Https = Config is { Console.HasTls: true, Port: { } secured }
+                ? protection.Of(new(ListenerName, "SSL", Config.Host, secured, null, null, IsController: false)) : null,
             OwnWay = new(() => new(node.Config.InterBrokerListener, protection.AtBrokers()), LazyThreadSafetyMode.PublicationOnly),
         };
         _console = new(open);
         _handler = new(pages, [_console, new ClusterMetricsSite(open), .. sites], node.Logger);
         if (Config.Port is not { } port) return;
-        TlsListener? tls =
-            Config.Console.HasTls ? protection.Of(new(ListenerName, "SSL", Config.Host, port, null, null, IsController: false)).Tls : null;
+        TlsListener? tls = open.Https?.Tls;
         ListenerOptions listener = new()
         {
             Name = ListenerName,

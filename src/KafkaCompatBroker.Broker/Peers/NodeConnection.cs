@@ -53,7 +53,11 @@ internal sealed class NodeConnection(DnsEndPoint address, string clientId, NodeS
     /// <inheritdoc cref="NetworkOptions.Link"/>
     public NetworkLink? Link { get; init; }
 
-    public bool IsBroken => _isBroken;
+    /// <summary>Sent before all requests, to hand the connection over to a user; null where it stays this node's.</summary>
+    public EnvelopeRequest? Introduction { get; init; }
+
+    // This node cannot log in again on a connection that is another's.
+    public bool IsBroken => _isBroken || (Introduction is not null && Environment.TickCount64 >= _renewalMs);
 
     /// <summary>Counts requests and answers; null where nobody does.</summary>
     public PeerTraffic? Traffic { get; set; }
@@ -153,11 +157,28 @@ internal sealed class NodeConnection(DnsEndPoint address, string clientId, NodeS
         _stream = await security.SecureAsync(plain, Address.Host, token).ConfigureAwait(false);
         _ = ReceiveAsync(_stream);
         await LogInAsync(token).ConfigureAwait(false);
+        if (Introduction is not null) await IntroduceAsync(Introduction, token).ConfigureAwait(false);
         ApiVersionsResponse answer = await ExchangeAsync<ApiVersionsRequest, ApiVersionsResponse>(
             WhatIsServed(), ApiVersionsVersion, frame: null, SendAsync, token).ConfigureAwait(false);
         if (answer.ErrorCode != ErrorCode.None)
             throw new IOException($"{Address.Host}:{Address.Port} answers {answer.ErrorCode} to ApiVersions.");
         return answer.ApiKeys.ToDictionary(static api => api.ApiKey, static api => new ApiVersionRange(api.MinVersion, api.MaxVersion));
+    }
+
+    private async Task IntroduceAsync(EnvelopeRequest user, CancellationToken token)
+    {
+        const string Refusal = "It does not let this node act for a user: for that the brokers have to be in super.users.";
+        try
+        {
+            var answer = await ExchangeAsync<EnvelopeRequest, EnvelopeResponse>(user, 0, null, WriteAsync, token).ConfigureAwait(false);
+            if (answer.ErrorCode == ErrorCode.None) return;
+        }
+        catch (IOException cause)
+        {
+            throw new IOException(Refusal, cause);
+        }
+
+        throw new IOException(Refusal);
     }
 
     /// <summary>Tries one address of the host after the other, each with a socket of its own: one that failed is of no more use.</summary>

@@ -71,7 +71,11 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
                 known.Dispose();
             }
 
-            return _connections[brokerId] = new(address, clientId, listener.Security, receiveBufferBytes) { Link = listener.Link };
+            return _connections[brokerId] = new(address, clientId, listener.Security, receiveBufferBytes)
+            {
+                Link = listener.Link,
+                Introduction = listener.Introduction,
+            };
         }
     }
 }

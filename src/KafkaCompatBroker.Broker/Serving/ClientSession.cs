@@ -48,6 +48,12 @@ public sealed class ClientSession(CancellationToken closed)
     /// <summary>Exists once the client of the connection is limited.</summary>
     internal ConnectionThrottle? Throttle { get; set; }
 
+    /// <summary>Where the visitor is to whom a node has handed the connection over; null for all other connections.</summary>
+    internal IPEndPoint? VisitorAddress { get; private set; }
+
+    internal void HandOver(Principal visitor, IPEndPoint address) =>
+        (Principal, VisitorAddress, _address) = (visitor, address, ClientAddress.Of(address.Address));
+
     public void SetSoftware(string name, string version) => (SoftwareName, SoftwareVersion, HasSoftware) = (name, version, true);
 
     /// <summary>The client's address as authorization and DescribeGroups show it; made once.</summary>

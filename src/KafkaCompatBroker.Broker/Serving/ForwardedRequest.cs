@@ -23,20 +23,21 @@ internal static class ForwardedRequest
         using var request = new WireBuffer();
         header.Write(request, ApiTable.RequestHeaderVersion(context.ApiKey, context.ApiVersion));
         request.WriteRaw(body.Span);
-        using var principal = new WireBuffer();
-        principal.WriteInt16(PrincipalVersion);
-        new DefaultPrincipalData
-        {
-            Type = context.Principal.Type,
-            Name = context.Principal.Name,
-            TokenAuthenticated = context.Principal.IsByToken,
-        }.Write(principal, PrincipalVersion);
         return new EnvelopeRequest
         {
             RequestData = request.ToArray(),
-            RequestPrincipal = principal.ToArray(),
+            RequestPrincipal = Encode(context.Principal),
             ClientHostAddress = (context.RemoteAddress as IPEndPoint)?.Address.GetAddressBytes() ?? [],
         };
+    }
+
+    public static byte[] Encode(Principal principal)
+    {
+        using var buffer = new WireBuffer();
+        buffer.WriteInt16(PrincipalVersion);
+        new DefaultPrincipalData { Type = principal.Type, Name = principal.Name, TokenAuthenticated = principal.IsByToken }
+            .Write(buffer, PrincipalVersion);
+        return buffer.ToArray();
     }
 
     /// <summary>For whom a request in an envelope is made.</summary>

@@ -33,5 +33,8 @@ internal sealed record ConsoleNode(
     /// <summary>How it reaches brokers in its own name; null until its endpoint opens.</summary>
     public Lazy<PeerListener>? OwnWay { get; init; }
 
+    /// <summary>Its HTTP endpoint, where that has TLS.</summary>
+    public ListenerIdentity? Https { get; init; }
+
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 }

@@ -55,22 +55,22 @@ internal sealed class ConsoleSite(ConsoleNode node) : IHttpSite, IDisposable
         RequestOrigin.Check(request, node.Config);
         Entrance entrance = _sessions.FindEntrance();
         bool mayChange = Config.Mode == ConsoleMode.Full
-            || (Config.Mode == ConsoleMode.Auto && (entrance.NeedsLogIn || RequestOrigin.IsThisMachine(request, peer)));
-        string? key = KeyOf(request);
+            || (Config.Mode == ConsoleMode.Auto && (entrance.KnowsVisitors || RequestOrigin.IsThisMachine(request, peer)));
+        Visit visit = new(KeyOf(request), peer.Address, RequestOrigin.IsProxied(request), connection.PeerCertificate);
         switch (name)
         {
             case "login" when request.Method == "POST":
-                return WithCookie(request, await _sessions.LogInAsync(Arguments.Of(request), peer).ConfigureAwait(false));
+                return WithCookie(request, await _sessions.LogInAsync(Arguments.Of(request), visit).ConfigureAwait(false));
             case "logout" when request.Method == "POST":
-                _sessions.End(key);
+                if (entrance.NeedsLogIn) _sessions.End(visit.Key);
                 return WithCookie(request, null);
             case "session":
-                return Answer(await DescribeAsync(entrance, _sessions.Find(key), mayChange).ConfigureAwait(false));
+                return Answer(await DescribeAsync(entrance, _sessions.Find(visit), mayChange).ConfigureAwait(false));
             default:
                 break;
         }
 
-        ConsoleSession session = _sessions.Find(key) ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "Log in first.");
+        ConsoleSession session = _sessions.Find(visit) ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "Log in first.");
         if (Routes.Questions.TryGetValue(name, out Route? ask))
             return Answer(await ask(new(node, session, Arguments.Of(request))).ConfigureAwait(false));
         if (!Routes.Changes.TryGetValue(name, out Route? change))
@@ -90,6 +90,7 @@ internal sealed class ConsoleSite(ConsoleNode node) : IHttpSite, IDisposable
         JsonObject answer = new() { ["takesPasswords"] = entrance.TakesPasswords, ["takesTokens"] = entrance.TakesTokens };
         if (session is null) return answer;
         answer["user"] = session.Principal.Name;
+        answer["isKnown"] = entrance.KnowsVisitors;
         answer["cluster"] = node.Cluster.ClusterId;
         answer["node"] = node.Cluster.NodeId;
         answer["mayChange"] = mayChange;

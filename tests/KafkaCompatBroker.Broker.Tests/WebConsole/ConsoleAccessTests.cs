@@ -1,10 +1,14 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using KafkaCompatBroker.Broker.Observability;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.LogIn;
 using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Broker.WebConsole.Access;
 using KafkaCompatBroker.Broker.WebConsole.Api;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.WebConsole;
@@ -70,7 +74,7 @@ public sealed class ConsoleAccessTests
             await root.SendAsync(topic, "a");
         }
 
-        await root.CallAsync("acls/create", ReadingOrders("*"));
+        await root.CallAsync("acls/create", AllowingAnn("*"));
         Assert.Equal(200, await ann.LogInAsync("ann"));
         Assert.Equal(["orders", "wages"], await root.ListAsync("topics", "name"));
         Assert.Equal(["orders"], await ann.ListAsync("topics", "name"));
@@ -82,11 +86,78 @@ public sealed class ConsoleAccessTests
         Assert.Null((await ann.CallAsync("overview"))["warnings"]);
         Assert.Contains("Failed authentication with", $"{(await root.CallAsync("overview"))["warnings"]}", StringComparison.Ordinal);
 
-        await root.CallAsync("acls/delete", ReadingOrders("*"));
+        await root.CallAsync("acls/delete", AllowingAnn("*"));
         Assert.Empty(await ann.ListAsync("topics", "name"));
-        // The console's own address would satisfy this one, wherever the browser is.
-        await root.CallAsync("acls/create", ReadingOrders("127.0.0.1"));
-        Assert.Equal((401, 403), (await ann.StatusAsync("topics"), await ann.LogInAsync("ann")));
+    }
+
+    [Fact]
+    public async Task Acls_for_hosts_are_about_the_browser()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(Visitor.Endpoint);
+        CookieContainer cookies = new();
+        using Visitor root = new(broker), near = new(broker, new() { CookieContainer = cookies });
+        using Visitor far = new(broker, new() { CookieContainer = cookies, ConnectCallback = FromSecondAddressAsync });
+        await broker.CreateTopicAsync("orders");
+        await broker.CreateTopicAsync("wages");
+        Assert.Equal((200, 200), (await root.LogInAsync("root"), await far.LogInAsync("ann")));
+        await root.CallAsync("acls/create", AllowingAnn("127.0.0.2"));
+        await root.CallAsync("acls/create", AllowingAnn("127.0.0.1", "wages"));
+
+        // Neither a session from before the ACLs nor one from another host goes on.
+        foreach ((Visitor ann, string topic) in ((Visitor, string)[])[(far, "orders"), (near, "wages")])
+        {
+            Assert.Equal((401, 200), (await ann.StatusAsync("topics"), await ann.LogInAsync("ann")));
+            Assert.Equal([topic], await ann.ListAsync("topics", "name"));
+        }
+
+        near.Http.DefaultRequestHeaders.Add("X-Forwarded-For", "127.0.0.2");
+        Assert.Equal((403, 403), (await near.StatusAsync("topics"), await near.LogInAsync("ann")));
+    }
+
+    [Fact]
+    public async Task A_certificate_gives_the_rights_of_its_subject_at_every_broker_and_at_the_controller()
+    {
+        using TestCertificates certificates = new(), strangers = new();
+        await using TestCluster cluster = await TestCluster.StartAsync(2, Visitor.Properties(
+        [
+            .. Stores(certificates), ("listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:PLAINTEXT"),
+            ("inter.broker.listener.name", "PLAINTEXT"), ("ssl.client.auth", "required"), ("http.ssl.enable", "true"),
+            ("listener.name.http.ssl.client.auth", "requested"), ("console.listener.name", "HTTP"),
+            ("ssl.principal.mapping.rules", "RULE:^CN=(.*)$/$1/"), ("authorizer.class.name", StandardAuthorizer),
+            ("super.users", "User:ANONYMOUS;User:broker;User:root"),
+        ]));
+        using Visitor root = With(certificates, "root"), ann = With(certificates, "ann");
+        using Visitor nobody = With(null, ""), stranger = With(strangers, "root");
+        Assert.Equal(403, await nobody.StatusAsync("session"));
+        await Assert.ThrowsAsync<HttpRequestException>(() => stranger.StatusAsync("session"));
+
+        await root.CallAsync("acls/create", AllowingAnn("127.0.0.2"));
+        await root.CallAsync("acls/create", AllowingAnn("127.0.0.2", "own", "Create"));
+        await ReadsBothPartitionsOnlyAsync(root, ann);
+        Assert.Equal(403, await ann.StatusAsync("topics/delete", new { topic = "orders" }));
+        await ann.CallAsync("topics/create", new { topic = "own" });
+
+        Visitor With(TestCertificates? authority, string name)
+        {
+            SocketsHttpHandler browser = new() { ConnectCallback = FromSecondAddressAsync };
+            browser.SslOptions.RemoteCertificateValidationCallback = static (_, shown, _, _) => shown?.Subject == "CN=broker";
+            browser.SslOptions.AllowTlsResume = false;
+            if (authority?.Issue($"CN={name}") is { } own) browser.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => own;
+            return new(cluster.Brokers[0], browser, "https");
+        }
+    }
+
+    [Theory]
+    [InlineData(StandardAuthorizer)]
+    [InlineData("")]
+    public async Task Only_a_super_user_can_hand_a_connection_over(string authorizer)
+    {
+        await using TestBroker broker =
+            await SecuredBroker.StartAsync(("authorizer.class.name", authorizer), ("allow.everyone.if.no.acl.found", "true"));
+        using TestClient ann = await broker.ConnectAsync("CLIENTS");
+        Assert.Equal(ErrorCode.None, (await ann.LogInAsync(new PlainClient("ann", "secret"))).ErrorCode);
+        await ann.SendAsync(Introduction.Of(new(Principal.UserType, "root"), IPAddress.Loopback), 0);
+        Assert.True(await ann.IsClosedByBrokerAsync());
     }
 
     [Fact]
@@ -156,15 +227,8 @@ public sealed class ConsoleAccessTests
         await using TestCluster cluster = await TestCluster.StartAsync(2, properties, "PLAINTEXT://127.0.0.1:0,CLIENTS://127.0.0.1:0");
         using Visitor root = new(cluster.Brokers[0]), ann = new(cluster.Brokers[0]), lost = new(cluster.Controller);
         Assert.Equal((200, 200, 404), (await root.LogInAsync("root"), await ann.LogInAsync("ann"), await lost.LogInAsync("root")));
-        await root.CallAsync("acls/create", ReadingOrders("*"));
-        await root.CallAsync("topics/create", new { topic = "orders", partitions = 2 });
-        foreach (int partition in (int[])[0, 1])
-        {
-            await UntilAsync(async () => await root.SendAsync("orders", $"{partition}", partition) == 200);
-            Assert.Equal(403, await ann.SendAsync("orders", "refused", partition));
-        }
-
-        Assert.Equal(["0", "1"], await ann.ReadAsync("orders"));
+        await root.CallAsync("acls/create", AllowingAnn("*"));
+        await ReadsBothPartitionsOnlyAsync(root, ann);
         await cluster.Brokers[1].Server.StopAsync();
         await UntilAsync(async () => $"{(await root.CallAsync("overview"))["problems"]}".Contains("offline", StringComparison.Ordinal));
         Assert.Single(await ann.ReadAsync("orders"));
@@ -196,8 +260,28 @@ public sealed class ConsoleAccessTests
         Assert.StartsWith("<!DOCTYPE html>", page, StringComparison.Ordinal);
     }
 
-    private static object ReadingOrders(string host, string name = "orders") =>
-        new { principal = "User:ann", permission = "Allow", operation = "Read", type = "Topic", name, pattern = "Literal", host };
+    private static async Task ReadsBothPartitionsOnlyAsync(Visitor root, Visitor ann)
+    {
+        await root.CallAsync("topics/create", new { topic = "orders", partitions = 2 });
+        foreach (int partition in (int[])[0, 1])
+        {
+            await UntilAsync(async () => await root.SendAsync("orders", $"{partition}", partition) == 200);
+            Assert.Equal(403, await ann.SendAsync("orders", "refused", partition));
+        }
+
+        Assert.Equal(["0", "1"], await ann.ReadAsync("orders"));
+    }
+
+    private static async ValueTask<Stream> FromSecondAddressAsync(SocketsHttpConnectionContext to, CancellationToken token)
+    {
+        Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(IPEndPoint.Parse("127.0.0.2:0"));
+        await socket.ConnectAsync(IPAddress.Loopback, to.DnsEndPoint.Port, token);
+        return new NetworkStream(socket, ownsSocket: true);
+    }
+
+    private static object AllowingAnn(string host, string name = "orders", string operation = "Read") =>
+        new { principal = "User:ann", permission = "Allow", operation, type = "Topic", name, pattern = "Literal", host };
 
     private static (string, string)[] Stores(TestCertificates certificates) =>
     [

@@ -6,13 +6,13 @@ using KafkaCompatBroker.Testing;
 namespace KafkaCompatBroker.Broker.Tests.WebConsole;
 
 /// <summary>Calls the console of a node as its page does, with cookies of its own.</summary>
-internal sealed class Visitor(TestBroker broker) : IDisposable
+internal sealed class Visitor(TestBroker broker, SocketsHttpHandler? browser = null, string scheme = "http") : IDisposable
 {
     public static readonly (string, string) Endpoint = ("http.listener", "127.0.0.1:0");
 
-    public HttpClient Http { get; } = new()
+    public HttpClient Http { get; } = new(browser ?? new())
     {
-        BaseAddress = new($"http://{broker.Server.HttpEndpoint}/console/api/"),
+        BaseAddress = new($"{scheme}://{broker.Server.HttpEndpoint}/console/api/"),
         DefaultRequestHeaders = { { "X-Kafka-Console", "1" } },
     };
 

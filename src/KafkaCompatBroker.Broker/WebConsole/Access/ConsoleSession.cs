@@ -1,3 +1,4 @@
+using System.Net;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;
 using KafkaCompatBroker.Coordination.Security;
@@ -20,21 +21,26 @@ internal sealed class ConsoleSession : IDisposable
 
     /// <param name="node">Serves it.</param>
     /// <param name="entrance">Where it comes in.</param>
+    /// <param name="principal">Whose it is.</param>
+    /// <param name="host">As from where brokers are to treat its requests; null for this node.</param>
     /// <param name="logIn">Holds the password, which every new connection needs; null where nobody logs in.</param>
-    /// <param name="identity">Who has logged in.</param>
-    public ConsoleSession(ConsoleNode node, Entrance entrance, Func<ISaslClient>? logIn = null, SaslIdentity? identity = null)
+    /// <param name="endsAtMs">When the log-in is over at the latest.</param>
+    public ConsoleSession(
+        ConsoleNode node, Entrance entrance, Principal principal, IPAddress? host, Func<ISaslClient>? logIn = null, long? endsAtMs = null)
     {
         _node = node;
         _entrance = entrance;
         _logIn = logIn;
         UsedAtMs = node.NowMs;
-        _endsAtMs = identity is null ? long.MaxValue : Math.Min(UsedAtMs + LifetimeMs, identity.EndsAtMs ?? long.MaxValue);
-        Principal = identity is null ? Principal.Anonymous : new(Principal.UserType, identity.Name);
-        Link = entrance.Connect(logIn);
+        _endsAtMs = logIn is null ? long.MaxValue : Math.Min(UsedAtMs + LifetimeMs, endsAtMs ?? long.MaxValue);
+        (Principal, Host) = (principal, host);
+        Link = host is null ? entrance.Connect(logIn) : entrance.Introduce(principal, host);
         Watch = new ClusterWatch(Link, node);
     }
 
     public Principal Principal { get; }
+
+    public IPAddress? Host { get; }
 
     public ClusterLink Link { get; }
 

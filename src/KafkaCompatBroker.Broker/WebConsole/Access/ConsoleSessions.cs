@@ -13,7 +13,6 @@ internal sealed class ConsoleSessions(ConsoleNode node) : IDisposable
     // Each has a connection to every broker, and a picture of the cluster.
     private const int SessionsMax = 64;
     private const int KeyLength = 64;
-    private const string KeyOfEverybody = "";
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, ConsoleSession> _sessions = [];
@@ -38,26 +37,30 @@ internal sealed class ConsoleSessions(ConsoleNode node) : IDisposable
         }
     }
 
-    /// <summary>The session of a cookie; null when the visitor has to log in.</summary>
-    public ConsoleSession? Find(string? key)
+    /// <summary>The session of a visit; null when the visitor has to log in.</summary>
+    public ConsoleSession? Find(Visit visit)
     {
+        string? key = visit.Key;
+        Entrance entrance;
         ConsoleSession? session;
         lock (_lock)
         {
-            Entrance entrance = FindEntrance();
+            entrance = FindEntrance();
             if (!entrance.NeedsLogIn)
             {
-                key = KeyOfEverybody;
-                if (!_sessions.ContainsKey(key)) Add(key, new ConsoleSession(node, entrance));
+                Principal visitor = entrance.Identify(visit);
+                IPAddress? host = HostOf(visitor, visit, entrance);
+                key = $"{host} {visitor}";
+                if (!_sessions.ContainsKey(key)) Add(key, new ConsoleSession(node, entrance, visitor, host));
             }
 
             if (key is null || !_sessions.TryGetValue(key, out session)) return null;
         }
 
-        if (session.HasEnded() || IsBoundToHosts(session.Principal))
+        if (entrance.NeedsLogIn && (session.HasEnded() || !Equals(session.Host, HostOf(session.Principal, visit, entrance))))
         {
             End(key);
-            return key == KeyOfEverybody ? throw BoundToHosts(session.Principal) : null;
+            return null;
         }
 
         session.UsedAtMs = node.NowMs;
@@ -65,7 +68,7 @@ internal sealed class ConsoleSessions(ConsoleNode node) : IDisposable
     }
 
     /// <summary>Gives the key of a new session. One attempt at a time, so that the delay after a wrong one slows all guessing.</summary>
-    public async Task<string> LogInAsync(Arguments given, IPEndPoint peer)
+    public async Task<string> LogInAsync(Arguments given, Visit visit)
     {
         await _logInTurn.WaitAsync().ConfigureAwait(false);
         try
@@ -74,15 +77,21 @@ internal sealed class ConsoleSessions(ConsoleNode node) : IDisposable
             foreach (Func<ISaslClient> way in Entrance.WaysOf(given))
             {
                 if (entrance.Identify(way()) is not { } identity) continue;
-                ConsoleSession session = new(node, entrance, way, identity);
-                if (IsBoundToHosts(session.Principal)) throw BoundToHosts(session.Principal);
+                Principal visitor = new(Principal.UserType, identity.Name);
+                ConsoleSession session = new(node, entrance, visitor, HostOf(visitor, visit, entrance), way, identity.EndsAtMs);
                 string key = RandomNumberGenerator.GetHexString(KeyLength);
-                lock (_lock) Add(key, session);
-                BrokerLog.ConsoleLogIn(node.Logger, session.Principal.Text, peer.Address);
+                lock (_lock)
+                {
+                    // The node may have stopped meanwhile, or changed its listeners.
+                    if (FindEntrance() != entrance) break;
+                    Add(key, session);
+                }
+
+                BrokerLog.ConsoleLogIn(node.Logger, session.Principal.Text, visit.Address);
                 return key;
             }
 
-            BrokerLog.ConsoleLogInFailed(node.Logger, peer.Address);
+            BrokerLog.ConsoleLogInFailed(node.Logger, visit.Address);
             await Task.Delay(entrance.FailureDelay, node.Time).ConfigureAwait(false);
             throw new RefusedCallException(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
         }
@@ -136,11 +145,15 @@ internal sealed class ConsoleSessions(ConsoleNode node) : IDisposable
         }
     }
 
-    // Brokers see the address of this node, not the browser's: an ACL that tells hosts apart would be asked about the wrong one.
+    // Brokers see the address of this node unless they are told the browser's, which an ACL that tells hosts apart is about.
+    private IPAddress? HostOf(Principal principal, Visit visit, Entrance entrance)
+    {
+        if (!IsBoundToHosts(principal)) return entrance.TakesCertificates ? visit.Address : null;
+        return !visit.IsProxied ? visit.Address : throw RefusedCallException.Forbidden(
+            $"The ACLs of {principal} depend on the client's host, which a proxy hides. Open the console without one.");
+    }
+
     private bool IsBoundToHosts(Principal principal) => node.Authorizer.Rules is { } rules && !rules.IsSuperUser(principal.Text)
         && node.Cluster.Image.Acls.Values.Any(
             acl => acl.Host != AclNames.Wildcard && (acl.Principal == principal.Text || acl.Principal == AclNames.AnyUser));
-
-    private static RefusedCallException BoundToHosts(Principal principal) => RefusedCallException.Forbidden(
-        $"The ACLs of {principal} depend on the client's host, which the console cannot pass on. Use a user whose ACLs name no host.");
 }

@@ -2,14 +2,15 @@ using System.Net;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.LogIn;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;
 using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Access;
 
 /// <summary>
-/// The listener by which visitors of the console come into the cluster. They are its clients like any other, and never borrow the node's
-/// password or certificate.
+/// The listener by which visitors of the console come into the cluster. They are its clients like any other, and never have the node's
+/// rights. Those whom only their certificate or their address sets apart come by an <see cref="Introduction"/>.
 /// </summary>
 internal sealed class Entrance
 {
@@ -20,7 +21,7 @@ internal sealed class Entrance
     {
         _node = node;
         Listener = listener;
-        if (listener.Tls is null) return;
+        if (listener.Tls is null || TakesCertificates) return;
         ListenerProperties properties =
             new(listener.Name, node.Config.Resolver, () => node.Cluster.Image.DynamicConfigsOf(node.Cluster.NodeId));
         _tls = new TlsClient(properties, reason => BrokerLog.ProtectionRefused(node.Logger, reason)) { IsForUser = true };
@@ -29,6 +30,10 @@ internal sealed class Entrance
     public ListenerIdentity Listener { get; }
 
     public bool NeedsLogIn => Listener.Sasl is not null;
+
+    public bool TakesCertificates => Listener == _node.Https;
+
+    public bool KnowsVisitors => NeedsLogIn || TakesCertificates;
 
     public bool TakesPasswords => Offers(Listener, static name => name == SaslMechanisms.Plain || ScramHash.Of(name) is not null);
 
@@ -53,6 +58,12 @@ internal sealed class Entrance
         ];
         if (node.Config.Observation.Console.Listener is { } named)
         {
+            if (node.Https is { } https && https.Name == named)
+            {
+                return https.Tls!.AsksForCertificates ? https : throw RefusedCallException.Forbidden(
+                    $"{ConsoleConfig.ListenerProperty}={named} needs listener.name.http.ssl.client.auth=requested or required.");
+            }
+
             return usable.Find(one => one.Name == named) ?? throw RefusedCallException.Forbidden(
                 $"{ConsoleConfig.ListenerProperty}: this broker has no listener {named} for clients without a certificate or a ticket.");
         }
@@ -62,8 +73,8 @@ internal sealed class Entrance
             || node.Listeners.Values.Any(static one => one.Sasl is not null || one.Tls is { AsksForCertificates: true });
         ListenerIdentity? chosen = isSecured ? usable.Find(static one => one.Sasl is not null) : usable.LastOrDefault();
         return chosen ?? throw RefusedCallException.Forbidden(
-            "This cluster is secured, and this broker has no listener where a password or a token is enough. Add one with SASL, or name "
-            + $"in {ConsoleConfig.ListenerProperty} one that everybody who reaches the console may use.");
+            "This cluster is secured, and this broker has no listener where a password or a token is enough. Add one with SASL, or set "
+            + $"{ConsoleConfig.ListenerProperty}: to HTTP for certificates of browsers, or to a listener that every visitor may use.");
     }
 
     /// <summary>The ways in which what a visitor has typed could be shown to the listener.</summary>
@@ -75,6 +86,12 @@ internal sealed class Entrance
 
         ScramClient Scram(ScramHash hash) => new(hash, user, password, NodeSecurity.NewNonce());
     }
+
+    /// <summary>Who a visitor is where nobody logs in.</summary>
+    /// <exception cref="RefusedCallException">A certificate is needed, and there is none that names a user.</exception>
+    public Principal Identify(Visit visit) => !TakesCertificates ? Principal.Anonymous
+        : visit.Certificate is { } shown && Listener.Tls!.PrincipalOf(shown) is { } named ? named
+        : throw RefusedCallException.Forbidden("This console knows its users by their certificates: import yours into the browser.");
 
     /// <summary>Plays a log-in through with the listener's own mechanism; null when it is refused.</summary>
     public SaslIdentity? Identify(ISaslClient client)
@@ -101,6 +118,10 @@ internal sealed class Entrance
 
     /// <param name="logIn">How the visitor logs in; null where nobody does.</param>
     public ClusterLink Connect(Func<ISaslClient>? logIn) => new(_node, new PeerListener(Listener.Name, NodeSecurity.ForUser(_tls, logIn)));
+
+    /// <summary>On connections of this node. Without an authorizer there are no rights to give up.</summary>
+    public ClusterLink Introduce(Principal visitor, IPAddress host) =>
+        new(_node, _node.OwnWay!.Value with { Introduction = _node.Authorizer.IsOn ? Introduction.Of(visitor, host) : null });
 
     private static bool Offers(ListenerIdentity listener, Func<string, bool> mechanism) => listener.Sasl?.Mechanisms.Any(mechanism) == true;
 }

@@ -26,7 +26,10 @@ internal static class RequestOrigin
     public static bool IsThisMachine(HttpRequest request, IPEndPoint peer) =>
         IPAddress.IsLoopback(peer.Address) && IsLoopback(HostOf(request))
         && (request.Header("Origin") is not { } origin || IsLoopback(HostOf(origin)))
-        && (request.Header("Forwarded") ?? request.Header("X-Forwarded-For") ?? request.Header("X-Real-IP")) is null;
+        && !IsProxied(request);
+
+    public static bool IsProxied(HttpRequest request) =>
+        (request.Header("Forwarded") ?? request.Header("X-Forwarded-For") ?? request.Header("X-Real-IP")) is not null;
 
     // Browsers tell the site only to HTTPS and to this machine.
     private static bool IsOfSameOrigin(HttpRequest request) => request.Header("Sec-Fetch-Site") is { } site

@@ -1,6 +1,8 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Api;
 
@@ -17,7 +19,7 @@ internal static class ClientCalls
             let session = connection.State as ClientSession
             where session is { IsIdentified: true }
             let software = session.HasSoftware ? $"{session.SoftwareName} {session.SoftwareVersion}" : null
-            let host = session.Address(connection.RemoteAddress).Text
+            let host = ClientAddress.Of((session.VisitorAddress ?? (IPEndPoint)connection.RemoteAddress).Address).Text
             group connection by (session.LastClientId, software, session.Principal.Name, host, connection.ListenerName) into same
             select new JsonObject
             {

@@ -15,7 +15,8 @@ export function showFrame(current) {
         tabs(t('Broker console'), Object.entries(sections).map(([name, text]) => [text, address(name), name === current]), 'grow'),
         !session.mayChange && button(badge(t('Read-only'), 'warn'), explainReadOnly, 'quiet'),
         button(t('Preferences'), editPreferences, 'quiet.faint'),
-        hasLogIn() && [badge(session.user, 'accent'), button(t('Log out'), logOut, 'quiet.faint')],
+        session.isKnown && badge(session.user, 'accent'),
+        hasLogIn() && button(t('Log out'), logOut, 'quiet.faint'),
     ]);
 }
 

@@ -1,0 +1,41 @@
+using System.Net;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Wire;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Broker.Serving.LogIn;
+
+/// <summary>
+/// A node hands one of its connections over to a visitor of its console, whose certificate or address it cannot show to brokers: it sends
+/// an Envelope with no request in it, and from then on the connection has the visitor's name and host. Only a super user may, so rights
+/// are only ever given up. Apache Kafka's brokers close the connection, as this one does for everybody else.
+/// </summary>
+internal static class Introduction
+{
+    public static EnvelopeRequest Of(Principal visitor, IPAddress host) =>
+        new() { RequestPrincipal = ForwardedRequest.Encode(visitor), ClientHostAddress = host.GetAddressBytes() };
+
+    /// <summary>Takes and answers a request that the listener does not serve, if it is an introduction by somebody who may.</summary>
+    /// <exception cref="WireFormatException">It cannot be read.</exception>
+    public static bool TryTake(Connection connection, RequestHead head, Authorizer? authorizer, ILogger logger)
+    {
+        var session = (ClientSession)connection.State!;
+        if (head is not { Key: ApiKey.Envelope, Version: 0 } || connection.OpenRequests > 0) return false;
+        if (session.Principal.IsByToken || authorizer?.Rules?.IsSuperUser(session.Principal.Text) != true) return false;
+
+        WireReader reader = new(head.ReadBody(session, out _));
+        EnvelopeRequest envelope = EnvelopeRequest.Read(ref reader, head.Version);
+        if (envelope is not { RequestData.IsEmpty: true, RequestPrincipal: { } name, ClientHostAddress.Length: 4 or 16 }) return false;
+
+        Principal visitor = ForwardedRequest.PrincipalOf(name);
+        IPAddress host = new(envelope.ClientHostAddress.Span);
+        string both = $"{visitor}, introduced by {session.Principal},";
+        BrokerLog.ConsoleLogIn(logger, both, host);
+        session.HandOver(visitor, new IPEndPoint(host, 0));
+        byte[] answer = ForwardedRequest.Encode(new EnvelopeResponse(), head.Key, head.Version, head.CorrelationId);
+        connection.OpenSlot().Complete(new ResponseFrame(answer));
+        return true;
+    }
+}
