@@ -12,6 +12,7 @@ public sealed class LoggerLevels
     private ImmutableSortedDictionary<string, LogLevel> _levels = ImmutableSortedDictionary.Create<string, LogLevel>(StringComparer.Ordinal)
         .Add(KafkaLoggers.Root, LogLevel.Information);
 
+    private string[] _named = [KafkaLoggers.Root];
     private int _version;
 
     /// <summary>Grows with every change, so that loggers may keep what they looked up.</summary>
@@ -23,16 +24,18 @@ public sealed class LoggerLevels
         get
         {
             ImmutableSortedDictionary<string, LogLevel> levels = _levels;
-            return KafkaLoggers.Names.Append(KafkaLoggers.Root).Order(StringComparer.Ordinal).Select(name => (name, LevelOf(levels, name)));
+            return KafkaLoggers.Names.Union(_named).Order(StringComparer.Ordinal).Select(name => (name, LevelOf(levels, name)));
         }
     }
 
-    public static bool Exists(string name) => name == KafkaLoggers.Root || KafkaLoggers.Names.Contains(name);
+    /// <summary>As with log4j, a logger that was ever given a level exists.</summary>
+    public bool Exists(string name) => _named.Contains(name) || KafkaLoggers.Names.Contains(name);
 
     public LogLevel LevelOf(string name) => LevelOf(_levels, name);
 
     public void Set(string name, LogLevel level)
     {
+        if (!_named.Contains(name)) ImmutableInterlocked.Update(ref _named, static (named, added) => [.. named, added], name);
         ImmutableInterlocked.Update(ref _levels, static (levels, change) => levels.SetItem(change.name, change.level), (name, level));
         Interlocked.Increment(ref _version);
     }

@@ -40,6 +40,13 @@ internal static class NodeProperties
             properties.TryAdd(ObservationConfig.LevelsProperty, levels);
         }
 
+        if (environment["KAFKA_LOG4J_OPTS"] is string log4j)
+        {
+            var ofFile = new Log4jFile($"{log4j} {environment["KAFKA_OPTS"]}", name => environment[name] as string).ReadLevels();
+            properties[ObservationConfig.LevelsProperty] =
+                $"{Understood(string.Join(',', ofFile))},{properties.GetValueOrDefault(ObservationConfig.LevelsProperty)}".Trim(',');
+        }
+
         return ConfigProviders.Resolve(properties, environment);
     }
 
@@ -52,10 +59,13 @@ internal static class NodeProperties
         .LastOrDefault(option => option.StartsWith($"-D{name}=", StringComparison.Ordinal))?[$"-D{name}=".Length..]
         .Trim('"', '\'');
 
+    private static string LevelsOfImage(IDictionary environment) =>
+        Understood($"{KafkaLoggers.Root}={environment["KAFKA_LOG4J_ROOT_LOGLEVEL"]},{environment["KAFKA_LOG4J_LOGGERS"]}");
+
     // What log4j would not understand it leaves out, too.
-    private static string LevelsOfImage(IDictionary environment) => string.Join(
+    private static string Understood(string levels) => string.Join(
         ',',
-        $"{KafkaLoggers.Root}={environment["KAFKA_LOG4J_ROOT_LOGLEVEL"]},{environment["KAFKA_LOG4J_LOGGERS"]}".Split(',').Where(
+        levels.Split(',').Where(
             static pair => pair.Split('=', StringSplitOptions.TrimEntries) is [not "", var level] && LevelNames.Parse(level) is not null));
 
     private static Dictionary<string, string> SingleNode() => new(StringComparer.Ordinal)

@@ -36,7 +36,7 @@ public sealed class LoggerConfigs(int nodeId, LoggerLevels levels)
         return (ErrorCode.None, null);
     }
 
-    private static (ErrorCode Code, string? Message)? Check(AlterableConfig config)
+    private (ErrorCode Code, string? Message)? Check(AlterableConfig config)
     {
         if (config.ConfigOperation is Append or Subtract)
         {
@@ -50,7 +50,7 @@ public sealed class LoggerConfigs(int nodeId, LoggerLevels levels)
                 $"Unknown operation type {config.ConfigOperation} is not allowed for the BROKER_LOGGER resource");
         }
 
-        if (!LoggerLevels.Exists(config.Name)) return (ErrorCode.InvalidConfig, $"Logger {config.Name} does not exist!");
+        if (!levels.Exists(config.Name)) return (ErrorCode.InvalidConfig, $"Logger {config.Name} does not exist!");
         if (config.ConfigOperation == Delete)
         {
             return config.Name == KafkaLoggers.Root

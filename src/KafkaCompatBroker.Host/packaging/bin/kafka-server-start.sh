@@ -22,6 +22,13 @@ if [ -z "$DOTNET_ROOT" ] && [ ! -d /usr/share/dotnet ] && [ ! -d /usr/lib/dotnet
   export DOTNET_ROOT
 fi
 
+# A config/ that was taken over from Kafka keeps its log levels.
+for file in log4j2.yaml log4j2.properties log4j.properties; do
+  if [ -z "$KAFKA_LOG4J_OPTS" ] && [ -e "$home/config/$file" ]; then
+    export KAFKA_LOG4J_OPTS=-Dlog4j2.configurationFile=file:${home// /%20}/config/$file
+  fi
+done
+
 if [ -z "$daemon" ]; then exec "$home/kafka-broker" start "$@"; fi
 logs=${LOG_DIR:-$home/logs}
 mkdir -p "$logs" || exit 1
