@@ -83,6 +83,11 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         {
             return null;
         }
+        catch (BrokerStartException cause)
+        {
+            HostLog.StartFailed(log.CreateLogger("kafka.Kafka$"), cause.Message);
+            throw;
+        }
     }
 
     private static string Address(ListenerConfig listener) => $"{listener.Name}://{listener.Host}:{listener.Port}";

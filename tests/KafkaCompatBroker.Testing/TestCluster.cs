@@ -1,6 +1,7 @@
 using System.Globalization;
 using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
+using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Testing;
 
@@ -21,7 +22,8 @@ public sealed class TestCluster : IAsyncDisposable
     public IReadOnlyList<TestBroker> Brokers => _brokers;
 
     public static async Task<TestCluster> StartAsync(
-        int brokers, Dictionary<string, string>? properties = null, string brokerListeners = "PLAINTEXT://127.0.0.1:0")
+        int brokers, Dictionary<string, string>? properties = null, string brokerListeners = "PLAINTEXT://127.0.0.1:0",
+        ILoggerFactory? loggers = null)
     {
         string clusterId = RandomId.Next().ToString();
         TestCluster cluster = new(await TestBroker.StartAsync(
@@ -31,7 +33,7 @@ public sealed class TestCluster : IAsyncDisposable
                 ["node.id"] = ControllerId.ToString(CultureInfo.InvariantCulture),
                 ["listeners"] = $"CONTROLLER://127.0.0.1:{Ports.Next()}",
             },
-            clusterId: clusterId));
+            loggers, clusterId));
         for (int id = 1; id <= brokers; id++)
         {
             cluster._brokers.Add(await TestBroker.StartAsync(
@@ -42,13 +44,12 @@ public sealed class TestCluster : IAsyncDisposable
                     ["listeners"] = brokerListeners,
                     ["controller.quorum.bootstrap.servers"] = $"127.0.0.1:{cluster.ControllerPort}",
                 },
-                clusterId: clusterId));
+                loggers, clusterId));
         }
 
         return cluster;
     }
 
-    /// <summary>A port that was free a moment ago: others look for a node that restarts where it was.</summary>
     public async ValueTask DisposeAsync()
     {
         foreach (TestBroker broker in _brokers)

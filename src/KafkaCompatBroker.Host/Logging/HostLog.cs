@@ -30,9 +30,12 @@ internal static partial class HostLog
     [LoggerMessage(31, LogLevel.Warning, "Nothing is sent by OTLP: {Reason}")]
     public static partial void ExportRefused(ILogger logger, string reason);
 
-    // This and the next in Kafka's words, which operators search for.
+    // From here on in Kafka's words, which operators search for.
     [LoggerMessage(98, LogLevel.Critical, "Shutdown broker because it can serve no longer: {Reason}")]
     public static partial void GivingUp(ILogger logger, string reason);
+
+    [LoggerMessage(97, LogLevel.Critical, "Exiting Kafka due to fatal exception during startup: {Reason}")]
+    public static partial void StartFailed(ILogger logger, string reason);
 
     [LoggerMessage(99, LogLevel.Critical, "Exiting Kafka due to fatal exception")]
     public static partial void Crashed(ILogger logger, Exception cause);

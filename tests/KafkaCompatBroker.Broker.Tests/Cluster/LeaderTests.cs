@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Testing;
@@ -12,6 +13,7 @@ public sealed class LeaderTests : IAsyncLifetime
     private const sbyte TopicResource = 2;
     private const sbyte BrokerResource = 4;
 
+    private readonly LineLog _log = new();
     private TestBroker _node = null!;
     private TestClient _client = null!;
     private PlayedFollower _follower = null!;
@@ -35,6 +37,7 @@ public sealed class LeaderTests : IAsyncLifetime
         Assert.NotEqual(0, first.Records!.Value.Length);
         Assert.Equal(0, first.HighWatermark);
         Assert.False(produce.IsCompleted);
+        await UntilAsync(() => _node.ScrapeAsync(), static all => all[WatchedNode.Waiting("Produce")] == 1);
 
         FetchResponse.PartitionData second = await _follower.FetchAsync(_topic, 2);
 
@@ -75,6 +78,8 @@ public sealed class LeaderTests : IAsyncLifetime
         await UntilIsrAsync(2, () => _follower.FetchAsync(_topic, weak.BaseOffset + 1));
 
         Assert.Equal(weak.BaseOffset + 1, await EndAsync());
+        await _log.FindAsync("Shrinking ISR from 1,2: ISR updated to 1 (under-min-isr)");
+        await _log.FindAsync("Expanding ISR from 1: ISR updated to 1,2, ");
     }
 
     [Fact]
@@ -219,7 +224,8 @@ public sealed class LeaderTests : IAsyncLifetime
             ["broker.rack"] = "rack-1",
             ["replica.selector.class"] = "org.apache.kafka.common.replica.RackAwareReplicaSelector",
             ["replication.quota.window.size.seconds"] = "3600",
-        });
+            ["http.listener"] = "127.0.0.1:0",
+        }, _log);
         _client = await _node.ConnectAsync();
         _follower = await PlayedFollower.StartAsync(FollowerId, _node);
         CreateTopicsResponse created = await _client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(

@@ -1,4 +1,5 @@
 using System.Net.NetworkInformation;
+using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Testing;
@@ -118,7 +119,8 @@ public sealed class ReplicationTests
     [Fact]
     public async Task What_an_unclean_leader_does_not_have_is_cut_from_the_old_one()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2);
+        LineLog log = new();
+        await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2, WatchedNode.Properties(), loggers: log);
         await CreateAsync(cluster, "t", [1, 2]);
         await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("common"));
 
@@ -132,6 +134,24 @@ public sealed class ReplicationTests
         await cluster.Brokers[0].RunAsync();
 
         await EqualAsync(cluster, "t-0", records: 2);
+        await log.FindAsync("t-0 is offline");
+        await log.FindAsync("t-0: unclean leader election, 2 instead of -1");
+        Assert.Equal(1, (await cluster.Controller.ScrapeAsync())["kafka_controller_controllerstats_uncleanleaderelections_total"]);
+    }
+
+    [Fact]
+    public async Task A_follower_says_that_it_cannot_reach_its_leader()
+    {
+        LineLog log = new();
+        await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2, loggers: log);
+        await CreateAsync(cluster, "t", [1, 2]);
+        await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("a"));
+
+        // Without a controller nobody else becomes the leader first.
+        await cluster.Controller.Server.KillAsync();
+        await cluster.Brokers[0].Server.KillAsync();
+        await log.FindAsync("Connection to node 1 could not be established");
+        await cluster.Brokers[1].Server.KillAsync();
     }
 
     [Fact]
