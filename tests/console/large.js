@@ -44,7 +44,14 @@ async function measure({ page, sees, type, press, look }, url) {
         new MutationObserver(() => done(performance.now() - began)).observe(document.querySelector('main'), { childList: true });
         location.hash = to;
     }), hash);
-    await timed('first view', () => page.goto(url).then(() => sees('Last warnings')));
+    // A browser that has just started is busy with itself for a while; the pause also lets the picture of the cluster grow old.
+    const load = async (path, read) => {
+        await page.waitForTimeout(3100);
+        await page.goto(url + path);
+        return (await page.waitForFunction(read)).jsonValue();
+    };
+    await timed('for comparison, one line of text', () => load('/nothing', () => performance.getEntries()[0].duration), 3);
+    await timed('first view', () => load('/console/', () => performance.getEntriesByName('shown')[0]?.startTime), 5);
     await timed('topics, after a pause in which the picture of the cluster grew old', async () => {
         await open('#/security');
         await page.waitForTimeout(3100);

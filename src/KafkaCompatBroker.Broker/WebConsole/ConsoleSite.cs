@@ -96,6 +96,9 @@ internal sealed class ConsoleSite(ConsoleNode node) : IHttpSite, IDisposable
         answer["mayChange"] = mayChange;
         answer["hasAuthorizer"] = node.Authorizer.IsOn;
         answer["may"] = (await session.Link.FindRightsAsync().ConfigureAwait(false)).ToJson();
+
+        // Nearly every page needs the picture next: it is made while the browser prepares.
+        _ = session.Watch.LookAsync();
         return answer;
     }
 

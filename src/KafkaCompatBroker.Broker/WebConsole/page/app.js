@@ -1,6 +1,6 @@
 // Shows the page that the address names: a module, loaded when it is needed, that makes nodes of a view and the rest of the path.
 import { loadSession, session } from './api.js';
-import { button, empty, fill, h } from './dom.js';
+import { button, empty, fill, h, toast } from './dom.js';
 import { showFrame } from './frame.js';
 import { loadTexts, t } from './texts.js';
 import { View } from './view.js';
@@ -45,6 +45,7 @@ async function show(event) {
     const content = await make(view, path.split('/')).catch(failure);
     if (view !== current) return;
     fill(main, content);
+    if (!event) performance.mark('shown');
     main.ariaBusy = null;
     document.title = `${main.querySelector('h1').textContent} · ${t('Broker console')}`;
     if (event) main.focus({ preventScroll: true });
@@ -59,5 +60,9 @@ addEventListener('keydown', event => {
     search.focus();
 });
 addEventListener('hashchange', show);
-addEventListener('sessionchange', show);
+addEventListener('sessionchange', event => {
+    // What one user was told is not for the next.
+    toast();
+    show(event);
+});
 loadTexts().finally(show);

@@ -1,6 +1,6 @@
 // Lines over time. A point is [time, value, value ...].
 import { empty, h } from './dom.js';
-import { clock, number } from './format.js';
+import { clock, number, size } from './format.js';
 import { t } from './texts.js';
 
 const tones = ['accent', 'good'];
@@ -16,8 +16,8 @@ function line(points, index, low, high) {
 }
 
 /** The ends of an axis, such that they and their middle are round numbers. */
-function axis(least, most) {
-    const step = 2 * 10 ** Math.floor(Math.log10(Math.max(1, (most - least) / 4)));
+function axis(least, most, base) {
+    const step = 2 * base ** Math.floor(Math.log2(Math.max(1, (most - least) / 4)) / Math.log2(base));
     return [Math.floor(least / step) * step, (Math.floor(most / step) + 1) * step];
 }
 
@@ -26,7 +26,7 @@ export function chart(title, points, { names = [], format = number, fromZero = t
     const frame = content => h('section.card', h('div.row.bar', h('h2.grow', title), legend), content);
     if (points.length < 2) return frame(empty(t('Measuring…'), t('The history begins with your visit and covers up to an hour.')));
     const values = points.flatMap(point => point.slice(1));
-    const [low, high] = axis(fromZero ? 0 : Math.min(...values), Math.max(...values));
+    const [low, high] = axis(fromZero ? 0 : Math.min(...values), Math.max(...values), format === size ? 2 : 10);
     const newest = points.at(-1).slice(1);
     return frame(h('div.chart.bar',
         h('small', [high, (high + low) / 2, low].map(value => h('span', format(value)))),

@@ -10,7 +10,7 @@ export function configList(view, type, name, isEditable) {
     const sources = { DynamicBroker: t('Set for the broker'), DynamicDefaultBroker: t('Set for all brokers'), StaticBroker: t('File') };
     const source = config => [
         isOwn(config) ? badge(t('Set here'), 'accent') : badge(sources[config.source] ?? t('Default')),
-        config.otherwise && h('small', t('otherwise {0}', config.otherwise)),
+        config.otherwise && config.otherwise !== config.value && h('small', t('otherwise {0}', config.otherwise)),
     ];
 
     function edit(config) {
