@@ -9,7 +9,7 @@ FROM docker.io/library/debian:13-slim
 # OpenSSL for TLS and passwords, GSSAPI for Kerberos, nc for the health checks that compose files have.
 # Group 0 may write, too: OpenShift runs an image as any user of it.
 RUN apt-get update \
- && apt-get install -y --no-install-recommends ca-certificates libgssapi-krb5-2 netcat-openbsd \
+ && apt-get install -y --no-install-recommends ca-certificates libgssapi-krb5-2 netcat-openbsd openssl \
  && apt-get clean && rm -rf /var/lib/apt/lists/* \
  && useradd --uid 1000 --create-home --shell /bin/bash appuser \
  && install -d -o appuser -g root -m 775 /etc/kafka /etc/kafka/secrets /var/lib/kafka /var/lib/kafka/data /mnt/shared/config

@@ -6,6 +6,8 @@ x-node: &node
   pull_policy: never
   read_only: true
   restart: unless-stopped
+  # Services that wait for these (depends_on: service_healthy) start at once. Needs Docker 25.
+  healthcheck: { start_period: 60s, start_interval: 250ms }
 
 x-cluster: &cluster
   KAFKA_PROCESS_ROLES: broker,controller

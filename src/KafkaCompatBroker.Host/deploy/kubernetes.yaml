@@ -43,6 +43,7 @@ spec:
         - name: kafka
           image: kafka-compat-broker
           imagePullPolicy: IfNotPresent
+          ports: [{ name: http, containerPort: 9404 }]
           env:
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: KAFKA_NODE_ID, valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } } }
