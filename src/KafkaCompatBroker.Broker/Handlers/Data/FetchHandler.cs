@@ -141,12 +141,8 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
             ref FetchRead read = ref reads[i];
             FetchedPartitionKey key = partitions[i].Key;
             read.Asked = partitions[i];
-            if (!rights.Allow(key))
-            {
-                read.LookupError = ErrorCode.TopicAuthorizationFailed;
-                continue;
-            }
-
+            read.LookupError = rights.Judge(key);
+            if (read.LookupError != ErrorCode.None) continue;
             read.LookupError = usesTopicIds
                 ? host.Find(key.TopicId, key.Partition, out read.Partition)
                 : host.Find(key.Topic, key.Partition, out read.Partition);

@@ -42,10 +42,10 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
             select ShareMembers.AcknowledgeAsync(delivery, session, topic.TopicId, partition.PartitionIndex, isRenewal,
                 [.. partition.AcknowledgementBatches.Select(static batch =>
                     new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes))]));
-        (Uuid Topic, int Partition)[] forbidden = Forbidden(context, session);
+        Refused[] forbidden = Forbidden(context, session);
         IReadOnlyList<SharedRead> reads = isRenewal || request.ShareSessionEpoch == LastEpoch ? [] : await delivery.FetchAsync(
-            session, forbidden.Length == 0 ? session.Partitions : [.. session.Partitions.Except(forbidden)], Limits(context, request),
-            forbidden.Length == 0 ? request.MaxWaitMs : 0, token);
+            session, forbidden.Length == 0 ? session.Partitions : [.. session.Partitions.Except(forbidden.Select(static one => one.Key))],
+            Limits(context, request), forbidden.Length == 0 ? request.MaxWaitMs : 0, token);
         AcknowledgedPartition[] acknowledged = await acknowledging;
         if (request.ShareSessionEpoch == LastEpoch) delivery.End(session);
         ShareFetchResponse response = Answer(context, session, reads.Where(read =>
@@ -55,10 +55,14 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
     }
 
     /// <summary>The partitions of a session that the client may not read: it may have lost the right, or be another one.</summary>
-    private (Uuid Topic, int Partition)[] Forbidden(RequestContext context, ShareSession session) => !context.Authorizer.IsOn ? []
-        : [.. session.Partitions.GroupBy(static one => one.Topic)
-            .Where(topic => host.Image.Topic(topic.Key)?.Name is { } name && !context.MayTopic(AclOperation.Read, name))
-            .SelectMany(static topic => topic)];
+    private Refused[] Forbidden(RequestContext context, ShareSession session) => !context.Authorizer.IsOn ? [] :
+    [
+        .. from topic in session.Partitions.GroupBy(static one => one.Topic)
+           let error = context.TopicRefusal(AclOperation.Read, host.Image.Topic(topic.Key)?.Name)
+           where error != ErrorCode.None
+           from partition in topic
+           select new Refused(partition, error),
+    ];
 
     private ShareFetchLimits Limits(RequestContext context, ShareFetchRequest request)
     {
@@ -86,7 +90,7 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
     }
 
     private ShareFetchResponse Answer(
-        RequestContext context, ShareSession session, IEnumerable<SharedRead> reads, (Uuid Topic, int Partition)[] forbidden,
+        RequestContext context, ShareSession session, IEnumerable<SharedRead> reads, Refused[] forbidden,
         AcknowledgedPartition[] acknowledged)
     {
         Dictionary<(Uuid Topic, int Partition), PartitionData> rows = [];
@@ -107,8 +111,7 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
             });
         }
 
-        foreach ((Uuid Topic, int Partition) one in forbidden)
-            rows.Add(one, new() { PartitionIndex = one.Partition, ErrorCode = ErrorCode.TopicAuthorizationFailed });
+        foreach (Refused one in forbidden) rows.Add(one.Key, new() { PartitionIndex = one.Key.Partition, ErrorCode = one.Error });
         foreach (AcknowledgedPartition one in acknowledged)
         {
             if (!rows.TryGetValue((one.TopicId, one.Partition), out PartitionData? row))
@@ -133,4 +136,6 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
     private LeaderIdAndEpoch Leader(Uuid topicId, int partition, ErrorCode error, HashSet<int> leaders) =>
         ShareMembers.NewLeader(host, topicId, partition, error, leaders) is { } leader
             ? new() { LeaderId = leader.Leader, LeaderEpoch = leader.LeaderEpoch } : new();
+
+    private sealed record Refused((Uuid Topic, int Partition) Key, ErrorCode Error);
 }

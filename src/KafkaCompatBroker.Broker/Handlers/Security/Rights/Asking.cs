@@ -16,6 +16,14 @@ internal static class Asking
     public static bool MayTopic(this RequestContext context, AclOperation operation, string name, int references = 1) =>
         context.Authorizer.Allows(context, operation, AclResourceType.Topic, name, references);
 
+    /// <summary>
+    /// Why a topic that may have been asked for by its id is refused, or None. An id without a name is no secret, but must not pass: a new
+    /// topic has its partitions before it is in the image, and the handler looks later than the guard.
+    /// </summary>
+    public static ErrorCode TopicRefusal(this RequestContext context, AclOperation operation, string? name, int references = 1) =>
+        name is null ? ErrorCode.UnknownTopicId
+        : context.MayTopic(operation, name, references) ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;
+
     public static bool MayGroup(this RequestContext context, AclOperation operation, string name) =>
         context.Authorizer.Allows(context, operation, AclResourceType.Group, name);
 
@@ -52,6 +60,15 @@ internal static class Asking
         bool[] passes = [.. all.Select(mayPass)];
         return Array.IndexOf(passes, false) < 0 ? (all, [])
             : ([.. all.Where((_, at) => passes[at])], [.. all.Where((_, at) => !passes[at])]);
+    }
+
+    /// <summary>The same where there are several reasons; gives the answers to what may not pass.</summary>
+    public static (T[] Allowed, TAnswer[] Refusals) Part<T, TAnswer>(T[] all, Func<T, ErrorCode> judge, Func<T, ErrorCode, TAnswer> refuse)
+    {
+        ErrorCode[] codes = [.. all.Select(judge)];
+        return Array.TrueForAll(codes, static code => code == ErrorCode.None) ? (all, [])
+            : ([.. all.Where((_, at) => codes[at] == ErrorCode.None)],
+                [.. Enumerable.Range(0, all.Length).Where(at => codes[at] != ErrorCode.None).Select(at => refuse(all[at], codes[at]))]);
     }
 
     /// <summary>

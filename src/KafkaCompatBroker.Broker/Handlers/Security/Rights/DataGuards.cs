@@ -26,14 +26,12 @@ internal sealed class DataGuards(ClusterView cluster)
         }
 
         bool isById = context.ApiVersion >= ProducesByIdVersion;
-        (ProduceRequest.TopicProduceData[] allowed, ProduceRequest.TopicProduceData[] refused) = Part(
-            request.TopicData, topic => NameOf(isById, topic.TopicId, topic.Name) is not { } name
-                || context.MayTopic(AclOperation.Write, name, topic.PartitionData.Length));
-        if (refused.Length == 0) return default;
-        request.TopicData = allowed;
-        ProduceResponse.TopicProduceResponse[] refusals =
-            [.. refused.Select(static topic => Refuse(topic, ErrorCode.TopicAuthorizationFailed))];
-        if (allowed.Length == 0) return Answer(request, new ProduceResponse { Responses = refusals });
+        (request.TopicData, ProduceResponse.TopicProduceResponse[] refusals) = Part(
+            request.TopicData,
+            topic => context.TopicRefusal(AclOperation.Write, NameOf(isById, topic.TopicId, topic.Name), topic.PartitionData.Length),
+            Refuse);
+        if (refusals.Length == 0) return default;
+        if (request.TopicData.Length == 0) return Answer(request, new ProduceResponse { Responses = refusals });
         return new Passage<ProduceResponse?>(null, response =>
         {
             if (Answer(request, response) is { } answer) answer.Responses = [.. answer.Responses, .. refusals];

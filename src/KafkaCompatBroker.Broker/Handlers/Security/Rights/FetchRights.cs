@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security.Rights;
@@ -9,22 +10,22 @@ namespace KafkaCompatBroker.Broker.Handlers.Security.Rights;
 /// The rights of one fetch: followers need CLUSTER_ACTION, consumers READ on each topic. Asked again for each request, since a session
 /// lives longer than a right.
 /// </summary>
-/// <param name="nameOf">Names topics that are asked for by id; null when they come by name. An id that nobody knows is no secret.</param>
+/// <param name="nameOf">Names topics that are asked for by id; null when they come by name.</param>
 internal sealed class FetchRights(RequestContext context, bool isFollower, FetchedPartition[] partitions, Func<Uuid, string?>? nameOf)
 {
     private readonly bool _isOpen = !context.Authorizer.IsOn;
     private readonly bool _mayFollow = isFollower && context.Authorizer.IsOn && context.MayCluster(AclOperation.ClusterAction);
-    private Dictionary<string, bool>? _byTopic;
+    private Dictionary<string, ErrorCode>? _byTopic;
     private Dictionary<(string, Uuid), int>? _references;
 
-    public bool Allow(FetchedPartitionKey key)
+    public ErrorCode Judge(FetchedPartitionKey key)
     {
-        if (_isOpen) return true;
-        if (isFollower) return _mayFollow;
-        if ((nameOf is null ? key.Topic : nameOf(key.TopicId)) is not { } name) return true;
+        if (_isOpen) return ErrorCode.None;
+        if (isFollower) return _mayFollow ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;
+        if ((nameOf is null ? key.Topic : nameOf(key.TopicId)) is not { } name) return ErrorCode.UnknownTopicId;
         _byTopic ??= new(StringComparer.Ordinal);
-        if (_byTopic.TryGetValue(name, out bool isAllowed)) return isAllowed;
+        if (_byTopic.TryGetValue(name, out ErrorCode known)) return known;
         _references ??= partitions.CountBy(static one => (one.Key.Topic, one.Key.TopicId)).ToDictionary();
-        return _byTopic[name] = context.MayTopic(AclOperation.Read, name, _references.GetValueOrDefault((key.Topic, key.TopicId)));
+        return _byTopic[name] = context.TopicRefusal(AclOperation.Read, name, _references.GetValueOrDefault((key.Topic, key.TopicId)));
     }
 }

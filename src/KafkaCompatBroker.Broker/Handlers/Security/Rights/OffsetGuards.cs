@@ -28,11 +28,9 @@ internal sealed class OffsetGuards(ClusterView cluster)
         }
 
         bool isById = context.ApiVersion >= CommitsByIdVersion;
-        (request.Topics, OffsetCommitRequest.OffsetCommitRequestTopic[] refused) = Part(
-            request.Topics, topic => MayRead(context, isById, topic.TopicId, topic.Name));
-        if (refused.Length == 0) return default;
-        OffsetCommitResponse.OffsetCommitResponseTopic[] refusals =
-            [.. refused.Select(static topic => Refuse(topic, ErrorCode.TopicAuthorizationFailed))];
+        (request.Topics, OffsetCommitResponse.OffsetCommitResponseTopic[] refusals) = Part(
+            request.Topics, topic => context.TopicRefusal(AclOperation.Read, NameOf(isById, topic.TopicId, topic.Name)), Refuse);
+        if (refusals.Length == 0) return default;
         return request.Topics.Length == 0 ? new OffsetCommitResponse { Topics = refusals }
             : new Action<OffsetCommitResponse>(response => response.Topics = [.. response.Topics, .. refusals]);
     }
@@ -46,11 +44,9 @@ internal sealed class OffsetGuards(ClusterView cluster)
         if (whole != ErrorCode.None)
             return new TxnOffsetCommitResponse { Topics = [.. request.Topics.Select(topic => Refuse(topic, whole))] };
         bool isById = context.ApiVersion >= CommitsInTransactionByIdVersion;
-        (request.Topics, TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic[] refused) = Part(
-            request.Topics, topic => MayRead(context, isById, topic.TopicId, topic.Name));
-        if (refused.Length == 0) return default;
-        TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic[] refusals =
-            [.. refused.Select(static topic => Refuse(topic, ErrorCode.TopicAuthorizationFailed))];
+        (request.Topics, TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic[] refusals) = Part(
+            request.Topics, topic => context.TopicRefusal(AclOperation.Read, NameOf(isById, topic.TopicId, topic.Name)), Refuse);
+        if (refusals.Length == 0) return default;
         return request.Topics.Length == 0 ? new TxnOffsetCommitResponse { Topics = refusals }
             : new Action<TxnOffsetCommitResponse>(response => response.Topics = [.. response.Topics, .. refusals]);
     }
@@ -167,10 +163,6 @@ internal sealed class OffsetGuards(ClusterView cluster)
 
     private static bool MayDescribeQuietly(RequestContext context, string topic) =>
         context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, topic);
-
-    // An id that nobody knows is no secret.
-    private bool MayRead(RequestContext context, bool isById, Uuid id, string name) =>
-        NameOf(isById, id, name) is not { } known || context.MayTopic(AclOperation.Read, known);
 
     private string? NameOf(bool isById, Uuid id, string name) => isById ? cluster.Image.Topic(id)?.Name : name;
 

@@ -1,0 +1,39 @@
+using System.Net;
+using KafkaCompatBroker.Broker.Handlers.Security.Rights;
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Protocol.Messages;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace KafkaCompatBroker.Broker.Tests.Security;
+
+/// <summary>A new topic has its partitions a moment before guards know its name.</summary>
+public sealed class NewTopicTests
+{
+    [Fact]
+    public void An_id_that_the_guard_does_not_know_never_reaches_the_handler()
+    {
+        (ConfigResolver properties, MetadataPublisher publisher) = (new(SecuredBroker.Properties()), new());
+        RequestContext context = new()
+        {
+            ApiKey = ApiKey.Produce,
+            ApiVersion = 13,
+            CorrelationId = 0,
+            ClientId = null,
+            Session = new(CancellationToken.None),
+            Listener = new("CLIENTS", ApiListeners.Broker, "PLAINTEXT"),
+            ConnectionId = 0,
+            RemoteAddress = new IPEndPoint(IPAddress.Loopback, 1),
+            LocalAddress = new IPEndPoint(IPAddress.Loopback, 2),
+            NowMs = 0,
+            Authorizer = Authorizer.From(properties, publisher, NullLoggerFactory.Instance),
+        };
+        ProduceResponse? refusal = new DataGuards(new ClusterView(1, "", properties, publisher, null!))
+            .Produce(context, new() { Acks = 1, TopicData = [new() { TopicId = RandomId.Next(), PartitionData = [new()] }] }).Refusal;
+
+        Assert.Equal(ErrorCode.UnknownTopicId, refusal?.Responses[0].PartitionResponses[0].ErrorCode);
+        Assert.Equal(ErrorCode.UnknownTopicId, new FetchRights(context, false, [], static _ => null).Judge(new(RandomId.Next(), "", 0)));
+    }
+}
