@@ -84,8 +84,8 @@ internal static class BrokerCommands
     public static Decision<BrokerHeartbeatResponse> Heartbeat(
         ControllerContext context, BrokerHeartbeatRequest request, bool mayStop)
     {
-        if (!context.Image.Brokers.TryGetValue(request.BrokerId, out BrokerImage? broker)) return Refuse(ErrorCode.BrokerIdNotRegistered);
-        if (broker.Epoch != request.BrokerEpoch) return Refuse(ErrorCode.StaleBrokerEpoch);
+        if (!context.Image.Brokers.TryGetValue(request.BrokerId, out BrokerImage? broker) || broker.Epoch != request.BrokerEpoch)
+            return Refuse(ErrorCode.StaleBrokerEpoch);
         bool isCaughtUp = request.CurrentMetadataOffset >= broker.Epoch;
         Uuid[] working = [.. broker.LogDirs.Where(directory => !request.OfflineLogDirs.Contains(directory))];
         bool hasFailures = working.Length < broker.LogDirs.Length;

@@ -13,9 +13,6 @@ internal static class FeaturesCommand
     private const sbyte SafeDowngrade = 2;
     private const sbyte UnsafeDowngrade = 3;
 
-    /// <summary>3.7-IV0: controllers register, and say what they support.</summary>
-    private const short FirstVersionWithControllers = 15;
-
     /// <param name="version">Version of the request: 0 has a downgrade flag instead of a type.</param>
     /// <param name="kraftVersion">The quorum's level, which no record of features has.</param>
     public static Decision<UpdateFeaturesResponse> Decide(
@@ -119,7 +116,7 @@ internal static class FeaturesCommand
     {
         foreach (BrokerImage broker in context.Image.Brokers.Values)
             if (broker.Id != context.Settings.NodeId && !Supports(broker.Features, update)) return $"Broker {broker.Id}";
-        if (context.Image.MetadataVersion < FirstVersionWithControllers) return null;
+        if (!RecordVersions.KeepsControllers(context.Image.MetadataVersion)) return null;
         foreach (ControllerImage controller in context.Image.Controllers.Values)
             if (controller.Id != context.Settings.NodeId && !Supports(controller.Features, update)) return $"Controller {controller.Id}";
         return null;

@@ -19,13 +19,11 @@ internal static class ScramCommand
     {
         var records = new List<IMessage>();
         var results = new List<AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult>();
-        IEnumerable<string> users = request.Deletions.Select(static one => one.Name)
-            .Concat(request.Upsertions.Select(static one => one.Name)).Distinct(StringComparer.Ordinal);
-        foreach (string user in users)
+        var deletions = request.Deletions.ToLookup(static one => one.Name, StringComparer.Ordinal);
+        var upsertions = request.Upsertions.ToLookup(static one => one.Name, StringComparer.Ordinal);
+        foreach (string user in deletions.Select(static one => one.Key).Union(upsertions.Select(static one => one.Key)))
         {
-            CommandError? error = DecideOne(
-                context, [.. request.Deletions.Where(one => one.Name == user)], [.. request.Upsertions.Where(one => one.Name == user)],
-                records);
+            CommandError? error = DecideOne(context, [.. deletions[user]], [.. upsertions[user]], records);
             results.Add(
                 new AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult
                 {
@@ -44,30 +42,30 @@ internal static class ScramCommand
         AlterUserScramCredentialsRequest.ScramCredentialUpsertion[] upsertions,
         List<IMessage> records)
     {
-        // Kafka's rule: even for two mechanisms of one user.
-        if (deletions.Length + upsertions.Length > 1)
-            return new CommandError(ErrorCode.DuplicateResource, "A user credential cannot be altered twice in the same request");
         if (context.Image.MetadataVersion < FirstVersionWithScram)
             return new CommandError(ErrorCode.UnsupportedVersion, "The current metadata.version does not support SCRAM");
-        foreach (var deletion in deletions)
-        {
-            if (Check(deletion.Name, deletion.Mechanism) is { } problem) return problem;
-            if (!context.Image.ScramCredentials.ContainsKey((deletion.Name, deletion.Mechanism)))
-                return new CommandError(ErrorCode.ResourceNotFound, "Attempt to delete a user credential that does not exist");
-        }
 
-        foreach (var upsertion in upsertions)
-        {
-            if (Check(upsertion.Name, upsertion.Mechanism) is { } problem) return problem;
-            if (upsertion.Iterations < IterationsMin) return new CommandError(ErrorCode.UnacceptableCredential, "Too few iterations");
-            if (upsertion.Iterations > IterationsMax) return new CommandError(ErrorCode.UnacceptableCredential, "Too many iterations");
-        }
-
+        // Kafka judges the first change of a user, and then refuses a second one, even of another mechanism.
+        if ((deletions is [var deletion, ..] ? Check(context, deletion) : Check(upsertions[0])) is { } problem) return problem;
+        if (deletions.Length + upsertions.Length > 1)
+            return new CommandError(ErrorCode.DuplicateResource, "A user credential cannot be altered twice in the same request");
         records.AddRange(
             deletions.Select(static one => new RemoveUserScramCredentialRecord { Name = one.Name, Mechanism = one.Mechanism }));
         records.AddRange(upsertions.Select(Record));
         return null;
     }
+
+    private static CommandError? Check(ControllerContext context, AlterUserScramCredentialsRequest.ScramCredentialDeletion deletion) =>
+        Check(deletion.Name, deletion.Mechanism) ?? (context.Image.ScramCredentials.ContainsKey((deletion.Name, deletion.Mechanism))
+            ? null : new CommandError(ErrorCode.ResourceNotFound, "Attempt to delete a user credential that does not exist"));
+
+    private static CommandError? Check(AlterUserScramCredentialsRequest.ScramCredentialUpsertion upsertion) =>
+        Check(upsertion.Name, upsertion.Mechanism) ?? upsertion.Iterations switch
+        {
+            < IterationsMin => new CommandError(ErrorCode.UnacceptableCredential, "Too few iterations"),
+            > IterationsMax => new CommandError(ErrorCode.UnacceptableCredential, "Too many iterations"),
+            _ => null,
+        };
 
     private static CommandError? Check(string user, sbyte mechanism) =>
         user.Length == 0 ? new CommandError(ErrorCode.UnacceptableCredential, "Username must not be empty")

@@ -65,9 +65,10 @@ internal static class TokenCommand
         if (token is null) return Decision<ExpireDelegationTokenResponse>.Answer(new ExpireDelegationTokenResponse { ErrorCode = error });
         if (request.ExpiryTimePeriodMs < 0)
         {
+            // A token is still good in the millisecond of its expiry, and this one is not.
             return new Decision<ExpireDelegationTokenResponse>(
                 [new RemoveDelegationTokenRecord { TokenId = token.TokenId }],
-                new ExpireDelegationTokenResponse { ExpiryTimestampMs = nowMs });
+                new ExpireDelegationTokenResponse { ExpiryTimestampMs = nowMs - 1 });
         }
 
         if (IsOver(token, nowMs))

@@ -70,6 +70,20 @@ public sealed class RightsTests
         Assert.Equal(ErrorCode.None, (await ann.SetAsync(ConfigResourceType.Topic, "orders", "retention.ms", "5")).ErrorCode);
     }
 
+    [Fact]
+    public async Task The_first_change_of_a_user_is_judged_before_a_second_is_refused()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        await broker.AddUserAsync(ScramHash.Sha256, "ann", "secret");
+        using TestClient client = await broker.ConnectAsync();
+        var answer = await client.CallAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(new()
+        {
+            Deletions = [new() { Name = "ann", Mechanism = 1 }, new() { Name = "bob", Mechanism = 9 }],
+            Upsertions = [new() { Name = "ann", Mechanism = 9 }, new() { Name = "bob", Mechanism = 1 }],
+        }, 0);
+        Assert.Equal([ErrorCode.DuplicateResource, ErrorCode.UnsupportedSaslMechanism], answer.Results.Select(static one => one.ErrorCode));
+    }
+
     private static async Task<TestClient> AnnAsync(TestBroker broker)
     {
         TestClient client = await broker.ConnectAsync("CLIENTS");

@@ -126,7 +126,7 @@ public class BrokerLifeTests
             ErrorCode.StaleBrokerEpoch,
             fixture.Controller.BrokerHeartbeat(new BrokerHeartbeatRequest { BrokerId = 1, BrokerEpoch = 0 }, 0).Response.ErrorCode);
         Assert.Equal(
-            ErrorCode.BrokerIdNotRegistered,
+            ErrorCode.StaleBrokerEpoch,
             fixture.Controller.BrokerHeartbeat(new BrokerHeartbeatRequest { BrokerId = 5 }, 0).Response.ErrorCode);
         Assert.Equal(
             ErrorCode.BrokerIdNotRegistered,
