@@ -53,6 +53,23 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Records_that_are_deleted_unread_do_not_stay_as_lag()
+    {
+        using ShareMember member = await MemberAsync("member");
+        await ProduceAsync("a");
+        Assert.Equal("0-0x1", await member.FetchAsync());
+        await ProduceAsync("b", "c");
+        await CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
+            1, new() { TimeoutMs = 20_000, Topics = [new() { Name = "t", Partitions = [new() { Offset = 3 }] }] }, 2);
+
+        Assert.Equal("", await member.FetchAsync(waitMs: 0));
+        await UntilAsync(
+            () => CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(
+                2, new() { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 0),
+            static answer => answer.Results[0].Partitions[0].StartOffset == 3);
+    }
+
+    [Fact]
     public async Task Acknowledgements_that_cannot_be_change_nothing_and_a_closed_connection_frees_its_records()
     {
         await ProduceAsync("a", new string('b', 100_000));

@@ -19,6 +19,7 @@ internal static class ShareOffsets
     {
         bool isNew = !context.Table.TryFind(groupId, out _);
         if (!isNew && Check(context, groupId) is { } refusal) return refusal;
+        if (isNew && partitions.Count == 0) return new SharePartitions(ErrorCode.None, partitions);
         ShareGroup group = context.Find(groupId) ?? new ShareGroup(context, groupId);
         int epoch = isNew ? group.Epoch : group.Epoch + 1;
         step.Write(ShareRecords.Epoch(groupId, epoch, group.MetadataHash));

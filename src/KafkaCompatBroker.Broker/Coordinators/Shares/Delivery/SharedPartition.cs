@@ -193,7 +193,14 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
     /// <summary>The first record for a member before an offset; under the lock.</summary>
     private long? NextOffset(long endOffset)
     {
-        _window?.MoveStart(log.Replica.Log.LogStartOffset);
+        if (log.Replica.Log.LogStartOffset is var start && start > _window?.StartOffset)
+        {
+            // Nobody will acknowledge what was deleted: unless the new start is written, it counts as lag.
+            _window.MoveStart(start);
+            _unwritten.Add(new(new DeliveryChange(), null));
+            _ = Task.Run(WriteAllAsync);
+        }
+
         return _window?.NextOffset(Limits) is { } next && next < endOffset ? next : null;
     }
 
