@@ -85,6 +85,15 @@ public sealed class StreamsHeartbeatTests
         }
     }
 
+    [Fact]
+    public void A_small_topology_cannot_ask_for_tasks_without_end()
+    {
+        _run.SetTopic("wide", 501);
+        StreamsThread thread = new(_run, "m", "p") { Topology = [.. Enumerable.Range(0, 500).Select(id => Part($"{id}", "wide"))] };
+
+        Assert.Equal(ErrorCode.StreamsInvalidTopology, thread.Beat().ErrorCode);
+    }
+
     private static Subtopology Part(string id, string? source = null, string? from = null, string? sink = null) => new()
     {
         SubtopologyId = id,

@@ -13,6 +13,9 @@ internal sealed class TopologyResolver
     private const int NamesTold = 3;
     private const short DefaultReplicationFactor = -1;
 
+    // Tasks are subtopologies times partitions: a small request could ask for more than there is memory.
+    private const int TasksMax = 250_000;
+
     private readonly StreamsGroupTopologyValue _topology;
     private readonly MetadataImage _image;
 
@@ -58,10 +61,13 @@ internal sealed class TopologyResolver
             }
         }
 
-        return Resolved([.. _topology.Subtopologies
+        ResolvedTopology resolved = Resolved([.. _topology.Subtopologies
             .SelectMany(static part => part.RepartitionSourceTopics.Concat(part.StateChangelogTopics))
             .Where(topic => _image.Topic(topic.Name) is null).DistinctBy(static topic => topic.Name)
             .OrderBy(static topic => topic.Name, StringComparer.Ordinal)]);
+        return !resolved.IsReady || resolved.Parts.Values.Sum(static part => (long)part.TaskCount) <= TasksMax ? resolved
+            : ResolvedTopology.Failed(
+                StreamsStatus.IncorrectlyPartitionedTopics, $"A topology may have {TasksMax} tasks.", isForGood: true);
     }
 
     private ResolvedTopology Resolved(TopicInfo[] missing) => new(
