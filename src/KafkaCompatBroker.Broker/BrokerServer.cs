@@ -231,6 +231,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _stops.Add("chores of the controller", _ => chores.Stop());
         chores.Start();
         _listeners!.Start(isController: true);
+        _listeners.StartWithAcls(_publisher, _incarnationId);
         ControllerRegistration registration = new(controller, cluster, _time, _logger);
         _stops.Add("registration of the controller", _ => registration.Dispose());
         registration.Start(_incarnationId, [.. Advertised(isController: true).Select(one => OwnAddress.Correct(one, own))]);

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker;
@@ -20,6 +21,8 @@ namespace KafkaCompatBroker.Broker;
 internal sealed class NodeListeners(
     BrokerConfig config, NetworkServer network, Func<ListenerConfig, ListenerService> serve, ILogger logger)
 {
+    private const string EarlyListeners = "early.start.listeners";
+
     private readonly Lock _changing = new();
     private ImmutableDictionary<string, (ListenerConfig Config, TcpListenerLoop Loop)> _open =
         ImmutableDictionary<string, (ListenerConfig, TcpListenerLoop)>.Empty;
@@ -48,14 +51,27 @@ internal sealed class NodeListeners(
         }
     }
 
-    /// <summary>Lets the listeners of controllers or brokers accept.</summary>
-    public void Start(bool isController)
+    /// <summary>Lets the listeners of controllers or brokers accept, but for those of <see cref="StartWithAcls"/>.</summary>
+    public void Start(bool isController) => Start(listener => listener.IsController == isController && !WaitsForAcls(listener));
+
+    /// <summary>
+    /// Lets those listeners of a controller accept that early.start.listeners leaves out, once it has read the log up to its own start.
+    /// </summary>
+    public void StartWithAcls(MetadataPublisher publisher, Uuid incarnationId)
     {
-        foreach ((ListenerConfig listener, TcpListenerLoop loop) in _open.Values)
+        if (config.Listeners.Any(WaitsForAcls)) _ = StartAsync();
+
+        async Task StartAsync()
         {
-            if (listener.IsController == isController)
-                loop.Start();
+            while (publisher.Image is var image && !IsCurrent(image)) await publisher.AppliedAsync(image.Offset + 1).ConfigureAwait(false);
+            lock (_changing)
+            {
+                if (!_isStopped) Start(WaitsForAcls);
+            }
         }
+
+        bool IsCurrent(MetadataImage image) => (image.MetadataVersion > 0 && !RecordVersions.KeepsControllers(image.MetadataVersion))
+            || image.Controllers.GetValueOrDefault(config.NodeId)?.IncarnationId == incarnationId;
     }
 
     /// <summary>Opens and closes the listeners of brokers from now on as the dynamic properties of this node say.</summary>
@@ -69,6 +85,18 @@ internal sealed class NodeListeners(
     public void Stop()
     {
         lock (_changing) _isStopped = true;
+    }
+
+    // The ACLs come through the listener of the quorum, so that one cannot wait for them.
+    private bool WaitsForAcls(ListenerConfig listener) => listener.IsController && listener.Name != config.ControllerListener
+        && !string.IsNullOrWhiteSpace(config.Values.Text("authorizer.class.name"))
+        && config.Resolver.StaticConfigs.ContainsKey(EarlyListeners)
+        && !config.Values.List(EarlyListeners).Contains(listener.Name, StringComparer.OrdinalIgnoreCase);
+
+    private void Start(Func<ListenerConfig, bool> which)
+    {
+        foreach ((ListenerConfig listener, TcpListenerLoop loop) in _open.Values)
+            if (which(listener)) loop.Start();
     }
 
     // Names of hosts are looked up: not on the thread that publishes. Always the newest image counts.

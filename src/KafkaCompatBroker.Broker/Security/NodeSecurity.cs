@@ -69,7 +69,7 @@ public sealed class NodeSecurity
         // In Java the name and password of any module serve each mechanism that asks for them.
         JaasModule module = properties.JaasModule(mechanism, orWithOption: "username")
             ?? throw new BrokerConfigException(properties.MissingModule(mechanism));
-        if (mechanism == SaslMechanisms.Kerberos) return new KerberosUser(properties, module).BeginAsync;
+        if (mechanism == SaslMechanisms.Kerberos) return new KerberosUser(properties, module, time, refused).BeginAsync;
         if (mechanism == SaslMechanisms.OAuth)
         {
             TokenHolder holder = new(properties, module, time, refused);

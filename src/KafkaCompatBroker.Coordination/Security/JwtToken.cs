@@ -20,6 +20,9 @@ public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, l
     public IReadOnlyList<string> Scopes { get; init; } = [];
 
     public string ScopeClaim { get; init; } = "scope";
+
+    /// <summary>No item of that claim may be blank or repeated: all that Kafka asks of the scopes of a signed token.</summary>
+    public bool WantsDistinctScopes { get; init; }
 }
 
 /// <summary>A JSON web token (RFC 7519), taken apart but not believed.</summary>
@@ -96,6 +99,9 @@ public sealed class JwtToken
         bool isForUs = rules.Audiences.Count > 0
             ? Texts("aud").Intersect(rules.Audiences, StringComparer.Ordinal).Any() : rules.TakesAnyAudience || !Texts("aud").Any();
         if (!isForUs) return "is for another audience";
+        HashSet<string> seen = [""];
+        if (rules.WantsDistinctScopes && !Texts(rules.ScopeClaim).All(scope => seen.Add(scope.Trim())))
+            return $"has a blank or repeated item in its claim {rules.ScopeClaim}";
         return string.IsNullOrWhiteSpace(_claims.Text(rules.SubjectClaim)) ? $"has no claim {rules.SubjectClaim}" : null;
     }
 

@@ -32,6 +32,7 @@ public sealed class OAuthTests : IDisposable
         await using TestBroker broker = await StartAsync();
         Assert.Equal("ann", await WhoAsync(_issuer.Token("ann")));
         Assert.Null(await WhoAsync(_issuer.Token("ann", audience: "mail")));
+        Assert.Null(await WhoAsync(_issuer.Token("ann", scope: " ")));
         foreach (string algorithm in (string[])["none", "HS256", "RS256", "ES384", "es256", ""])
             Assert.Null(await WhoAsync(_issuer.Token("ann", algorithm: algorithm)));
 
@@ -52,6 +53,23 @@ public sealed class OAuthTests : IDisposable
         await using TestBroker broker = await StartAsync();
         foreach (ISaslClient logIn in logIns) Assert.Equal("ann", await broker.WhoIsAsync(logIn));
         Assert.Equal("a b", Assert.Single(_issuer.Granted)["scope"]);
+    }
+
+    [Fact]
+    public async Task An_issuer_behind_tls_is_believed_by_the_trust_store_of_the_login_module()
+    {
+        using TestCertificates certificates = new();
+        string address = _issuer.Secure(certificates.Issue("CN=issuer")), trust = $"ssl.truststore.location='{certificates.Authority}'";
+        (string, string) tokens = ("sasl.oauthbearer.token.endpoint.url", address), keys = ("sasl.oauthbearer.jwks.endpoint.url", address);
+        IOException refusal = await Assert.ThrowsAsync<IOException>(User("clientId=ann clientSecret=secret", tokens));
+        Assert.Contains("leads to no certificate of the trust store", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(_issuer.Granted);
+
+        var user = User($"clientId=ann clientSecret=secret {trust}", tokens);
+        await using TestBroker trusting = await StartAsync(keys, ("oauthbearer.sasl.jaas.config", $"{Module} {trust};"));
+        Assert.Equal("ann", await trusting.WhoIsAsync(await user()));
+        await using TestBroker wary = await StartAsync(keys);
+        Assert.Null(await wary.WhoIsAsync(await user()));
     }
 
     [Fact]
@@ -108,10 +126,10 @@ public sealed class OAuthTests : IDisposable
     public Task Nodes_log_in_with_tokens_of_the_issuer() => SecuredNodes.ReplicateAsync(
         "OAUTHBEARER", $"{Module} clientId=node clientSecret=secret;", [.. OfIssuer, ("sasl.oauthbearer.expected.audience", "kafka")]);
 
-    private Task<TestBroker> StartAsync() => SecuredBroker.StartAsync(
+    private Task<TestBroker> StartAsync(params (string, string)[] more) => SecuredBroker.StartAsync(
     [
-        .. OfIssuer, ("sasl.enabled.mechanisms", "OAUTHBEARER"),
-        ("listener.name.clients.oauthbearer.sasl.oauthbearer.expected.audience", "kafka"),
+        .. OfIssuer, ("sasl.enabled.mechanisms", "OAUTHBEARER"), ("sasl.oauthbearer.scope.claim.name", "scp"),
+        ("listener.name.clients.oauthbearer.sasl.oauthbearer.expected.audience", "kafka"), .. more,
     ]);
 
     private Func<Task<ISaslClient>> User(string options, params (string, string)[] properties) =>

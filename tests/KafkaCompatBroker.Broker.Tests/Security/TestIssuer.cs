@@ -1,7 +1,10 @@
 using System.Buffers.Text;
 using System.Collections.Specialized;
 using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Web;
 using KafkaCompatBroker.Coordination.Security;
@@ -14,6 +17,7 @@ internal sealed class TestIssuer : IDisposable
 {
     private readonly HttpListener _listener = new();
     private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+    private readonly TcpListener _tls = new(IPAddress.Loopback, 0);
     private int _keyId;
 
     public TestIssuer()
@@ -34,22 +38,42 @@ internal sealed class TestIssuer : IDisposable
     /// <summary>So many of the next requests get 503.</summary>
     public int Outage { get; set; }
 
+    /// <summary>Serves by HTTPS as well, and gives that address.</summary>
+    public string Secure(X509Certificate2 certificate)
+    {
+        _tls.Start();
+        _ = Task.Run(async () =>
+        {
+            while (true) _ = PassOnAsync(await _tls.AcceptTcpClientAsync(), certificate);
+        });
+        return $"https://{_tls.LocalEndpoint}/";
+    }
+
     public void ChangeKey()
     {
         _key.GenerateKey(ECCurve.NamedCurves.nistP256);
         _keyId++;
     }
 
-    public string Token(string subject, string audience = "kafka", string algorithm = "ES256") => JwtToken.Compose(
+    public string Token(string subject, string audience = "kafka", string algorithm = "ES256", string scope = "a") => JwtToken.Compose(
         new() { ["alg"] = algorithm, ["kid"] = $"k{_keyId}" },
-        new() { ["sub"] = subject, ["aud"] = audience, ["exp"] = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds() },
+        new() { ["sub"] = subject, ["aud"] = audience, ["scp"] = scope, ["exp"] = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds() },
         bytes => _key.SignData(bytes, HashAlgorithmName.SHA256));
 
     public void Dispose()
     {
         _listener.Close();
+        _tls.Dispose();
         _key.Dispose();
         ClientKey.Dispose();
+    }
+
+    private async Task PassOnAsync(TcpClient client, X509Certificate2 certificate)
+    {
+        await using SslStream outer = new(client.GetStream());
+        await outer.AuthenticateAsServerAsync(certificate);
+        using TcpClient inner = new("127.0.0.1", new Uri(Address).Port);
+        await Task.WhenAny(outer.CopyToAsync(inner.GetStream()), inner.GetStream().CopyToAsync(outer));
     }
 
     private async Task ServeAsync()

@@ -9,6 +9,9 @@ internal sealed class GssCredential() : SafeHandleZeroOrMinusOneIsInvalid(ownsHa
     private const int Initiates = 1;
     private const int Accepts = 2;
 
+    /// <summary>How long it was still good when it was opened.</summary>
+    public TimeSpan Lifetime { get; private set; }
+
     /// <summary>Opens a keytab. Null stands for any principal in it, and for the system's keytab.</summary>
     /// <exception cref="IOException">It has no such key.</exception>
     public static GssCredential OfServer(string? principal, string? keytab) => Acquire(principal, Accepts, ("keytab", keytab));
@@ -29,9 +32,10 @@ internal sealed class GssCredential() : SafeHandleZeroOrMinusOneIsInvalid(ownsHa
         {
             uint status = NativeGss.AcquireCredential(
                 out uint minor, name, uint.MaxValue, NativeGss.Constant("gss_mech_set_krb5"), usage, new(texts.Length / 2, (nint)pairs),
-                out GssCredential credential, 0, 0);
+                out GssCredential credential, 0, out uint seconds);
             Array.ForEach(texts, Marshal.FreeCoTaskMem);
             NativeGss.Check(status, minor);
+            credential.Lifetime = TimeSpan.FromSeconds(seconds);
             return credential;
         }
     }

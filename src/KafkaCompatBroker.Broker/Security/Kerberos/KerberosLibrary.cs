@@ -8,7 +8,8 @@ public static partial class KerberosLibrary
     /// <summary>Names the file of realms in place of /etc/krb5.conf. As in Java there is one for the process.</summary>
     public static void Configure(string file)
     {
-        // .NET's own variables are a copy, which no native library sees.
+        // .NET's own variables are a copy, which kinit gets and no native library sees.
+        Environment.SetEnvironmentVariable("KRB5_CONFIG", file);
         if (OperatingSystem.IsLinux()) _ = SetVariable("KRB5_CONFIG", file, overwrites: 1);
     }
 

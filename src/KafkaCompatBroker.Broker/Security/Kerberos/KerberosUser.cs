@@ -11,10 +11,11 @@ internal sealed class KerberosUser
     private readonly string _service;
     private readonly string _ownCache = $"MEMORY:{Guid.NewGuid():N}";
     private readonly Lock _gate = new();
+    private readonly TicketRenewal? _renewal;
     private Task _last = Task.CompletedTask;
 
     /// <exception cref="BrokerConfigException">The service has no name, or the user no way to a ticket.</exception>
-    public KerberosUser(ListenerProperties properties, JaasModule module)
+    public KerberosUser(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> failed)
     {
         KerberosLibrary.Require();
         _module = module;
@@ -22,6 +23,7 @@ internal sealed class KerberosUser
             ?? throw new BrokerConfigException($"GSSAPI needs {ServiceProperty}: the first part of the brokers' principals.");
         if (!module.IsOn("useTicketCache") && !module.IsOn("useKeyTab"))
             throw new BrokerConfigException("The login module of GSSAPI needs useKeyTab=true or useTicketCache=true.");
+        if (!module.IsOn("useKeyTab")) _renewal = new TicketRenewal(properties, module, time, failed);
     }
 
     /// <summary>Gets a ticket for a host. The library blocks meanwhile, so calls take turns: a silent KDC holds one thread.</summary>
@@ -50,9 +52,9 @@ internal sealed class KerberosUser
         }
     }
 
-    private GssCredential OpenTickets() => _module.IsOn("useKeyTab")
+    private GssCredential OpenTickets() => _renewal is null
         ? GssCredential.OfClient(_module.Option("principal"), _ownCache, _module.Option("keyTab"))
-        : GssCredential.OfClient(_module.Option("principal"), _module.Option("ticketCache"), keytab: null);
+        : _renewal.OpenTickets();
 
     // The handles of a log-in that fails are left to their finalizers.
     private sealed class Client(GssCredential tickets, GssName server, GssContext context) : ISaslClient

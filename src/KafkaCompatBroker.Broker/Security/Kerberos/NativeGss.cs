@@ -51,7 +51,7 @@ internal static unsafe partial class NativeGss
     [LibraryImport(Library, EntryPoint = "gss_acquire_cred_from")]
     public static partial uint AcquireCredential(
         out uint minor, GssName name, uint seconds, nint mechanisms, int usage, in Settings store, out GssCredential credential,
-        nint givenMechanisms, nint givenSeconds);
+        nint givenMechanisms, out uint givenSeconds);
 
     [LibraryImport(Library, EntryPoint = "gss_release_cred")]
     public static partial uint ReleaseCredential(out uint minor, ref nint credential);

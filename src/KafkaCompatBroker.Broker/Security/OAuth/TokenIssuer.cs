@@ -33,6 +33,8 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
             properties.Text("sasl.oauthbearer.sub.claim.name", Mechanism) ?? "sub")
         {
             TakesAnyAudience = properties.IsOn(AnyAudience, Mechanism),
+            ScopeClaim = properties.Text("sasl.oauthbearer.scope.claim.name", Mechanism) ?? "scope",
+            WantsDistinctScopes = true,
         };
         if (rules.Issuer is null && !properties.IsOn(AnyIssuer, Mechanism))
             failed($"Listener {properties.Listener} does not check who issued a token: set {IssuerProperty}, or {AnyIssuer}=true.");
