@@ -17,7 +17,7 @@ internal static class BrokerCommands
     {
         if (request.ClusterId != context.Settings.ClusterId) return Refuse(ErrorCode.InconsistentClusterId);
         BrokerImage? before = context.Image.Brokers.GetValueOrDefault(request.BrokerId);
-        if (before is { IsActive: true } && before.IncarnationId != request.IncarnationId && isHeard)
+        if (before is { IsActive: true } && before.IncarnationId != request.IncarnationId && isHeard && !Succeeds(request, before))
             return Refuse(ErrorCode.DuplicateBrokerRegistration);
         if (before is not null && before.IncarnationId == request.IncarnationId) return Amend(context, before, request);
         foreach ((string feature, short level) in context.Image.Features)
@@ -36,6 +36,12 @@ internal static class BrokerCommands
         static Decision<BrokerRegistrationResponse> Refuse(ErrorCode code) =>
             Decision<BrokerRegistrationResponse>.Answer(new BrokerRegistrationResponse { ErrorCode = code });
     }
+
+    // The epoch is known only to who has the lock of the directories that the earlier start had, and a copy of them could not listen at
+    // the same address. So that start has ended, though this one came too quickly for anybody to find its listeners closed.
+    private static bool Succeeds(BrokerRegistrationRequest request, BrokerImage before) =>
+        request.PreviousBrokerEpoch == before.Epoch
+        && request.Listeners.Any(one => before.EndpointOf(one.Name) is { } known && known.Host == one.Host && known.Port == one.Port);
 
     // What fails with a directory is known by its id (KIP-858): a copied meta.properties would make one of two disks.
     private static bool HasOwnDirectories(MetadataImage image, BrokerRegistrationRequest request) =>

@@ -29,6 +29,21 @@ public sealed class RegistrationTests
         Assert.DoesNotContain(3, fixture.Image.Brokers.Keys);
     }
 
+    [Theory]
+    [InlineData(0, 0, ErrorCode.None)]
+    [InlineData(1, 0, ErrorCode.DuplicateBrokerRegistration)]
+    [InlineData(0, 1, ErrorCode.DuplicateBrokerRegistration)]
+    public void A_broker_that_goes_on_from_its_last_epoch_at_the_same_address_need_not_wait_for_that_session(
+        int epochsBack, ushort portsFurther, ErrorCode expected)
+    {
+        var fixture = new ControllerFixture(2);
+        fixture.Heartbeat(2, nowMs: 0);
+        BrokerRegistrationRequest again = fixture.Registration(2, previousEpoch: fixture.Image.Brokers[2].Epoch - epochsBack);
+        again.Listeners[0].Port += portsFurther;
+
+        Assert.Equal(expected, Register(fixture.Controller, again, 0));
+    }
+
     [Fact]
     public void The_controller_s_own_broker_gives_its_id_to_nobody_else()
     {
