@@ -28,6 +28,7 @@ internal sealed class Housekeeping(
     private long _nextRetentionMs = startedMs + options.InitialTaskDelayMs;
     private long _nextTickMs = startedMs + options.HousekeepingMs;
     private long _roundMs = startedMs;
+    private long _lastMs = startedMs;
     private bool _hasLooked = true;
 
     /// <summary>
@@ -44,6 +45,8 @@ internal sealed class Housekeeping(
 
     public void Run(long nowMs)
     {
+        if (nowMs < _lastMs) SetBack(_lastMs - nowMs);
+        _lastMs = nowMs;
         if (IsDue(ref _nextTickMs, options.HousekeepingMs, nowMs))
         {
             ForEachLog(TakeDue(nowMs), "housekeeping", nowMs, log => log.Tick(nowMs, options.IdleMs));
@@ -122,6 +125,17 @@ internal sealed class Housekeeping(
         {
             throw directory.Failure ?? (IOException)new DiskFullException(directory.Path);
         }
+    }
+
+    // With the clock; else nothing would be due until that has caught up.
+    private void SetBack(long byMs)
+    {
+        _nextTickMs -= byMs;
+        _nextRetentionMs -= byMs;
+        _nextHighWatermarkMs -= byMs;
+        _nextLogStartMs -= byMs;
+        _nextCheckpointMs -= byMs;
+        _roundMs -= byMs;
     }
 
     private bool WriteRecoveryPoints(LogDirectory directory)

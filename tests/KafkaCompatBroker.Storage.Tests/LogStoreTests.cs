@@ -234,6 +234,23 @@ public class LogStoreTests
     }
 
     [Fact]
+    public void Checkpoints_go_on_after_the_clock_was_set_back()
+    {
+        using var home = new TestDirectory();
+        var options = new LogStoreOptions { Directories = [home.Path] };
+        using var store = LogStore.Open(options, TimeProvider.System, NullLogger.Instance);
+        PartitionLog log = store.GetOrCreate(new("t", 0), TestLog.TopicId, TestLog.Config());
+        long yesterdayMs = DateTimeOffset.UtcNow.AddDays(-1).ToUnixTimeMilliseconds();
+        store.Tick(yesterdayMs);
+
+        log.Append(Batches.Of("a"), new AppendContext(0, Policies.AppendOrigin.Client, yesterdayMs));
+        log.UpdateHighWatermark(1);
+        store.Tick(yesterdayMs + options.HighWatermarkCheckpointMs);
+
+        Assert.Contains("t 0 1", File.ReadAllLines(Path.Combine(home.Path, OffsetCheckpoint.HighWatermarkFile)));
+    }
+
+    [Fact]
     public void Meta_properties_round_trip_and_nonsense_is_named()
     {
         using var home = new TestDirectory();
