@@ -359,7 +359,8 @@ public sealed class LogStore : IDisposable
 
         if (!SegmentName.TryParseDirectory(name, out string topic, out int partition))
         {
-            StorageLog.StrayDirectory(_logger, path);
+            if (name.EndsWith(SegmentName.StrayDirectorySuffix, StringComparison.Ordinal)) StorageLog.StrayLog(_logger, path);
+            else StorageLog.StrayDirectory(_logger, path);
             return;
         }
 
@@ -418,7 +419,7 @@ public sealed class LogStore : IDisposable
     {
         string path = Path.Combine(log.LogDirectory, Marked(log.TopicPartition, SegmentName.StrayDirectorySuffix));
         DirectoryOf(log).Attempt("set aside", () => log.TryRenameDirectory(path, waits: true));
-        StorageLog.StrayDirectory(_logger, path);
+        StorageLog.StrayLog(_logger, path);
     }
 
     private static string Marked(TopicPartition topicPartition, string suffix)

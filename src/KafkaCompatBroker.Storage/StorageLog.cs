@@ -27,6 +27,9 @@ internal static partial class StorageLog
     [LoggerMessage(7, LogLevel.Warning, "Directory {Path} is no partition directory and is left alone")]
     public static partial void StrayDirectory(ILogger logger, string path);
 
+    [LoggerMessage(15, LogLevel.Warning, "Log {Path} is stray: it is not served, and takes up room until you delete it")]
+    public static partial void StrayLog(ILogger logger, string path);
+
     [LoggerMessage(8, LogLevel.Error, "Log {Path} could not be loaded: {Reason}")]
     public static partial void LoadFailed(ILogger logger, string path, string reason);
 
