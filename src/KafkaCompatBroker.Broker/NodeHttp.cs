@@ -44,7 +44,7 @@ internal sealed class NodeHttp(ConsoleNode node, NodeProtection protection) : ID
             OwnWay = new(() => new(node.Config.InterBrokerListener, protection.AtBrokers()), LazyThreadSafetyMode.PublicationOnly),
         };
         _console = new(open);
-        _handler = new(pages, [_console, new ClusterMetricsSite(open), .. sites], node.Logger);
+        _handler = new(pages, [_console, new SerialSite(new ClusterMetricsSite(open)), .. sites], node.Logger);
         if (Config.Port is not { } port) return;
         TlsListener? tls = open.Https?.Tls;
         ListenerOptions listener = new()

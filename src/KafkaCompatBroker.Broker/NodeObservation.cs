@@ -88,6 +88,6 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
             return;
 
         NodePages pages = new(Health, quorum, metrics, _clients, new StopCheck(cluster, quorum, controller.DescribeQuorumAsync));
-        http.Open(pages, _clients, new JolokiaSite(new NodeBeans(metrics, time), time));
+        http.Open(pages, _clients, new SerialSite(new JolokiaSite(new NodeBeans(metrics, time), time)));
     }
 }

@@ -10,29 +10,15 @@ namespace KafkaCompatBroker.Broker.WebConsole;
 /// The series of kafka_exporter for the whole cluster on one page, for jobs and dashboards that know one instance. This broker asks all
 /// brokers as a client does, in its own name, so those of Apache Kafka answer, too.
 /// </summary>
-internal sealed class ClusterMetricsSite(ConsoleNode node) : IHttpSite, IDisposable
+internal sealed class ClusterMetricsSite(ConsoleNode node) : IHttpSite
 {
     private const int GroupsAtOnce = 100;
 
-    private readonly SemaphoreSlim _turn = new(1, 1);
-
     public bool Serves(HttpRequest request) => node.Config.IsBroker && request is { Path: NodePages.ClusterPath, Method: "GET" or "HEAD" };
 
-    public async Task<HttpAnswer> AnswerAsync(HttpRequest request, Connection connection)
-    {
-        if (node.Health.State != NodeState.Running) return HttpAnswer.Of(503, "This broker is starting or stopping.\n");
-        await _turn.WaitAsync().ConfigureAwait(false);
-        try
-        {
-            return await MetricsText.AnswerAsync(request, node.Config.Observation, MetricNaming.Usual, WriteAsync).ConfigureAwait(false);
-        }
-        finally
-        {
-            _turn.Release();
-        }
-    }
-
-    public void Dispose() => _turn.Dispose();
+    public Task<HttpAnswer> AnswerAsync(HttpRequest request, Connection connection) => node.Health.State == NodeState.Running
+        ? MetricsText.AnswerAsync(request, node.Config.Observation, MetricNaming.Usual, WriteAsync)
+        : Task.FromResult(HttpAnswer.Of(503, "This broker is starting or stopping.\n"));
 
     private async Task WriteAsync(MetricsWriter writer)
     {
@@ -56,7 +42,8 @@ internal sealed class ClusterMetricsSite(ConsoleNode node) : IHttpSite, IDisposa
             writer.Add(LeaderSeries.Partitions, count, ("topic", topic));
 
         List<GroupProgress> groups = [];
-        foreach (var same in survey.Groups.Values.Where(one => writer.Config.Groups.Admits(one.Name)).GroupBy(one => one.Coordinator))
+        IEnumerable<GroupFacts> wanted = survey.Groups.Values.Where(one => writer.Config.Groups.Admits(one.Name));
+        foreach (IEnumerable<GroupFacts> same in wanted.GroupBy(static one => (one.Coordinator, one.State)))
             await AddAsync(link, same, groups).ConfigureAwait(false);
         LagSeries.Write(
             writer, groups,

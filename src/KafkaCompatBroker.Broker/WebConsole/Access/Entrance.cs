@@ -89,9 +89,16 @@ internal sealed class Entrance
 
     /// <summary>Who a visitor is where nobody logs in.</summary>
     /// <exception cref="RefusedCallException">A certificate is needed, and there is none that names a user.</exception>
-    public Principal Identify(Visit visit) => !TakesCertificates ? Principal.Anonymous
-        : visit.Certificate is { } shown && Listener.Tls!.PrincipalOf(shown) is { } named ? named
-        : throw RefusedCallException.Forbidden("This console knows its users by their certificates: import yours into the browser.");
+    public Principal Identify(Visit visit)
+    {
+        if (!TakesCertificates) return Principal.Anonymous;
+
+        // Other nodes have an authorizer then, and would give the visitor the rights of this one.
+        if (!_node.Authorizer.IsOn && _node.Cluster.Image.Acls.Count > 0)
+            throw RefusedCallException.Forbidden("The cluster has ACLs and this broker has no authorizer: set authorizer.class.name.");
+        return visit.Certificate is { } shown && Listener.Tls!.PrincipalOf(shown) is { } named ? named
+            : throw RefusedCallException.Forbidden("This console knows its users by their certificates: import yours into the browser.");
+    }
 
     /// <summary>Plays a log-in through with the listener's own mechanism; null when it is refused.</summary>
     public SaslIdentity? Identify(ISaslClient client)
