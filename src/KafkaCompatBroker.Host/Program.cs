@@ -1,5 +1,6 @@
 using System.Reflection;
 using KafkaCompatBroker.Broker.Formatting;
+using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Broker.Security.Kerberos;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Storage.Checkpoints;
@@ -17,7 +18,7 @@ internal static class Program
     {
         // Read once, when the first socket is used: completions run on the thread that waits for the sockets, with no hand-over.
         Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
-        if (NodeProperties.JavaOption(Environment.GetEnvironmentVariable("KAFKA_OPTS"), "java.security.krb5.conf") is { } realms)
+        if (JavaOptions.OfProcess("java.security.krb5.conf") is { } realms)
             KerberosLibrary.Configure(realms);
         try
         {

@@ -71,7 +71,7 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
         foreach (string property in (string[])[JaasProperty(mechanism), $"{mechanism.ToLowerInvariant()}.{JaasConfig}"])
             if (Given(property) is { } text) return OperatorInput.Read(property, () => JaasText.ReadModule(text));
         if (resolver.StaticConfigs.GetValueOrDefault(JaasFile) is not { Length: > 0 } path) return null;
-        ILookup<string, JaasModule> contexts = OperatorInput.Read(path, () => JaasText.ReadFile(File.ReadAllText(path)));
+        var contexts = OperatorInput.Read(path, () => JaasText.ReadFile(File.ReadAllText(path), JavaOptions.OfProcess));
         string ownContext = $"{Listener.ToLowerInvariant()}.{JaasContext}";
         JaasModule[] modules = [.. contexts[contexts.Contains(ownContext) ? ownContext : JaasContext]];
         JaasModule? own = Array.Find(modules, one => one.ClassName.EndsWith(SaslMechanisms.ModuleOf(mechanism), StringComparison.Ordinal));

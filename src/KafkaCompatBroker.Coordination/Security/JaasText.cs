@@ -24,9 +24,10 @@ public sealed class JaasText
     private static readonly string[] Flags = ["required", "requisite", "sufficient", "optional"];
 
     private readonly string _text;
+    private readonly Func<string, string?>? _variable;
     private int _at;
 
-    private JaasText(string text) => _text = text;
+    private JaasText(string text, Func<string, string?>? variable = null) => (_text, _variable) = (text, variable);
 
     /// <summary>Reads the value of a property, which holds one module.</summary>
     /// <exception cref="FormatException">It does not; the message never repeats a value.</exception>
@@ -38,11 +39,13 @@ public sealed class JaasText
     }
 
     /// <summary>Reads a file: the modules of each context, by its name.</summary>
+    /// <param name="text">What is in it.</param>
+    /// <param name="variable">What <c>${NAME}</c> in a value stands for; Java knows these in files only.</param>
     /// <exception cref="FormatException">It is no such file; the message never repeats a value.</exception>
-    public static ILookup<string, JaasModule> ReadFile(string text)
+    public static ILookup<string, JaasModule> ReadFile(string text, Func<string, string?>? variable = null)
     {
         List<(string Context, JaasModule Module)> modules = [];
-        JaasText reader = new(text);
+        JaasText reader = new(text, variable);
         while (reader.Next() is { } name)
         {
             reader.Expect("{");
@@ -65,10 +68,21 @@ public sealed class JaasText
             if (name.IsMark) throw new FormatException("an option must begin with its name");
             Expect("=");
             Token value = Required("a value");
-            options[name.Text] = value.IsMark ? throw new FormatException("an option has no value") : value.Text;
+            options[name.Text] = value.IsMark ? throw new FormatException("an option has no value") : Expand(value.Text);
         }
 
         return new JaasModule(className.Text, options);
+    }
+
+    // One that nobody has set is refused, as in Java: its name must not become a password.
+    private string Expand(string value)
+    {
+        int open = value.IndexOf("${", StringComparison.Ordinal), close = value.IndexOf('}', open + 1);
+        if (_variable is null || open < 0 || close < 0) return value;
+        string name = value[(open + 2)..close];
+        string filling = name.StartsWith('{') ? value[open..(close + 1)]
+            : _variable(name) ?? throw new FormatException("a value has a ${NAME} for which there is no -DNAME=VALUE in KAFKA_OPTS");
+        return value[..open] + filling + Expand(value[(close + 1)..]);
     }
 
     private void Expect(string mark)
@@ -127,7 +141,7 @@ public sealed class JaasText
         while (_at < _text.Length)
         {
             if (char.IsWhiteSpace(_text[_at])) _at++;
-            else if (Follows("//")) _at = End("\n");
+            else if (Follows("//")) _at = Math.Min(End("\n"), End("\r"));
             else if (Follows("/*")) _at = End("*/");
             else return;
         }

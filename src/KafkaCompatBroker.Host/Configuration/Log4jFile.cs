@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Storage.Checkpoints;
 
 namespace KafkaCompatBroker.Host.Configuration;
@@ -23,7 +24,7 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
             .Select(one => $"{one.Logger}={Resolve(one.Level).Split(',')[0]}");
     }
 
-    private string? Option(string name) => NodeProperties.JavaOption(javaOptions, name);
+    private string? Option(string name) => JavaOptions.Find(javaOptions, name);
 
     private List<(string Logger, string Level)> Read(string location)
     {

@@ -1,6 +1,7 @@
 using System.Collections;
 using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Storage.Checkpoints;
 
 namespace KafkaCompatBroker.Host.Configuration;
@@ -51,13 +52,7 @@ internal static class NodeProperties
     }
 
     /// <summary>The file of login modules that a Java machine would be told of.</summary>
-    public static string? JaasFile(string? javaOptions) => JavaOption(javaOptions, JaasProperty)?.TrimStart('=');
-
-    /// <summary>What -DNAME= says among the options of a Java machine.</summary>
-    public static string? JavaOption(string? javaOptions, string name) => (javaOptions ?? "")
-        .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
-        .LastOrDefault(option => option.StartsWith($"-D{name}=", StringComparison.Ordinal))?[$"-D{name}=".Length..]
-        .Trim('"', '\'');
+    public static string? JaasFile(string? javaOptions) => JavaOptions.Find(javaOptions, JaasProperty)?.TrimStart('=');
 
     private static string LevelsOfImage(IDictionary environment) =>
         Understood($"{KafkaLoggers.Root}={environment["KAFKA_LOG4J_ROOT_LOGLEVEL"]},{environment["KAFKA_LOG4J_LOGGERS"]}");

@@ -14,7 +14,8 @@ public sealed class DamagedTextTests
 
     [Fact]
     public void Jaas_files() => Damage(
-        "KafkaServer { /* c */ a.B required x=\"a\\\"b\" y='c' z=d; // e\n a.C optional; };", Readable(JaasText.ReadFile));
+        "KafkaServer { /* c */ a.B required x=\"a\\\"b\" y='${c}' z=d; // e\n a.C optional; };",
+        Readable(static text => JaasText.ReadFile(text, static name => name)));
 
     [Fact]
     public void Rules_for_certificates() => Damage(

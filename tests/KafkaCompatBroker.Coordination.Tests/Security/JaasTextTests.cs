@@ -35,6 +35,15 @@ public sealed class JaasTextTests
         Assert.DoesNotContain("secret", Assert.Throws<FormatException>(() => JaasText.ReadModule(text)).Message, StringComparison.Ordinal);
 
     [Fact]
+    public void Variables_of_a_file_are_filled_or_refused()
+    {
+        const string File = "// an old Mac\rKafkaServer { a.B required user_ann=\"}${a}-${b}${\"; };";
+        Assert.Equal("}aa-bb${", JaasText.ReadFile(File, static name => name + name)["KafkaServer"].Single().Option("user_ann"));
+        Assert.Throws<FormatException>(() => JaasText.ReadFile(File, static _ => null));
+        Assert.Equal("${a}", JaasText.ReadModule("a.B required x='${a}';").Option("x"));
+    }
+
+    [Fact]
     public void A_file_holds_contexts()
     {
         var contexts = JaasText.ReadFile(
