@@ -69,6 +69,17 @@ public sealed class LogInTests
         Assert.Equal("bob", await broker.WhoIsAsync(new PlainClient("bob", "secret")));
     }
 
+    [Theory]
+    [InlineData("ann", ErrorCode.None)]
+    [InlineData("root", ErrorCode.SaslAuthenticationFailed)]
+    public async Task A_session_is_renewed_by_its_own_user_only(string user, ErrorCode expected)
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(("connections.max.reauth.ms", "600000"));
+        using TestClient client = await broker.ConnectAsync("CLIENTS");
+        Assert.Equal(600_000, (await client.LogInAsync(new PlainClient("ann", "secret"))).SessionLifetimeMs);
+        Assert.Equal(expected, (await client.LogInAsync(new PlainClient(user, "secret"))).ErrorCode);
+    }
+
     [Fact]
     public async Task Nothing_is_served_before_the_log_in()
     {
