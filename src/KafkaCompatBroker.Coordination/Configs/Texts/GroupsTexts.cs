@@ -35,7 +35,7 @@ internal static class GroupsTexts
           dead, and others get its partitions. Shorter notices sooner, and takes pauses for deaths.
         group.coordinator.append.linger.ms: How long changes of groups are gathered before they are written, in milliseconds. -1
           gathers what comes together and waits for nothing.
-        group.coordinator.background.threads: Threads for work of groups that may take longer.
+        group.coordinator.background.threads: Threads for work of groups that may take longer. No effect in this broker.
         group.coordinator.cached.buffer.max.bytes: Largest buffer in bytes that is kept for the next write.
         group.coordinator.rebalance.protocols: Kinds of groups that are served, separated by commas.
         group.coordinator.threads: Threads that serve groups.
@@ -100,7 +100,8 @@ internal static class GroupsTexts
         interval.ms: How often clients push the metrics of this subscription, in milliseconds.
         match: Which clients push metrics, as PROPERTY=EXPRESSION separated by commas, such as client_id=app.*; empty for all.
         metrics: Beginnings of the names of metrics that clients push, separated by commas; * for all, empty for none.
-        offset.metadata.max.bytes: Longest note that a client may commit with an offset.
+        offset.metadata.max.bytes: Longest note that a client may commit with an offset, in bytes. A commit with a longer one is
+          refused.
         offsets.commit.timeout.ms: A commit of offsets that not all in-sync replicas have after so many milliseconds fails.
         offsets.load.buffer.size: Bytes that are read at a time when groups are loaded after an election.
         offsets.retention.check.interval.ms: How often it is looked for offsets that are too old, in milliseconds.
@@ -137,8 +138,8 @@ internal static class GroupsTexts
         share.coordinator.state.topic.segment.bytes: Size of a segment of __share_group_state in bytes.
         share.coordinator.threads: Threads that keep the state of share groups.
         share.coordinator.write.timeout.ms: A change that not all in-sync replicas have after so many milliseconds fails.
-        share.fetch.purgatory.purge.interval.requests: After so many requests, fetches of share groups that are done are
-          forgotten.
+        share.fetch.purgatory.purge.interval.requests: After so many requests, fetches of share groups that are done are forgotten.
+          No effect in this broker.
         share.isolation.level: Whether a share group sees records of open transactions: read_uncommitted does, read_committed does
           not.
         share.renew.acknowledge.enable: Whether members may ask for more time to process a record.

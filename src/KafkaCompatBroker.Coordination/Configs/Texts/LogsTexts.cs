@@ -17,12 +17,15 @@ internal static class LogsTexts
           about to be replaced.
         default.replication.factor: Replicas of a topic that is created without saying how many. With 1, a broker that fails takes
           its partitions with it.
-        delete.records.purgatory.purge.interval.requests: After so many requests, DeleteRecords that are done are forgotten.
+        delete.records.purgatory.purge.interval.requests: After so many requests, DeleteRecords that are done are forgotten. No
+          effect in this broker.
         errors.deadletterqueue.group.enable: Whether share groups may use this topic for records that nobody could process.
         fetch.max.bytes: Most bytes that one fetch brings, whatever the client asks for. The first batch is sent even if it is
           larger.
-        fetch.purgatory.purge.interval.requests: After so many requests, fetches that are done are forgotten.
-        follower.fetch.last.tiered.offset.enable: Whether a new replica begins behind what is in remote storage.
+        fetch.purgatory.purge.interval.requests: After so many requests, fetches that are done are forgotten. No effect in this
+          broker.
+        follower.fetch.last.tiered.offset.enable: Whether a new replica begins behind what is in remote storage. No effect in this
+          broker.
         follower.replication.throttled.rate: Bytes a second that this broker copies of the replicas in
           follower.replication.throttled.replicas. Too low, they never catch up.
         follower.replication.throttled.replicas: Replicas whose copying is slowed down on the broker that copies, as
@@ -39,7 +42,7 @@ internal static class LogsTexts
           that read from the start and take longer may see deleted keys.
         log.cleaner.enable: Whether topics with cleanup.policy=compact are compacted. Off, they grow for ever.
         log.cleaner.io.buffer.load.factor: How full the memory for keys may become, 0 to 1.
-        log.cleaner.io.buffer.size: Memory in bytes by which all cleaner threads read and write.
+        log.cleaner.io.buffer.size: Memory in bytes by which all cleaner threads read and write. No effect in this broker.
         log.cleaner.io.max.bytes.per.second: Most bytes that all cleaner threads read and write in a second. Lower it when
           compaction slows clients down.
         log.cleaner.max.compaction.lag.ms: A record waits no longer than so many milliseconds for compaction, whatever else holds
@@ -48,7 +51,8 @@ internal static class LogsTexts
           and compacts more often.
         log.cleaner.min.compaction.lag.ms: For so many milliseconds a record is not compacted away, so that consumers can see
           every value.
-        log.cleaner.threads: Threads that compact logs.
+        log.cleaner.threads: Threads that compact logs. More keep up with more compacted partitions, and read and write more at
+          once.
         log.cleanup.policy: What happens to old records: delete drops them by age and size, compact keeps the newest of each key.
           Both together do both.
         log.dir.failure.timeout.ms: A broker that cannot tell the controller of a failed log directory for so many milliseconds
@@ -68,16 +72,17 @@ internal static class LogsTexts
           need a larger index.
         log.index.size.max.bytes: Largest index of a segment in bytes; when it is full a new segment begins.
         log.initial.task.delay.ms: Housekeeping of logs begins so many milliseconds after the start.
-        log.local.retention.bytes: Bytes of a partition that stay on this broker when the rest is in remote storage. -2 means
-          log.retention.bytes.
-        log.local.retention.ms: Milliseconds that records stay on this broker when they are in remote storage. -2 means
-          log.retention.ms.
+        log.local.retention.bytes: Bytes of a partition that stay on this broker when the rest is in remote storage. No effect in
+          this broker.
+        log.local.retention.ms: Milliseconds that records stay on this broker when they are in remote storage. No effect in this
+          broker.
         log.message.timestamp.after.max.ms: A record whose timestamp is more than so many milliseconds in the future is refused.
         log.message.timestamp.before.max.ms: A record whose timestamp is more than so many milliseconds in the past is refused.
         log.message.timestamp.type: Which time a record carries: CreateTime is the producer's, LogAppendTime the broker's.
-        log.preallocate: Whether the file of a segment gets its whole size at once.
-        log.remote.copy.lag.bytes: Segments are copied to remote storage when so many newer bytes follow them.
-        log.remote.copy.lag.ms: Segments are copied to remote storage after so many milliseconds.
+        log.preallocate: Whether the file of a segment gets its whole size at once. No effect in this broker.
+        log.remote.copy.lag.bytes: Segments are copied to remote storage when so many newer bytes follow them. No effect in this
+          broker.
+        log.remote.copy.lag.ms: Segments are copied to remote storage after so many milliseconds. No effect in this broker.
         log.retention.bytes: Old segments are deleted when a partition is larger than so many bytes. -1 sets no limit; it holds
           for each partition, not for the topic.
         log.retention.check.interval.ms: How often it is looked for segments that can be deleted, in milliseconds.
@@ -103,46 +108,58 @@ internal static class LogsTexts
           is usual: one may fail, and no record is lost.
         num.recovery.threads.per.data.dir: Threads for each log directory that check logs after a crash and load them at the
           start. More start faster on fast disks.
-        num.replica.alter.log.dirs.threads: Threads that move replicas between log directories.
+        num.replica.alter.log.dirs.threads: Threads that move replicas between log directories. No effect in this broker.
         num.replica.fetchers: Connections by which this broker copies from each other one. More help when followers lag although
           the network has room.
-        producer.purgatory.purge.interval.requests: After so many requests, produces that are done are forgotten.
-        remote.fetch.max.wait.ms: How long a fetch waits for remote storage, in milliseconds.
-        remote.list.offsets.request.timeout.ms: How long a search by time waits for remote storage, in milliseconds.
+        producer.purgatory.purge.interval.requests: After so many requests, produces that are done are forgotten. No effect in this
+          broker.
+        remote.fetch.max.wait.ms: How long a fetch waits for remote storage, in milliseconds. No effect in this broker.
+        remote.list.offsets.request.timeout.ms: How long a search by time waits for remote storage, in milliseconds. No effect in
+          this broker.
         remote.log.copy.disable: Whether no more segments of this topic are copied to remote storage; what is there can be read.
-        remote.log.delete.on.disable: Whether remote segments are deleted when remote.storage.enable is switched off.
-        remote.log.index.file.cache.total.size.bytes: Disk in bytes for indexes of remote segments.
-        remote.log.index.file.cache.ttl.ms: Indexes of remote segments that nobody used for so many milliseconds are dropped.
-        remote.log.manager.copier.thread.pool.size: Threads that copy segments to remote storage.
-        remote.log.manager.copy.max.bytes.per.second: Bytes a second that are copied to remote storage.
-        remote.log.manager.copy.quota.window.num: How many windows are remembered to measure copying to remote storage.
+        remote.log.delete.on.disable: Whether remote segments are deleted when remote.storage.enable is switched off. No effect in
+          this broker.
+        remote.log.index.file.cache.total.size.bytes: Disk in bytes for indexes of remote segments. No effect in this broker.
+        remote.log.index.file.cache.ttl.ms: Indexes of remote segments that nobody used for so many milliseconds are dropped. No
+          effect in this broker.
+        remote.log.manager.copier.thread.pool.size: Threads that copy segments to remote storage. No effect in this broker.
+        remote.log.manager.copy.max.bytes.per.second: Bytes a second that are copied to remote storage. No effect in this broker.
+        remote.log.manager.copy.quota.window.num: How many windows are remembered to measure copying to remote storage. No effect in
+          this broker.
         remote.log.manager.copy.quota.window.size.seconds: Length in seconds of one window by which copying to remote storage is
-          measured.
-        remote.log.manager.expiration.thread.pool.size: Threads that delete old segments from remote storage.
-        remote.log.manager.fetch.max.bytes.per.second: Bytes a second that are read from remote storage.
-        remote.log.manager.fetch.quota.window.num: How many windows are remembered to measure reading from remote storage.
-        remote.log.manager.fetch.quota.window.size.seconds: Length in seconds of one window by which reading from remote storage
-          is measured.
-        remote.log.manager.follower.thread.pool.size: Threads that follow what leaders keep in remote storage.
-        remote.log.manager.task.interval.ms: How often work for remote storage is looked for, in milliseconds.
-        remote.log.manager.task.retry.backoff.max.ms: Longest pause after work for remote storage that failed, in milliseconds.
-        remote.log.manager.task.retry.backoff.ms: First pause after work for remote storage that failed, in milliseconds.
-        remote.log.manager.task.retry.jitter: Share by which pauses after failed work for remote storage differ by chance, 0 to
-          0.5.
+          measured. No effect in this broker.
+        remote.log.manager.expiration.thread.pool.size: Threads that delete old segments from remote storage. No effect in this
+          broker.
+        remote.log.manager.fetch.max.bytes.per.second: Bytes a second that are read from remote storage. No effect in this broker.
+        remote.log.manager.fetch.quota.window.num: How many windows are remembered to measure reading from remote storage. No effect
+          in this broker.
+        remote.log.manager.fetch.quota.window.size.seconds: Length in seconds of one window by which reading from remote storage is
+          measured. No effect in this broker.
+        remote.log.manager.follower.thread.pool.size: Threads that follow what leaders keep in remote storage. No effect in this
+          broker.
+        remote.log.manager.task.interval.ms: How often work for remote storage is looked for, in milliseconds. No effect in this
+          broker.
+        remote.log.manager.task.retry.backoff.max.ms: Longest pause after work for remote storage that failed, in milliseconds. No
+          effect in this broker.
+        remote.log.manager.task.retry.backoff.ms: First pause after work for remote storage that failed, in milliseconds. No effect
+          in this broker.
+        remote.log.manager.task.retry.jitter: Share by which pauses after failed work for remote storage differ by chance, 0 to 0.5.
+          No effect in this broker.
         remote.log.manager.thread.pool.size: Threads for remote storage where no other setting says how many.
-        remote.log.metadata.custom.metadata.max.bytes: Bytes that a storage plugin may add to what is known of a remote segment.
-        remote.log.metadata.manager.class.name: Class that keeps what is known of remote segments.
+        remote.log.metadata.custom.metadata.max.bytes: Bytes that a storage plugin may add to what is known of a remote segment. No
+          effect in this broker.
+        remote.log.metadata.manager.class.name: Class that keeps what is known of remote segments. No effect in this broker.
         remote.log.metadata.manager.class.path: Where the class of remote.log.metadata.manager.class.name is found.
         remote.log.metadata.manager.impl.prefix: Settings that begin like this are handed to the class of
-          remote.log.metadata.manager.class.name.
+          remote.log.metadata.manager.class.name. No effect in this broker.
         remote.log.metadata.manager.listener.name: Listener by which the class of remote.log.metadata.manager.class.name reaches
-          brokers.
-        remote.log.reader.max.pending.tasks: Reads of remote storage that may wait; more are refused.
-        remote.log.reader.threads: Threads that read from remote storage.
-        remote.log.storage.manager.class.name: Class that reads and writes remote storage.
+          brokers. No effect in this broker.
+        remote.log.reader.max.pending.tasks: Reads of remote storage that may wait; more are refused. No effect in this broker.
+        remote.log.reader.threads: Threads that read from remote storage. No effect in this broker.
+        remote.log.storage.manager.class.name: Class that reads and writes remote storage. No effect in this broker.
         remote.log.storage.manager.class.path: Where the class of remote.log.storage.manager.class.name is found.
         remote.log.storage.manager.impl.prefix: Settings that begin like this are handed to the class of
-          remote.log.storage.manager.class.name.
+          remote.log.storage.manager.class.name. No effect in this broker.
         remote.log.storage.system.enable: Whether this broker uses remote storage at all.
         remote.storage.enable: Whether old segments of this topic go to remote storage.
         replica.alter.log.dirs.io.max.bytes.per.second: Bytes a second that moves between log directories may copy.

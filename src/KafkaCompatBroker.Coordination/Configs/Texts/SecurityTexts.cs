@@ -42,14 +42,18 @@ internal static class SecurityTexts
         sasl.oauthbearer.allow.unverified.audience: Whether tokens are taken although nobody checks whom they are for.
         sasl.oauthbearer.allow.unverified.issuer: Whether tokens are taken although nobody checks who made them.
         sasl.oauthbearer.assertion.algorithm: Algorithm that signs the assertion for the provider of tokens.
-        sasl.oauthbearer.assertion.claim.aud: Whom the assertion is for.
+        sasl.oauthbearer.assertion.claim.aud: Audience (aud) of the signed assertion that is exchanged for an OAuth token; usually
+          the address of the issuer.
         sasl.oauthbearer.assertion.claim.exp.seconds: For how many seconds the assertion is good.
-        sasl.oauthbearer.assertion.claim.iss: Who makes the assertion.
+        sasl.oauthbearer.assertion.claim.iss: Issuer (iss) of the signed assertion that is exchanged for an OAuth token; usually the
+          client ID.
         sasl.oauthbearer.assertion.claim.jti.include: Whether the assertion has an id of its own.
         sasl.oauthbearer.assertion.claim.nbf.seconds: By how many seconds the assertion begins in the past, for clocks that
           differ.
-        sasl.oauthbearer.assertion.claim.sub: Whom the assertion speaks of.
-        sasl.oauthbearer.assertion.file: File with a finished assertion.
+        sasl.oauthbearer.assertion.claim.sub: Subject (sub) of the signed assertion that is exchanged for an OAuth token: the user
+          who logs in.
+        sasl.oauthbearer.assertion.file: File with a signed assertion (JWT) that something else keeps fresh. It is exchanged for an
+          OAuth token.
         sasl.oauthbearer.assertion.private.key.file: File with the key that signs the assertion.
         sasl.oauthbearer.assertion.private.key.passphrase: Password of the key in sasl.oauthbearer.assertion.private.key.file.
         sasl.oauthbearer.assertion.template.file: File with further contents of the assertion.
@@ -62,12 +66,14 @@ internal static class SecurityTexts
         sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms: Longest pause after fetching keys failed, in milliseconds.
         sasl.oauthbearer.jwks.endpoint.retry.backoff.ms: First pause after fetching keys failed, in milliseconds.
         sasl.oauthbearer.jwks.endpoint.url: Where the provider's keys are, by which tokens are checked.
-        sasl.oauthbearer.jwt.retriever.class: Class that gets tokens.
+        sasl.oauthbearer.jwt.retriever.class: How OAuth tokens are obtained, by the name of one of Kafka's classes: with client
+          credentials, with an assertion or from a file.
         sasl.oauthbearer.jwt.validator.class: Class that checks tokens.
         sasl.oauthbearer.scope.claim.name: Claim of a token that says what it is good for.
-        sasl.oauthbearer.scope: What a token is asked for.
+        sasl.oauthbearer.scope: Scope that is sent to the issuer when an OAuth token is requested. Without one the issuer chooses.
         sasl.oauthbearer.sub.claim.name: Claim of a token that names the user.
-        sasl.oauthbearer.token.endpoint.url: Where tokens are got.
+        sasl.oauthbearer.token.endpoint.url: URL at which this node requests OAuth tokens to log in at other nodes. A file: URL
+          names a file that holds a token.
         sasl.server.callback.handler.class: Class that checks what clients log in with.
         sasl.server.max.receive.size: Largest request in bytes before the log-in is done.
         security.inter.broker.protocol: How brokers speak with each other: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. Set it or
@@ -81,7 +87,8 @@ internal static class SecurityTexts
         ssl.endpoint.identification.algorithm: https checks that another node's certificate has its name. Empty checks nothing,
           and anybody with a certificate can pretend to be it.
         ssl.engine.factory.class: Class that makes TLS connections.
-        ssl.key.password: Password of the private key.
+        ssl.key.password: Password of the private key in the key store or in ssl.keystore.key. Not needed for a key that is not
+          encrypted.
         ssl.keymanager.algorithm: Algorithm that chooses among the keys.
         ssl.keystore.certificate.chain: Certificate of this node with those above it, as PEM text.
         ssl.keystore.key: Private key of this node, as PEM text.

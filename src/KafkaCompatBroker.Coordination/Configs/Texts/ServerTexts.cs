@@ -11,7 +11,7 @@ internal static class ServerTexts
           typing error must not become a topic.
         auto.leader.rebalance.enable: Whether partitions go back to their first replica when that is in sync again. Off, load
           stays where failures have put it until somebody elects preferred leaders.
-        background.threads: Threads for housekeeping.
+        background.threads: Threads for housekeeping. No effect in this broker.
         broker.heartbeat.interval.ms: How often a broker tells the controller that it lives, in milliseconds. It must come several
           times within broker.session.timeout.ms.
         broker.id: Old name of node.id; when both are set they must be the same.
@@ -62,8 +62,8 @@ internal static class ServerTexts
           after they are dropped.
         internal.metadata.log.segment.bytes: Size of a segment of the metadata log, for tests that want small ones.
         internal.metadata.max.batch.size.in.bytes: Most bytes of metadata that are written as one batch.
-        kafka.metrics.polling.interval.secs: How often metrics reporters are asked, in seconds.
-        kafka.metrics.reporters: Classes that report metrics in the old way.
+        kafka.metrics.polling.interval.secs: How often metrics reporters are asked, in seconds. No effect in this broker.
+        kafka.metrics.reporters: Classes that report metrics in the old way. No effect in this broker.
         leader.imbalance.check.interval.seconds: How often the controller looks for partitions that can go back to their first
           replica, in seconds.
         listeners: Addresses on which this node accepts connections, as NAME://HOST:PORT; an empty host is every interface. They
@@ -88,18 +88,18 @@ internal static class ServerTexts
         metadata.max.retention.bytes: Old snapshots and segments are deleted when the metadata log takes more than so many bytes.
         metadata.max.retention.ms: Old snapshots and segments of the metadata log are deleted after so many milliseconds.
         metric.reporters: Classes that report metrics elsewhere.
-        metrics.num.samples: How many samples are kept to compute a metric.
-        metrics.recording.level: Least important metrics that are recorded: INFO, DEBUG or TRACE.
-        metrics.sample.window.ms: How long one sample of a metric lasts, in milliseconds.
+        metrics.num.samples: How many samples are kept to compute a metric. No effect in this broker.
+        metrics.recording.level: Least important metrics that are recorded: INFO, DEBUG or TRACE. No effect in this broker.
+        metrics.sample.window.ms: How long one sample of a metric lasts, in milliseconds. No effect in this broker.
         node.id: Number of this node, unique in the cluster. It belongs to the data: a node that comes back under another number
           is a new one.
-        num.io.threads: Threads that handle requests.
-        num.network.threads: Threads that read requests and send answers, for each listener.
+        num.io.threads: Threads that handle requests. No effect in this broker.
+        num.network.threads: Threads that read requests and send answers, for each listener. No effect in this broker.
         num.partitions: Partitions of a topic that is created without saying how many. They can be added later, never taken away.
         process.roles: What the node is: broker, controller, or both separated by a comma.
-        queued.max.request.bytes: Memory of all requests that are being read or wait; at the limit no more are read. -1 leaves it
-          to the broker.
-        queued.max.requests: Requests that may wait before no more are read.
+        queued.max.request.bytes: Bytes of all requests that are being read or wait; at the limit no more are read. -1 leaves it to
+          the broker.
+        queued.max.requests: Requests that may wait before no more are read. No effect in this broker.
         quota.window.num: How many windows are remembered to measure what clients use. More make throttling smoother and slower.
         quota.window.size.seconds: Length in seconds of one window by which it is measured what clients use.
         request.timeout.ms: How long this node waits for the answer to a request that it sends, in milliseconds.
