@@ -22,12 +22,15 @@ internal sealed class ProcessMetrics(TimeProvider time) : IMetricsSource
             _started.ToUnixTimeMilliseconds() / 1000.0);
         long residentBytes = Environment.WorkingSet;
         writer.Add(Gauge("process_resident_memory_bytes", "Memory that the process occupies."), residentBytes);
-        long heapBytes = GC.GetTotalMemory(forceFullCollection: false);
+
+        // Shortly after a collection the runtime's own estimate can be far too low, even negative.
+        GCMemoryInfo memory = GC.GetGCMemoryInfo();
+        long heapBytes = Math.Max(GC.GetTotalMemory(forceFullCollection: false), memory.HeapSizeBytes - memory.FragmentedBytes);
         writer.Add(Gauge("dotnet_total_memory_bytes", "Bytes in use on the heap of .NET."), heapBytes);
         if (OperatingSystem.IsLinux())
             AddOfLinux(writer);
         if (writer.Config.HasJvmNames)
-            AddMemory(writer, heapBytes, residentBytes);
+            AddMemory(writer, memory, heapBytes, residentBytes);
         return ValueTask.CompletedTask;
     }
 
@@ -53,9 +56,8 @@ internal sealed class ProcessMetrics(TimeProvider time) : IMetricsSource
         }
     }
 
-    private static void AddMemory(MetricsWriter writer, long heapBytes, long residentBytes)
+    private static void AddMemory(MetricsWriter writer, GCMemoryInfo memory, long heapBytes, long residentBytes)
     {
-        GCMemoryInfo memory = GC.GetGCMemoryInfo();
         long committedBytes = Math.Max(memory.TotalCommittedBytes, heapBytes);
         long otherBytes = Math.Max(0, residentBytes - committedBytes);
         Add("used", "Memory of .NET that is in use: its heap, and everything else of the process.", heapBytes, otherBytes);

@@ -190,7 +190,7 @@ public sealed class SeriesTests
         {
             await Task.WhenAll(cluster.Brokers.Select(static broker => broker.AppendAsync("orders", Batches.Of("a", "b"))));
             return (await first.ScrapeAsync("/metrics/cluster"))
-                .GetValueOrDefault("""kafka_consumergroup_lag_sum{consumergroup="g",topic="orders"}""") > 0;
+                .GetValueOrDefault("""kafka_topic_partition_current_offset{topic="orders",partition="0"}""") > 0;
         });
 
         foreach (TestBroker broker in cluster.Brokers)
