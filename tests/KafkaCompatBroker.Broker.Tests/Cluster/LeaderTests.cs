@@ -52,7 +52,7 @@ public sealed class LeaderTests : IAsyncLifetime
         await StartAsync(lagMs: 300);
         ProduceResponse.PartitionProduceResponse produced = await ProduceAsync(-1, "a");
         Assert.Equal(ErrorCode.None, produced.ErrorCode);
-        Assert.Equal("1", await IsrAsync());
+        Assert.Equal("1", await UntilIsrAsync(1));
         Assert.Equal(ErrorCode.None, (await ProduceAsync(-1, "b")).ErrorCode);
 
         await _follower.FetchAsync(_topic, 0);
