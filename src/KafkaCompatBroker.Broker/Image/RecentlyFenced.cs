@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KafkaCompatBroker.Coordination.Image;
 
 namespace KafkaCompatBroker.Broker.Image;
 
@@ -10,15 +11,23 @@ internal sealed class RecentlyFenced(TimeProvider time)
 
     private readonly ConcurrentDictionary<int, long> _fencedAt = [];
 
-    /// <summary>For a node that has caught up: of what it replays it does not know when it happened.</summary>
-    public void Follow(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
+    /// <summary>For a node that has caught up. When the others were fenced it does not know: perhaps just now, together with it.</summary>
+    public void Follow(MetadataPublisher publisher) => publisher.Follow(Begin, Note);
+
+    public bool Contains(int brokerId) => _fencedAt.TryGetValue(brokerId, out long at) && time.GetElapsedTime(at) < Moment;
+
+    private void Begin(MetadataImage image)
+    {
+        foreach (BrokerImage broker in image.Brokers.Values)
+            if (broker.IsFenced) _fencedAt[broker.Id] = time.GetTimestamp();
+    }
+
+    private void Note(MetadataImage before, MetadataImage after, MetadataChanges changes)
     {
         foreach (int id in changes.ChangedBrokers)
         {
             if (after.Brokers.GetValueOrDefault(id) is not { } broker) _fencedAt.TryRemove(id, out _);
             else if (broker.IsFenced && before.Brokers.GetValueOrDefault(id) is { IsFenced: false }) _fencedAt[id] = time.GetTimestamp();
         }
-    });
-
-    public bool Contains(int brokerId) => _fencedAt.TryGetValue(brokerId, out long at) && time.GetElapsedTime(at) < Moment;
+    }
 }
