@@ -144,7 +144,8 @@ public sealed class VoterTests
         var node = Start(new QuorumStateRecord(5, 1, null));
         Assert.Equal((RoleKind.Resigned, 5), (node.Role, node.Epoch));
         Assert.Null(node.Propose(1, new byte[1]));
-        Assert.All(Carry(node), message => Assert.IsType<RaftEndQuorumEpochRequest>(message));
+        Assert.All(Carry(node), message =>
+            Assert.Equal([2, 3], Assert.IsType<RaftEndQuorumEpochRequest>(message).PreferredSuccessors.Select(static key => key.Id)));
         node.Tick(5_000);
         Assert.Equal((RoleKind.Unattached, 6), (node.Role, node.Epoch));
     }
