@@ -15,6 +15,7 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
     private const string ClientsPath = "/metrics/clients";
     private const int PartitionsNamedMax = 10;
     private const int IdleBytesMax = 2 * 1024 * 1024;
+    private const int SmallHeapBytes = 4 * 1024 * 1024;
 
     private long _allocatedBytes;
 
@@ -57,7 +58,13 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
     // Scrapes alone would slowly fill the collector's youngest generation, which is larger than the rest of an idle node.
     private void CollectIfIdle()
     {
-        if (GC.GetTotalAllocatedBytes() - Volatile.Read(ref _allocatedBytes) < IdleBytesMax)
+        if (GC.GetTotalAllocatedBytes() - Volatile.Read(ref _allocatedBytes) >= IdleBytesMax)
+            return;
+
+        // A heap so small is gone through in a moment, and only then does the collector give back what it has used.
+        if (Math.Max(GC.GetTotalMemory(forceFullCollection: false), GC.GetGCMemoryInfo().HeapSizeBytes) < SmallHeapBytes)
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        else
             GC.Collect(1);
     }
 
