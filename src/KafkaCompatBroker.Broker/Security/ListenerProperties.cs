@@ -22,6 +22,9 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
 
     public string Listener { get; } = listener;
 
+    /// <summary>The same without what operators have changed.</summary>
+    public ListenerProperties OfFile => new(Listener, resolver);
+
     private bool IsClient => Listener.Length == 0;
 
     private string JaasContext => IsClient ? "KafkaClient" : "KafkaServer";

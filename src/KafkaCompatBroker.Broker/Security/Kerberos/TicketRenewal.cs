@@ -19,12 +19,12 @@ internal sealed class TicketRenewal
     private readonly double _share;
     private string? _lastProblem;
 
-    /// <summary>The command is read once, at the start: who may change properties later may not run programs by that.</summary>
+    /// <summary>The command is that of the properties file: who may change dynamic ones may not run programs by that.</summary>
     /// <exception cref="BrokerConfigException">A property cannot be read.</exception>
     public TicketRenewal(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> failed)
     {
         (_module, _failed) = (module, failed);
-        _command = properties.Text("sasl.kerberos.kinit.cmd", Mechanism) ?? "";
+        _command = properties.OfFile.Text("sasl.kerberos.kinit.cmd", Mechanism) ?? "";
         _share = properties.Fraction("sasl.kerberos.ticket.renew.window.factor", Mechanism)
             + (properties.Fraction("sasl.kerberos.ticket.renew.jitter", Mechanism) * Random.Shared.NextDouble());
         _ = RunAsync(new(this), DueInMs(), properties.Number("sasl.kerberos.min.time.before.relogin", Mechanism), time);
