@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Broker.Security;
 public sealed record OwnCertificate(X509Certificate2 Certificate, X509Certificate2Collection Chain);
 
 /// <summary>
-/// Opens the stores that people have for Apache Kafka: PEM, PKCS#12 and JKS, told apart by their contents, not by name or ssl.*.type.
+/// Opens the stores that people have for Apache Kafka: PEM, PKCS#12, JKS and JCEKS, told apart by content, not by name or ssl.*.type.
 /// </summary>
 internal static class CertificateStores
 {
@@ -71,7 +71,7 @@ internal static class CertificateStores
     private static X509Certificate2Collection OpenPkcs12(byte[] store, string? password, bool withKeys) => store switch
     {
         [] => throw new FormatException("the file is empty"),
-        [not 0x30, ..] => throw new FormatException("expected PEM, PKCS#12 or JKS; keytool -importkeystore converts other stores"),
+        [not 0x30, ..] => throw new FormatException("expected PEM, PKCS#12, JKS or JCEKS; keytool -importkeystore converts other stores"),
         _ => X509CertificateLoader.LoadPkcs12Collection(
             store, password, X509KeyStorageFlags.EphemeralKeySet,
             new(Pkcs12LoaderLimits.DangerousNoLimits) { IgnorePrivateKeys = !withKeys }),

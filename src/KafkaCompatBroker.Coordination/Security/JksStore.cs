@@ -10,12 +10,14 @@ namespace KafkaCompatBroker.Coordination.Security;
 /// <param name="Certificates">Certificates in DER.</param>
 public sealed record JksKey(byte[] Pkcs8, IReadOnlyList<byte[]> Certificates);
 
-/// <summary>Reads Java's own key store format (JKS), which no other library reads: keys and trusted certificates.</summary>
+/// <summary>Reads Java's own key store formats (JKS, JCEKS), which no other library reads: keys and trusted certificates.</summary>
 public sealed class JksStore
 {
     private const uint Magic = 0xFEEDFEED;
+    private const uint JceMagic = 0xCECECECE;
     private const int KeyEntry = 1;
     private const int CertificateEntry = 2;
+    private const int SecretEntry = 3;
     private const string Seasoning = "Mighty Aphrodite";
     private const string KeyProtection = "1.3.6.1.4.1.42.2.17.1.1";
     private const int HashBytes = SHA1.HashSizeInBytes;
@@ -30,9 +32,9 @@ public sealed class JksStore
 
     public List<byte[]> Trusted { get; } = [];
 
-    /// <summary>Whether a file begins as this format does.</summary>
+    /// <summary>Whether a file begins as one of these formats does.</summary>
     public static bool IsJks(ReadOnlySpan<byte> bytes) =>
-        bytes.Length >= sizeof(uint) && BinaryPrimitives.ReadUInt32BigEndian(bytes) == Magic;
+        bytes.Length >= sizeof(uint) && BinaryPrimitives.ReadUInt32BigEndian(bytes) is Magic or JceMagic;
 
     /// <summary>Reads a store.</summary>
     /// <param name="bytes">All of the file.</param>
@@ -79,7 +81,7 @@ public sealed class JksStore
 
     private void ReadEntries(string? keyPassword)
     {
-        if (Number() != unchecked((int)Magic)) throw new FormatException("this is no JKS key store");
+        if (!IsJks(Take(sizeof(uint)))) throw new FormatException("this is no JKS key store");
         int version = Number();
         int count = Number();
         for (int entry = 0; entry < count; entry++)
@@ -93,6 +95,8 @@ public sealed class JksStore
                 continue;
             }
 
+            // A serialized Java object, whose length is not written.
+            if (kind == SecretEntry) throw new FormatException("the JCEKS store has a secret key: remove it with keytool -delete");
             if (kind != KeyEntry) throw new FormatException($"the key store has an entry of an unknown kind {kind}");
             ReadOnlySpan<byte> key = Take(Number());
             int certificates = Number();
@@ -127,7 +131,10 @@ public sealed class JksStore
     private static byte[] Unprotect(ReadOnlySpan<byte> entry, string password)
     {
         AsnReader info = new AsnReader(entry.ToArray(), AsnEncodingRules.DER).ReadSequence();
-        string algorithm = info.ReadSequence().ReadObjectIdentifier();
+        AsnReader protection = info.ReadSequence();
+        string algorithm = protection.ReadObjectIdentifier();
+        if (algorithm == JceKeyProtection.Algorithm)
+            return JceKeyProtection.Open(protection.ReadSequence(), info.ReadOctetString(), password);
         if (algorithm != KeyProtection) throw new FormatException($"the key is protected by an unknown algorithm {algorithm}");
         byte[] data = info.ReadOctetString();
         if (data.Length < 2 * HashBytes) throw new FormatException("the key is too short");

@@ -26,6 +26,25 @@ public sealed class JksStoreTests
         + "EwGgYDVR0RBBMwEYIJbG9jYWxob3N0hwR/AAABMAoGCCqGSM49BAMCA0gAMEUCIQDfGX8moSvcSWuFV4eNISk8lZZb2UjGR+F+Qo4B9egj1wIg"
         + "bGoKnhUrWFUnqzbL+2UZ8TnApJbKbA9Urk9Deak+rKDfyggmWCWJEFHiqdQg1ymSKhM46A==";
 
+    private const string JceKeyStore =
+        "zs7OzgAAAAIAAAABAAAAAQADb3duAAABoqt2lEsAAABpMGcwGwYJKwYBBAEqAhMBMA4ECC+8JC381EfvAgInEARIJ2cdoPuQtg3U97U3885GxK"
+        + "DSK+MSnpYj+7TgV09pjTmhZZ6H4Ye4I7CAKFbJfkJOk2MnJ7G7ZxxliXz9jvq2+jHli/UglAnUAAAAAQAFWC41MDkAAAE1MIIBMTCB16ADAgEC"
+        + "AghwyVLCy+u8wzAKBggqhkjOPQQDAjAMMQowCAYDVQQDEwFhMCAXDTI2MTIyNTA0MzAwNFoYDzIxMjYxMjAxMDQzMDA0WjAMMQowCAYDVQQDEw"
+        + "FhMFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAELfXtZZMQWBqRSQnJrJIHfKDREgpQbFiKDPM6l20pgW8fABfC83hRxp+2KJzJgfJ/NGsqlxRS"
+        + "+64+LbuquOBXdqMhMB8wHQYDVR0OBBYEFG3kuvzft8Oi4l74JLtI2nD/xb0MMAoGCCqGSM49BAMCA0kAMEYCIQCXxTKtUA0j+jBFXfyvp3j8fm"
+        + "yTpY+2xO3Vo14zqSs9hgIhALfloFQmMFbSfkv8Px1E0r2DovJwcVAXAB8zWz8jj1cSZCpFV1xlC6nkRn/bgVaVvvuPF6w=";
+
+    [Fact]
+    public void The_key_of_a_jceks_store_opens_with_its_password_and_fits_its_certificate()
+    {
+        byte[] store = Convert.FromBase64String(JceKeyStore);
+        JksKey key = Assert.Single(JksStore.Read(store, "storepass", "keypass1").Keys);
+        using ECDsa own = ECDsa.Create();
+        own.ImportPkcs8PrivateKey(key.Pkcs8, out _);
+        Assert.True(key.Certificates[0].AsSpan().IndexOf(own.ExportSubjectPublicKeyInfo()) > 0);
+        Assert.Equal("the password of the key is wrong", Assert.Throws<FormatException>(() => JksStore.Read(store, "storepass")).Message);
+    }
+
     [Fact]
     public void Keys_and_certificates_are_read()
     {

@@ -94,7 +94,7 @@ internal static class SecurityTexts
         ssl.keystore.key: Private key of this node, as PEM text.
         ssl.keystore.location: File with this node's private key and certificate. It is read again when it changes.
         ssl.keystore.password: Password of the file ssl.keystore.location.
-        ssl.keystore.type: Format of ssl.keystore.location: JKS, PKCS12 or PEM.
+        ssl.keystore.type: Format of ssl.keystore.location: JKS, JCEKS, PKCS12 or PEM.
         ssl.principal.mapping.rules: Rules that make user names of the subjects of certificates; DEFAULT takes the whole subject.
         ssl.protocol: Version of TLS that is preferred.
         ssl.provider: Name of the security provider for TLS.
@@ -103,6 +103,6 @@ internal static class SecurityTexts
         ssl.truststore.certificates: Certificates that are trusted, as PEM text.
         ssl.truststore.location: File with certificates that are trusted. Without it those of the system are.
         ssl.truststore.password: Password of the file ssl.truststore.location.
-        ssl.truststore.type: Format of ssl.truststore.location: JKS, PKCS12 or PEM.
+        ssl.truststore.type: Format of ssl.truststore.location: JKS, JCEKS, PKCS12 or PEM.
         """;
 }
