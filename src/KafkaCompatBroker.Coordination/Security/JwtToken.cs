@@ -21,8 +21,8 @@ public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, l
 
     public string ScopeClaim { get; init; } = "scope";
 
-    /// <summary>No item of that claim may be blank or repeated: all that Kafka asks of the scopes of a signed token.</summary>
-    public bool WantsDistinctScopes { get; init; }
+    /// <summary>Kafka's rules for signed tokens: no scope may be blank or repeated, and iat may lie ahead.</summary>
+    public bool IsForSigned { get; init; }
 }
 
 /// <summary>A JSON web token (RFC 7519), taken apart but not believed.</summary>
@@ -30,6 +30,8 @@ public sealed class JwtToken
 {
     /// <summary>The algorithm of a token without a signature.</summary>
     public const string Unsigned = "none";
+
+    private static readonly char[] Spaces = [' ', '\t', '\r', '\n'];
 
     private readonly string _signed;
     private readonly byte[] _signature;
@@ -94,13 +96,14 @@ public sealed class JwtToken
     {
         if (EndsAtMs is not { } endMs) return "has no end";
         if (endMs + rules.SkewMs <= nowMs) return "has expired";
-        if (MomentMs("nbf") - rules.SkewMs > nowMs || MomentMs("iat") - rules.SkewMs > nowMs) return "is not valid yet";
+        if (MomentMs("nbf") - rules.SkewMs > nowMs || (!rules.IsForSigned && MomentMs("iat") - rules.SkewMs > nowMs))
+            return "is not valid yet";
         if (rules.Issuer is not null && _claims.Text("iss") != rules.Issuer) return "is of another issuer";
         bool isForUs = rules.Audiences.Count > 0
             ? Texts("aud").Intersect(rules.Audiences, StringComparer.Ordinal).Any() : rules.TakesAnyAudience || !Texts("aud").Any();
         if (!isForUs) return "is for another audience";
         HashSet<string> seen = [""];
-        if (rules.WantsDistinctScopes && !Texts(rules.ScopeClaim).All(scope => seen.Add(scope.Trim())))
+        if (rules.IsForSigned && !Texts(rules.ScopeClaim).All(scope => seen.Add(scope.Trim(Spaces))))
             return $"has a blank or repeated item in its claim {rules.ScopeClaim}";
         return string.IsNullOrWhiteSpace(_claims.Text(rules.SubjectClaim)) ? $"has no claim {rules.SubjectClaim}" : null;
     }

@@ -26,6 +26,19 @@ public sealed class JwtTokenTests
     [InlineData("""{"iss":"https://issuer","aud":"kafka","sub":"\ud800","exp":1800000100}""", null)]
     public void Claims_decide(string claims, string? name) => Assert.Equal(name, Exchange(Rules).Take(Showing(claims)).Identity?.Name);
 
+    /// <summary>The answers are those of the validator of Kafka 4.4.</summary>
+    [Theory]
+    [InlineData(""" "sub":"ann","scope":"a a" """, "ann")]
+    [InlineData(""" "sub":"ann","scope":["a","A","a\u00a0"] """, "ann")]
+    [InlineData(""" "sub":"ann","scope":[] """, "ann")]
+    [InlineData(""" "sub":"ann","scope":"" """, null)]
+    [InlineData(""" "sub":"ann","scope":["a"," a"] """, null)]
+    [InlineData(""" "sub":"ann","iat":1800000090 """, "ann")]
+    public void Claims_of_an_issuer_are_read_as_kafka_reads_them(string claims, string? name) => Assert.Equal(
+        name,
+        Exchange(Rules with { IsForSigned = true })
+            .Take(Showing($$"""{"iss":"https://issuer","aud":"kafka","exp":1800000100,{{claims}}}""")).Identity?.Name);
+
     [Fact]
     public void A_token_that_names_an_audience_is_not_for_a_listener_without_one()
     {

@@ -34,7 +34,7 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
         {
             TakesAnyAudience = properties.IsOn(AnyAudience, Mechanism),
             ScopeClaim = properties.Text("sasl.oauthbearer.scope.claim.name", Mechanism) ?? "scope",
-            WantsDistinctScopes = true,
+            IsForSigned = true,
         };
         if (rules.Issuer is null && !properties.IsOn(AnyIssuer, Mechanism))
             failed($"Listener {properties.Listener} does not check who issued a token: set {IssuerProperty}, or {AnyIssuer}=true.");
