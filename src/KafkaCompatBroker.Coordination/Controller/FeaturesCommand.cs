@@ -82,8 +82,16 @@ internal static class FeaturesCommand
         records.Add(new FeatureLevelRecord { Name = update.Feature, FeatureLevel = update.MaxVersionLevel });
         if (update.Feature != FeatureNames.EligibleLeaderReplicas) return;
         if (update.MaxVersionLevel > 0) records.AddRange(ForEligibleLeaderReplicas(context));
-        else records.Add(new ClearElrRecord { TopicName = "" });
+        else records.AddRange([.. BackInSync(context.Image), new ClearElrRecord { TopicName = "" }]);
     }
+
+    /// <summary>Without eligible leader replicas only the ISR tells who has everything of a partition that is offline.</summary>
+    private static IEnumerable<PartitionChangeRecord> BackInSync(MetadataImage image) =>
+        from topic in image.TopicsById.Values
+        from one in topic.Partitions.Index()
+        let complete = one.Item.EligibleLeaderReplicas.Length > 0 ? one.Item.EligibleLeaderReplicas : one.Item.LastKnownElr
+        where one.Item.Isr.Length == 0 && complete.Length > 0
+        select new PartitionChangeRecord { TopicId = topic.Id, PartitionId = one.Index, Isr = complete };
 
     private static short LevelOf(ControllerContext context, string feature) => context.Image.Features.GetValueOrDefault(feature);
 

@@ -58,7 +58,7 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
         (int leader, int[] electedIsr, bool isUnclean) = Elect(isr, elr);
         isr = electedIsr;
         if (!keepsElr && isr.Length == 0) isr = [.. partition.Isr.Where(TargetReplicas.Contains)];
-        if (!keepsElr && isr.Length == 0) isr = [TargetReplicas[0]];
+        if (!keepsElr && isr.Length == 0 && partition.Isr.Length > 0) isr = [TargetReplicas[0]];
         if (keepsElr) elr = isr.Length >= MinInSync ? [] : [.. elr.Where(id => !isr.Contains(id))];
         int[] lastKnown = !keepsElr || leader != PartitionImage.NoLeader ? []
             : [.. (partition.Leader != PartitionImage.NoLeader ? [partition.Leader] : partition.LastKnownElr)
