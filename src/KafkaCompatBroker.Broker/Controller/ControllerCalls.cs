@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Broker.Controller;
 public readonly record struct ControllerCall<TResponse>(
     Func<ControllerShell, Task<TResponse>> Here, Func<TResponse, ErrorCode> ErrorOf, Func<TResponse>? TooLate = null)
 {
-    /// <summary>Whose request it is, where another node is to judge it by his rights and not by those of this one.</summary>
+    /// <summary>Whose request it is: it travels in an Envelope, and is judged by his rights and not by those of this node.</summary>
     public RequestContext? Client { get; init; }
 }
 
@@ -78,6 +78,6 @@ public static class ControllerCalls
             static answer => answer.Responses.FirstOrDefault()?.ErrorCode ?? ErrorCode.None,
             () => WholeRequestErrors.To(request, TimedOut, TimedOut.Message()))
         {
-            Client = client.Authorizer.IsOn ? client : null,
+            Client = client,
         }, token);
 }

@@ -39,6 +39,9 @@ public sealed class RequestContext
     /// <summary>Another broker asks, to copy a partition; its fetches are counted apart.</summary>
     internal bool IsOfFollower { get; set; }
 
+    /// <summary>It came in an Envelope, from a broker that has seen it first.</summary>
+    internal bool IsForwarded { get; init; }
+
     /// <summary>Says what the client may do.</summary>
     public Authorizer Authorizer { get; init; } = Authorizer.Off;
 

@@ -16,6 +16,8 @@ public static class BrokerConfigRules
         "ssl.keystore.type", "ssl.truststore.certificates", "ssl.truststore.location", "ssl.truststore.password", "ssl.truststore.type",
     ];
 
+    private static readonly string[] ListenerLimits = ["max.connections", "max.connection.creation.rate", "num.network.threads"];
+
     private static readonly string[] ThreadCounts =
     [
         "background.threads", "log.cleaner.threads", "num.io.threads", "num.network.threads",
@@ -40,8 +42,8 @@ public static class BrokerConfigRules
     /// <summary>Checks the dynamic properties that one broker, or all of them, would have.</summary>
     /// <param name="configs">All dynamic properties of that resource after the change.</param>
     /// <param name="isOneBroker">False for the default of all brokers.</param>
-    /// <param name="current">The values before the change.</param>
-    public static ConfigProblem? CheckDynamic(IReadOnlyDictionary<string, string> configs, bool isOneBroker, ConfigValues current)
+    /// <param name="current">The values before the change; null where the properties file of the broker is not known.</param>
+    public static ConfigProblem? CheckDynamic(IReadOnlyDictionary<string, string> configs, bool isOneBroker, ConfigValues? current)
     {
         string[] names = [.. configs.Keys.Order(StringComparer.Ordinal)];
         string[] fixedNames = [.. names.Where(static name => IsKnown(name) && ModeOf(name) == ConfigUpdateMode.ReadOnly)];
@@ -70,7 +72,7 @@ public static class BrokerConfigRules
         }
 
         if (MissingSecurity.Find(configs) is { } missing) return ConfigProblem.Request(missing);
-        return CheckReporters(configs) ?? CheckProviders(configs) ?? CheckThreads(configs, current);
+        return CheckReporters(configs) ?? CheckProviders(configs) ?? (current is null ? null : CheckThreads(configs, current));
     }
 
     /// <summary>Checks what values must obey together.</summary>
@@ -138,11 +140,16 @@ public static class BrokerConfigRules
 
     private static ConfigUpdateMode ModeOf(string name) =>
         name.StartsWith(ListenerPrefix, StringComparison.Ordinal)
+            && !ConfigResolver.DefinitionOf(name).Synonyms.Any(ListenerLimits.Contains)
             ? ConfigUpdateMode.PerBroker : ConfigResolver.DefinitionOf(name).UpdateMode;
 
     private static string? CheckValue(ConfigDefinition definition, string text)
     {
         if (definition.Parse(text, out object? value) is { } reason) return reason;
+
+        // Nobody could connect to take it back.
+        if (value is 0 && definition.Synonyms.Append(definition.Name).Any(ListenerLimits.Contains))
+            return $"Invalid value 0 for configuration {definition.Name}: Value must be at least 1";
         return value is string[] list && definition.Validator is { DropsRepeats: true } && list.Length < ConfigText.SplitList(text).Length
             ? $"Configuration '{definition.Name}' values must not be duplicated." : null;
     }

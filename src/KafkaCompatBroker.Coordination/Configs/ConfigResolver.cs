@@ -186,16 +186,15 @@ public sealed class ConfigResolver
         yield return (_static, ConfigSource.StaticBroker);
     }
 
-    private static EffectiveConfig DescribeBrokerProperty(
-        ConfigDefinition definition, string? value, List<ConfigSynonym> synonyms) =>
-        Entry(definition, Canonical(definition, value), synonyms, definition.UpdateMode == ConfigUpdateMode.ReadOnly);
-
     private EffectiveConfig DescribeBrokerProperty(
         string name, DynamicBrokerConfigs dynamic, Predicate<ConfigSynonym> counts, string? value)
     {
         ConfigDefinition definition = DefinitionOf(name);
         List<ConfigSynonym> synonyms = BrokerSynonyms(name, dynamic).FindAll(counts);
-        return DescribeBrokerProperty(definition, value, synonyms);
+
+        // Kafka calls the properties of a listener read-only, although they can be changed.
+        bool isReadOnly = definition.UpdateMode == ConfigUpdateMode.ReadOnly || name.StartsWith(ListenerPrefix, StringComparison.Ordinal);
+        return Entry(definition, Canonical(definition, value), synonyms, isReadOnly);
     }
 
     // listener.name.LISTENER.PROPERTY is the property of one listener; other unknown names belong to plug-ins and stay secret.

@@ -6,4 +6,7 @@ public sealed record DynamicBrokerConfigs(IReadOnlyDictionary<string, string> Of
     private static readonly Dictionary<string, string> Nothing = [];
 
     public static DynamicBrokerConfigs None { get; } = new(Nothing, Nothing);
+
+    /// <summary>Those from which a change for one broker, or for all, sets out.</summary>
+    public DynamicBrokerConfigs AtLevel(bool isOneBroker) => isOneBroker ? this : this with { OfBroker = Nothing };
 }

@@ -165,7 +165,7 @@ internal static class AlterConfigsCommand
                 return Refuse("Subscription name can't be empty");
             case ConfigResourceType.Broker when resource.Name.Length > 0:
                 if (!int.TryParse(resource.Name, out int id)) return Refuse($"Node id must be an integer, but it is: {resource.Name}");
-                return id == context.Settings.NodeId || context.Image.Brokers.ContainsKey(id)
+                return id == context.Settings.NodeId || context.Image.Brokers.ContainsKey(id) || context.Image.Controllers.ContainsKey(id)
                     ? null
                     : Refuse($"Unexpected broker id, expected {context.Settings.NodeId}, but received {resource.Name}");
             case ConfigResourceType.Topic or ConfigResourceType.Broker or ConfigResourceType.Group or ConfigResourceType.ClientMetrics:
@@ -274,11 +274,19 @@ internal static class AlterConfigsCommand
         {
             ConfigResourceType.Topic => TopicConfigRules.Check(after, context.Resolver, context.Dynamic),
             ConfigResourceType.Broker =>
-                BrokerConfigRules.CheckDynamic(after, resource.Name.Length > 0, context.Resolver.BrokerValues(context.Dynamic))
+                BrokerConfigRules.CheckDynamic(after, resource.Name.Length > 0, KnownValuesOf(context, resource))
                 ?? CheckTogether(context, resource, after),
             ConfigResourceType.Group => GroupConfigRules.Check(after, context.Resolver, context.Dynamic),
             _ => ClientMetricsConfigRules.Check(after),
         };
+
+    // Another node has another properties file, and judges by it before it passes a change on.
+    private static ConfigValues? KnownValuesOf(ControllerContext context, ConfigResource resource)
+    {
+        (int id, bool isOneBroker) = (context.Settings.NodeId, resource.Name.Length > 0);
+        bool isKnown = isOneBroker ? resource == ConfigResource.Broker(id) : context.Image.Brokers.ContainsKey(id);
+        return isKnown ? context.Resolver.BrokerValues(context.Dynamic.AtLevel(isOneBroker)) : null;
+    }
 
     private static ConfigProblem? CheckTogether(
         ControllerContext context, ConfigResource resource, ImmutableSortedDictionary<string, string> after)

@@ -107,6 +107,16 @@ public class ConfigRulesTests
     public void Thread_counts_move_by_at_most_a_factor_of_two(string value, bool isAllowed) =>
         Assert.Equal(isAllowed, CheckBroker(true, "num.io.threads", value) is null);
 
+    [Theory]
+    [InlineData("max.connections")]
+    [InlineData("max.connection.creation.rate")]
+    [InlineData("listener.name.plaintext.max.connections")]
+    public void A_running_broker_takes_no_limit_that_locks_everybody_out(string name)
+    {
+        Assert.NotNull(CheckBroker(true, name, "0"));
+        Assert.Null(CheckBroker(true, name, "1"));
+    }
+
     [Fact]
     public void Group_timeouts_are_bounded_by_the_broker()
     {

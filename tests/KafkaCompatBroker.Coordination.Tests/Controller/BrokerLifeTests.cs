@@ -78,6 +78,29 @@ public class BrokerLifeTests
     }
 
     [Fact]
+    public void A_partition_that_is_offline_when_eligible_replicas_are_turned_off_waits_for_one_that_has_everything()
+    {
+        var fixture = new ControllerFixture(2);
+        fixture.Create("t", 1, 2);
+        int[] order = Partition(fixture).Replicas;
+        foreach (int id in order) fixture.Heartbeat(id, wantFence: true);
+        fixture.Run(fixture.Controller.UpdateFeatures(
+            new() { FeatureUpdates = [new() { Feature = FeatureNames.EligibleLeaderReplicas, UpgradeType = 2 }] }, 1, 1));
+        Assert.False(fixture.Image.HasEligibleLeaderReplicas);
+
+        foreach (int id in order) fixture.Heartbeat(id);
+        Assert.Equal(order[1], Partition(fixture).Leader);
+    }
+
+    [Fact]
+    public void A_controller_that_is_not_active_has_properties_of_its_own()
+    {
+        var fixture = new ControllerFixture();
+        fixture.Commit([new RegisterControllerRecord { ControllerId = 7 }]);
+        Assert.Equal(ErrorCode.None, fixture.Alter(ConfigResource.Broker(7), "max.connections", 0, "9").ErrorCode);
+    }
+
+    [Fact]
     public void Replicas_that_leave_below_the_minimum_stay_eligible_and_lead_again()
     {
         var fixture = new ControllerFixture(3);

@@ -43,6 +43,12 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
     {
         if (IsLogger(resource))
             return AlterLogger(resource, validateOnly);
+
+        // A default of all brokers was judged by the broker that passed it on.
+        if (context.IsForwarded && resource.ResourceName.Length == 0)
+            return null;
+        if (context is { IsForwarded: false, Listener.Kind: ApiListeners.Controller } && OwnConfigRules.AddsCordons(cluster, resource))
+            return Answer(resource, ErrorCode.InvalidConfig, "A controller only removes entries from cordoned.log.dirs: ask the broker.");
         return await OwnConfigRules.FindProblemAsync(cluster, resource, context.Listener).ConfigureAwait(false) is { } problem
             ? Answer(resource, ErrorCode.InvalidRequest, problem) : null;
     }

@@ -36,6 +36,16 @@ internal static class OwnConfigRules
         return good is null ? null : await Task.Run(() => asked.FindProtectionProblem?.Invoke(good, names)).ConfigureAwait(false);
     }
 
+    /// <summary>A controller knows no broker's directories: asked directly it only lifts cordons, as of a broker that is down.</summary>
+    public static bool AddsCordons(ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource)
+    {
+        const string Cordons = "cordoned.log.dirs";
+        if (resource.ResourceType != (sbyte)ConfigResourceType.Broker) return false;
+        string? now = cluster.Image.ConfigsOf(new(ConfigResourceType.Broker, resource.ResourceName)).GetValueOrDefault(Cordons);
+        return resource.Configs.Any(change => change is { Name: Cordons, ConfigOperation: Set or Append }
+            && ConfigText.SplitList(change.Value ?? "").Except(ConfigText.SplitList(now ?? "")).Any());
+    }
+
     private static string? FindProblem(
         ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, out IEnumerable<ListenerConfig> opened,
         out DynamicBrokerConfigs? good)
@@ -51,8 +61,10 @@ internal static class OwnConfigRules
         DynamicBrokerConfigs before = cluster.Image.DynamicConfigsOf(cluster.NodeId);
         IReadOnlyDictionary<string, string> changed = Change(
             isOneBroker ? before.OfBroker : before.OfCluster, resource.Configs, name => cluster.Configs.BrokerValue(name, before));
-        if (BrokerConfigRules.CheckDynamic(changed, isOneBroker, cluster.BrokerValues()) is not null)
+        if (BrokerConfigRules.CheckDynamic(changed, isOneBroker, current: null) is not null)
             return null;
+        if (BrokerConfigRules.CheckDynamic(changed, isOneBroker, cluster.Configs.BrokerValues(before.AtLevel(isOneBroker))) is { } leap)
+            return leap.Message;
 
         DynamicBrokerConfigs after = isOneBroker ? before with { OfBroker = changed } : before with { OfCluster = changed };
         string? known = Read(cluster, before, out BrokerConfig? now);

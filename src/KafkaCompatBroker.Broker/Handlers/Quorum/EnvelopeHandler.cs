@@ -94,6 +94,7 @@ public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controll
             NowMs = context.NowMs,
             Quota = quotas.OfForwarded(session, clientId),
             Authorizer = context.Authorizer,
+            IsForwarded = true,
         };
         return (entry, inner, body);
     }

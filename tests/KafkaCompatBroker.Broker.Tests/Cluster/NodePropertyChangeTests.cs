@@ -1,0 +1,63 @@
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Cluster;
+
+/// <summary>Dynamic properties of a broker whose controller is another node.</summary>
+public sealed class NodePropertyChangeTests : IAsyncLifetime
+{
+    private const sbyte BrokerResource = (sbyte)ConfigResourceType.Broker;
+
+    private TestCluster _cluster = null!;
+
+    private int BrokerPort => _cluster.Brokers[0].Port;
+
+    public async Task InitializeAsync() => _cluster = await TestCluster.StartAsync(brokers: 1);
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task Threads_are_doubled_and_halved_from_what_the_broker_has()
+    {
+        await SetAsync("1", "num.replica.fetchers", "2");
+        await SetAsync("1", "num.replica.fetchers", "4");
+        Assert.Equal(ErrorCode.InvalidRequest, await AlterAsync(BrokerPort, "1", "num.replica.fetchers", "1"));
+        await SetAsync("", "num.replica.fetchers", "1");
+    }
+
+    [Fact]
+    public async Task The_limit_of_a_listener_is_set_for_all_brokers_and_described_as_read_only() =>
+        Assert.True((await SetAsync("", "listener.name.plaintext.max.connections", "500")).ReadOnly);
+
+    [Fact]
+    public async Task A_controller_lifts_cordons_and_sets_none()
+    {
+        const string Cordons = "cordoned.log.dirs";
+        Assert.Equal(ErrorCode.InvalidConfig, await AlterAsync(_cluster.ControllerPort, "1", Cordons, "/unknown"));
+        await SetAsync("1", Cordons, "*");
+        Assert.Equal(ErrorCode.None, await AlterAsync(_cluster.ControllerPort, "1", Cordons, ""));
+    }
+
+    private static async Task<ErrorCode> AlterAsync(int port, string node, string name, string value)
+    {
+        using TestClient client = await TestClient.ConnectAsync(port);
+        IncrementalAlterConfigsRequest request = new()
+        {
+            Resources = [new() { ResourceType = BrokerResource, ResourceName = node, Configs = [new() { Name = name, Value = value }] }],
+        };
+        return (await client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(request, 1)).Responses[0].ErrorCode;
+    }
+
+    /// <summary>Gives the property as the broker describes it once it knows of the change.</summary>
+    private async Task<DescribeConfigsResponse.DescribeConfigsResourceResult> SetAsync(string node, string name, string value)
+    {
+        Assert.Equal(ErrorCode.None, await AlterAsync(BrokerPort, node, name, value));
+        using TestClient client = await TestClient.ConnectAsync(BrokerPort);
+        DescribeConfigsResponse described = await UntilAsync(
+            () => client.CallAsync<DescribeConfigsRequest, DescribeConfigsResponse>(
+                new() { Resources = [new() { ResourceType = BrokerResource, ResourceName = node, ConfigurationKeys = [name] }] }, 4),
+            answer => answer.Results[0].Configs.Any(one => one.Value == value));
+        return described.Results[0].Configs[0];
+    }
+}
