@@ -59,17 +59,5 @@ public static class KafkaErrors
     });
 
     /// <summary>What the client says of an error for which the server sent no text.</summary>
-    public static string Text(ErrorCode code) => code switch
-    {
-        ErrorCode.UnknownTopicOrPartition => "This server does not host this topic-partition.",
-        ErrorCode.OffsetOutOfRange => "The requested offset is not within the range of offsets maintained by the server.",
-        ErrorCode.GroupIdNotFound => "The group id does not exist.",
-        ErrorCode.NonEmptyGroup => "The group is not empty.",
-        ErrorCode.GroupSubscribedToTopic =>
-            "Deleting offsets of a topic is forbidden while the consumer group is actively subscribed to it.",
-        ErrorCode.TopicAuthorizationFailed => "Topic authorization failed.",
-        ErrorCode.GroupAuthorizationFailed => "Group authorization failed.",
-        ErrorCode.ClusterAuthorizationFailed => "Cluster authorization failed.",
-        _ => code.Message(),
-    };
+    public static string Text(ErrorCode code) => code.Text();
 }

@@ -91,7 +91,7 @@ public sealed class TopicCreation(IActiveController controller, ClusterView clus
             {
                 bool isThere = topic.ErrorCode is ErrorCode.None or ErrorCode.TopicAlreadyExists;
                 if (!isThere) Report(topic.Name, $"{topic.ErrorCode} {topic.ErrorMessage}");
-                Remember(topic.Name, isThere ? null : topic.ErrorMessage ?? topic.ErrorCode.Message());
+                Remember(topic.Name, isThere ? null : topic.ErrorMessage ?? topic.ErrorCode.Text());
             }
         }
         catch (CloseConnectionException cause)

@@ -11,9 +11,6 @@ namespace KafkaCompatBroker.Coordination.Controller;
 /// <summary>Decides DeleteTopics: by name, from v6 also by id (KIP-516).</summary>
 internal static class DeleteTopicsCommand
 {
-    private const string UnknownNameText = "This server does not host this topic-partition.";
-    private const string UnknownIdText = "This server does not host this topic ID.";
-
     public static Decision<DeleteTopicsResponse> Decide(ControllerContext context, DeleteTopicsRequest request, MutationQuota? quota)
     {
         if (!context.Settings.IsTopicDeletionEnabled) return Decision<DeleteTopicsResponse>.Answer(Disabled(request));
@@ -82,7 +79,7 @@ internal static class DeleteTopicsCommand
         topic = hasId ? image.Topic(id) : image.Topic(name!);
         if (topic is not null) return null;
         return hasId
-            ? new CommandError(ErrorCode.UnknownTopicId, UnknownIdText)
-            : new CommandError(ErrorCode.UnknownTopicOrPartition, UnknownNameText);
+            ? new CommandError(ErrorCode.UnknownTopicId, ErrorCode.UnknownTopicId.Text())
+            : new CommandError(ErrorCode.UnknownTopicOrPartition, ErrorCode.UnknownTopicOrPartition.Text());
     }
 }

@@ -10,6 +10,17 @@ namespace KafkaCompatBroker.Broker.Tests.Security;
 public sealed class RightsTests
 {
     [Fact]
+    public async Task A_refusal_has_the_words_that_clients_of_kafka_look_for()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        using TestClient ann = await AnnAsync(broker);
+        var created = await ann.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(new() { Topics = [new() { Name = "orders" }] }, 7);
+        var deleted = await ann.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TopicNames = ["orders"] }, 5);
+        Assert.Equal("Authorization failed.", created.Topics[0].ErrorMessage);
+        Assert.Equal("Topic authorization failed.", deleted.Responses[0].ErrorMessage);
+    }
+
+    [Fact]
     public async Task Naming_a_resource_twice_gives_no_right_to_it()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();

@@ -18,7 +18,6 @@ public sealed class DescribeQuorumHandler(IQuorumView quorum, ClusterView cluste
 {
     private const short FirstVersionWithNodes = 2;
     private const short FirstVersionWithDirectories = 2;
-    private const string UnknownText = "This server does not host this topic-partition.";
 
     public ValueTask<DescribeQuorumResponse> HandleAsync(RequestContext context, DescribeQuorumRequest request, CancellationToken token)
     {
@@ -36,7 +35,7 @@ public sealed class DescribeQuorumHandler(IQuorumView quorum, ClusterView cluste
                         if (topic.TopicName != TopicName.ClusterMetadata || partition.PartitionIndex != 0) { return new PartitionData
                             {
                                 PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.UnknownTopicOrPartition,
-                                ErrorMessage = UnknownText,
+                                ErrorMessage = ErrorCode.UnknownTopicOrPartition.Text(),
                             }; } isNamed = true;
                         return Describe(described, context);
                     }),

@@ -79,7 +79,7 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
     private static FindCoordinatorResponse ForOneKey(Coordinator found) => new()
     {
         ErrorCode = found.ErrorCode,
-        ErrorMessage = found.ErrorCode == ErrorCode.None ? Success : found.ErrorCode.Message(),
+        ErrorMessage = found.ErrorCode == ErrorCode.None ? Success : found.ErrorCode.Text(),
         NodeId = found.NodeId,
         Host = found.Host,
         Port = found.Port,

@@ -39,7 +39,7 @@ public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandl
         if (partition is null || answer.ErrorCode != ErrorCode.None)
         {
             // Kafka explains an unknown topic, not an unknown partition of a known one.
-            answer.ErrorMessage = host.Image.Topic(topic) is null ? answer.ErrorCode.Message() : null;
+            answer.ErrorMessage = host.Image.Topic(topic) is null ? answer.ErrorCode.Text() : null;
             return answer;
         }
 

@@ -23,7 +23,7 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
         RequestContext context, AlterShareGroupOffsetsRequest request, CancellationToken token)
     {
         if (ShareGroupProtocol.Check(cluster, request.GroupId) is var invalid && invalid != ErrorCode.None)
-            return new() { ErrorCode = invalid, ErrorMessage = invalid.Message() };
+            return new() { ErrorCode = invalid, ErrorMessage = invalid.Text() };
 
         MetadataImage image = cluster.Image;
         Dictionary<(Uuid Topic, int Partition), long> asked = [];
@@ -60,7 +60,7 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
     {
         PartitionIndex = partition,
         ErrorCode = error,
-        ErrorMessage = error == ErrorCode.None ? null : error.Message(),
+        ErrorMessage = error == ErrorCode.None ? null : error.Text(),
     };
 
     private async Task<Dictionary<(Uuid Topic, int Partition), ErrorCode>> AlterAsync(

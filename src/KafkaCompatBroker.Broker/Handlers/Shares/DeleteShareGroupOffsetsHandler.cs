@@ -23,7 +23,7 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
         RequestContext context, DeleteShareGroupOffsetsRequest request, CancellationToken token)
     {
         if (ShareGroupProtocol.Check(cluster, request.GroupId) is var invalid && invalid != ErrorCode.None)
-            return new() { ErrorCode = invalid, ErrorMessage = invalid.Message() };
+            return new() { ErrorCode = invalid, ErrorMessage = invalid.Text() };
 
         TopicImage[] topics = [.. request.Topics.Select(topic => cluster.Image.Topic(topic.TopicName)).OfType<TopicImage>()];
         ShardAnswer<SharePartitions> answer = await groups.AskAsync<SharePartitions>(
@@ -50,7 +50,7 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
                 TopicName = name,
                 TopicId = known,
                 ErrorCode = error,
-                ErrorMessage = error == ErrorCode.None ? null : error.Message(),
+                ErrorMessage = error == ErrorCode.None ? null : error.Text(),
             };
         }
 
@@ -58,7 +58,7 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
         {
             TopicName = name,
             ErrorCode = ErrorCode.UnknownTopicOrPartition,
-            ErrorMessage = id is null ? ErrorCode.UnknownTopicOrPartition.Message() : "There is no offset information to delete.",
+            ErrorMessage = id is null ? ErrorCode.UnknownTopicOrPartition.Text() : "There is no offset information to delete.",
         };
     }
 

@@ -75,7 +75,7 @@ public sealed class DescribeShareGroupOffsetsHandler(
             LeaderEpoch = answer.State.LeaderEpoch,
             Lag = Unknown,
             ErrorCode = answer.Error,
-            ErrorMessage = answer.Error == ErrorCode.None ? null : answer.Error.Message(),
+            ErrorMessage = answer.Error == ErrorCode.None ? null : answer.Error.Text(),
         };
         if (tellsLag && described.StartOffset >= 0 && answer.State.DeliveryCompleteCount >= 0
             && await endOffsets.FindAsync(name).ConfigureAwait(false) is { } endOffset)
@@ -87,5 +87,5 @@ public sealed class DescribeShareGroupOffsetsHandler(
     }
 
     private static DescribeShareGroupOffsetsResponseGroup Refuse(string groupId, ErrorCode error) =>
-        new() { GroupId = groupId, ErrorCode = error, ErrorMessage = error.Message() };
+        new() { GroupId = groupId, ErrorCode = error, ErrorMessage = error.Text() };
 }

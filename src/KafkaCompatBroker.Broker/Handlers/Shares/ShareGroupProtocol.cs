@@ -21,9 +21,9 @@ internal static class ShareGroupProtocol
     public static ErrorCode RefusedWith(this ShardAnswer<SharePartitions> answer) => answer.Response?.Error ?? answer.Error;
 
     /// <summary>What a response says of that.</summary>
-    public static string Message(this ShardAnswer<SharePartitions> answer) => answer.Response?.Reason ?? answer.RefusedWith().Message();
+    public static string Message(this ShardAnswer<SharePartitions> answer) => answer.Response?.Reason ?? answer.RefusedWith().Text();
 
     /// <summary>What a response says of an error of the share coordinator; null without one.</summary>
     public static string? Message(this ShareStateAnswer answer) =>
-        answer.Error == ErrorCode.None ? null : answer.Reason ?? answer.Error.Message();
+        answer.Error == ErrorCode.None ? null : answer.Reason ?? answer.Error.Text();
 }

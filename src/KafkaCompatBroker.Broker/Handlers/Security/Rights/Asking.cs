@@ -11,7 +11,7 @@ internal static class Asking
     private static readonly AclOperation[] GroupOperations = Operations(AuthorizedOperations.EveryGroupOperation);
     private static readonly AclOperation[] ClusterOperations = Operations(AuthorizedOperations.EveryClusterOperation);
 
-    public static string RefusalText { get; } = ErrorCode.ClusterAuthorizationFailed.Message();
+    public static string RefusalText { get; } = ErrorCode.ClusterAuthorizationFailed.Text();
 
     public static bool MayTopic(this RequestContext context, AclOperation operation, string name, int references = 1) =>
         context.Authorizer.Allows(context, operation, AclResourceType.Topic, name, references);

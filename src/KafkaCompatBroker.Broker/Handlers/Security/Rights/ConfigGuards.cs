@@ -27,7 +27,7 @@ internal static class ConfigGuards
                select new DescribeConfigsResponse.DescribeConfigsResult
                {
                    ErrorCode = code,
-                   ErrorMessage = code.Message(),
+                   ErrorMessage = code.Text(),
                    ResourceType = resource.ResourceType,
                    ResourceName = resource.ResourceName,
                },
@@ -71,7 +71,7 @@ internal static class ConfigGuards
         Refusal Refuse(sbyte type, string name) =>
             twice.Contains((type, name)) || !IsKnown(type) || (type == Logger && context.ApiKey == ApiKey.AlterConfigs)
                 ? new(type, name, ErrorCode.InvalidRequest, "The resource is named twice, or is of a type that this request cannot change.")
-                : new(type, name, RefusalOf(type), isAtBroker && type == Logger ? null : RefusalOf(type).Message());
+                : new(type, name, RefusalOf(type), isAtBroker && type == Logger ? null : RefusalOf(type).Text());
     }
 
     private static bool IsKnown(sbyte type) => type > 0 && Enum.IsDefined((ConfigResourceType)type);

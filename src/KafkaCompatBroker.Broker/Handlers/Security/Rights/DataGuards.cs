@@ -125,7 +125,7 @@ internal sealed class DataGuards(ClusterView cluster)
                     {
                         PartitionIndex = index,
                         ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                        ErrorMessage = ErrorCode.TopicAuthorizationFailed.Message(),
+                        ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
                     }),
                 ],
             }),

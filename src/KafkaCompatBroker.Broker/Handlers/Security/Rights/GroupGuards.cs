@@ -37,7 +37,7 @@ internal sealed class GroupGuards(ClusterView cluster)
             isGroup ? context.MayGroup(AclOperation.Describe, key) : context.MayTransact(AclOperation.Describe, key));
         if (refused.Length == 0) return default;
         ErrorCode code = isGroup ? ErrorCode.GroupAuthorizationFailed : ErrorCode.TransactionalIdAuthorizationFailed;
-        FindCoordinatorResponse.Coordinator[] refusals = [.. refused.Select(key => Refuse(key, code, isOne ? code.Message() : ""))];
+        FindCoordinatorResponse.Coordinator[] refusals = [.. refused.Select(key => Refuse(key, code, isOne ? code.Text() : ""))];
         if (allowed.Length == 0) return Answer(refusals, isOne);
         request.CoordinatorKeys = allowed;
         return new Action<FindCoordinatorResponse>(response => response.Coordinators = [.. response.Coordinators, .. refusals]);

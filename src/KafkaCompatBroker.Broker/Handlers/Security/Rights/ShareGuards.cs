@@ -189,14 +189,14 @@ internal sealed class ShareGuards(ClusterView cluster)
                     PartitionIndex = index,
                     StartOffset = -1,
                     ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                    ErrorMessage = ErrorCode.TopicAuthorizationFailed.Message(),
+                    ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
                 })],
         };
 
     private Passage<AlterShareGroupOffsetsResponse> AlterOffsets(RequestContext context, AlterShareGroupOffsetsRequest request)
     {
         if (!context.MayGroup(AclOperation.Read, request.GroupId))
-            return new AlterShareGroupOffsetsResponse { ErrorCode = GroupRefused, ErrorMessage = GroupRefused.Message() };
+            return new AlterShareGroupOffsetsResponse { ErrorCode = GroupRefused, ErrorMessage = GroupRefused.Text() };
         (request.Topics, AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic[] refused) = Part(
             request.Topics, topic => context.MayTopic(AclOperation.Read, topic.TopicName));
         if (refused.Length == 0) return default;
@@ -212,7 +212,7 @@ internal sealed class ShareGuards(ClusterView cluster)
                     {
                         PartitionIndex = one.PartitionIndex,
                         ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                        ErrorMessage = ErrorCode.TopicAuthorizationFailed.Message(),
+                        ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
                     })],
             }),
         ]);
@@ -221,7 +221,7 @@ internal sealed class ShareGuards(ClusterView cluster)
     private static Passage<DeleteShareGroupOffsetsResponse> DeleteOffsets(RequestContext context, DeleteShareGroupOffsetsRequest request)
     {
         if (!context.MayGroup(AclOperation.Delete, request.GroupId))
-            return new DeleteShareGroupOffsetsResponse { ErrorCode = GroupRefused, ErrorMessage = GroupRefused.Message() };
+            return new DeleteShareGroupOffsetsResponse { ErrorCode = GroupRefused, ErrorMessage = GroupRefused.Text() };
         (request.Topics, DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic[] refused) = Part(
             request.Topics, topic => context.MayTopic(AclOperation.Read, topic.TopicName));
         if (refused.Length == 0) return default;
@@ -232,7 +232,7 @@ internal sealed class ShareGuards(ClusterView cluster)
             {
                 TopicName = topic.TopicName,
                 ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                ErrorMessage = ErrorCode.TopicAuthorizationFailed.Message(),
+                ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
             }),
         ]);
     }

@@ -76,7 +76,8 @@ internal sealed class TopicGuards(ClusterView cluster)
                 .. response.Topics,
                 .. from name in refused.Select(static topic => topic.Name).Distinct(StringComparer.Ordinal)
                    let code = invalid.Contains(name) ? ErrorCode.InvalidRequest : ErrorCode.TopicAuthorizationFailed
-                   select new CreateTopicsResponse.CreatableTopicResult { Name = name, ErrorCode = code, ErrorMessage = code.Message() },
+                   let text = invalid.Contains(name) ? code.Text() : "Authorization failed."
+                   select new CreateTopicsResponse.CreatableTopicResult { Name = name, ErrorCode = code, ErrorMessage = text },
             ];
         });
     }
@@ -138,7 +139,7 @@ internal sealed class TopicGuards(ClusterView cluster)
             : name is null ? (ErrorCode.UnknownTopicId, null)
             : !context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, name) ? (ErrorCode.TopicAuthorizationFailed, asked)
             : (cluster.Image.Topic(name) is null ? ErrorCode.UnknownTopicOrPartition : ErrorCode.TopicAuthorizationFailed, name);
-        return new DeletableTopicResult { Name = told, TopicId = id, ErrorCode = code, ErrorMessage = code.Message() };
+        return new DeletableTopicResult { Name = told, TopicId = id, ErrorCode = code, ErrorMessage = code.Text() };
     }
 
     private string? NameOf(MetadataRequest.MetadataRequestTopic topic) =>
