@@ -23,6 +23,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
             ["share.coordinator.cold.partition.snapshot.interval.ms"] = "50",
             ["share.coordinator.state.topic.prune.interval.ms"] = "50",
             ["share.coordinator.state.topic.compression.codec"] = "1",
+            ["transaction.partition.verification.enable"] = "false",
         });
         await CreateAsync(TopicName.ShareGroupState, broker: 2);
         _topic = await CreateAsync("t", broker: 1);
@@ -50,6 +51,26 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
 
         using ShareMember second = await MemberAsync("second");
         Assert.Equal("0-0x2 2-2x2", await UntilAsync(() => second.FetchAsync(), static got => got.Length > 0));
+    }
+
+    [Fact]
+    public async Task Aborted_records_that_were_passed_over_stay_away_when_the_group_turns_to_read_uncommitted()
+    {
+        await SetAsync(("share.isolation.level", "read_committed"));
+        await CreateAsync("later", broker: 1);
+        await ProduceAsync("a");
+        using ShareMember first = await MemberAsync("first");
+        Assert.Equal("0-0x1", await first.FetchAsync());
+        await ProduceAsync(Batches.Transactional("aborted"), "tx");
+        await CallAsync<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(
+            1, new() { Markers = [new() { ProducerId = 1, Topics = [new() { Name = "t", PartitionIndexes = [0] }] }] }, 1);
+        Assert.Equal("2-2x1", await first.FetchAsync());
+        Assert.Equal(ErrorCode.None, await first.AcknowledgeAsync((0, 0, Release), (2, 2, Accept)));
+
+        await SetAsync(("share.isolation.level", "read_uncommitted"));
+        await _cluster.Brokers[0].RestartAsync();
+        using ShareMember second = await MemberAsync("second");
+        Assert.Equal("0-0x2", await UntilAsync(() => second.FetchAsync(), static got => got.Length > 0));
     }
 
     [Fact]
@@ -166,7 +187,11 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
 
     private async Task<ShareMember> MemberAsync(string id) => new(await _cluster.Brokers[0].ConnectAsync(), id, _topic);
 
-    private Task<IncrementalAlterConfigsResponse> ConfigureAsync(string deadLetters) =>
+    private Task<IncrementalAlterConfigsResponse> ConfigureAsync(string deadLetters) => SetAsync(
+        ("errors.deadletterqueue.topic.name", deadLetters), ("errors.deadletterqueue.copy.record.enable", "true"),
+        ("share.delivery.count.limit", "2"));
+
+    private Task<IncrementalAlterConfigsResponse> SetAsync(params (string Name, string Value)[] configs) =>
         CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(1, new()
         {
             Resources =
@@ -177,9 +202,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
                     ResourceName = "g",
                     Configs =
                     [
-                        new() { Name = "errors.deadletterqueue.topic.name", Value = deadLetters },
-                        new() { Name = "errors.deadletterqueue.copy.record.enable", Value = "true" },
-                        new() { Name = "share.delivery.count.limit", Value = "2" },
+                        .. configs.Select(one => new IncrementalAlterConfigsRequest.AlterableConfig { Name = one.Name, Value = one.Value }),
                     ],
                 },
             ],
@@ -201,8 +224,15 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         return created.Topics[0].TopicId;
     }
 
-    private Task<ProduceResponse> ProduceAsync(params string[] values) => CallAsync<ProduceRequest, ProduceResponse>(
-        1, new() { Acks = 1, TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Of(values) }] }] }, 9);
+    private Task<ProduceResponse> ProduceAsync(params string[] values) => ProduceAsync(Batches.Of(values), transactionalId: null);
+
+    private Task<ProduceResponse> ProduceAsync(byte[] batch, string? transactionalId) => CallAsync<ProduceRequest, ProduceResponse>(
+        1, new()
+        {
+            TransactionalId = transactionalId,
+            Acks = 1,
+            TopicData = [new() { Name = "t", PartitionData = [new() { Records = batch }] }],
+        }, 9);
 
     private async Task<FetchResponse.PartitionData> FetchAsync(int broker, string topic) => (await CallAsync<FetchRequest, FetchResponse>(
         broker, new() { Topics = [new() { Topic = topic, Partitions = [new() { PartitionMaxBytes = 100_000 }] }] }, 12))

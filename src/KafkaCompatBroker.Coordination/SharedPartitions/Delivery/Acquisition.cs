@@ -13,7 +13,8 @@ internal sealed class Acquisition(
 
     /// <param name="from">Where the reading began; between there and the last batch is nothing but the batches.</param>
     /// <param name="room">How many more records may be on their way.</param>
-    public List<AcquiredRange> Run(long from, long room)
+    /// <param name="aborted">Gets the records of aborted transactions that are passed over.</param>
+    public List<AcquiredRange> Run(long from, long room, DeliveryChange? aborted)
     {
         long last = room > 0 ? read[^1].Last : Math.Min(read[^1].Last, ranges.EndOffset - 1);
         _left = room > 0 ? Math.Min(demand.RecordsMax, room) : demand.RecordsMax;
@@ -25,9 +26,9 @@ internal sealed class Acquisition(
             while (read[_batch].Last < first) _batch++;
             if (read[_batch].First > first || !read[_batch].HasRecords)
             {
-                next = read[_batch].First > first ? read[_batch].First : read[_batch].Last + 1;
-                ranges.Extend(next - 1);
-                foreach (DeliveryRange none in ranges.CutOut(first, next - 1, DeliveryState.Available)) none.Free(DeliveryState.Missing);
+                bool isHole = read[_batch].First > first;
+                next = isHole ? read[_batch].First : read[_batch].Last + 1;
+                PassOver(first, next - 1, isHole ? null : aborted);
                 continue;
             }
 
@@ -37,6 +38,16 @@ internal sealed class Acquisition(
         }
 
         return _acquired;
+    }
+
+    private void PassOver(long first, long last, DeliveryChange? written)
+    {
+        ranges.Extend(last);
+        foreach (DeliveryRange range in ranges.CutOut(first, last, DeliveryState.Available))
+        {
+            range.Free(DeliveryState.Missing);
+            written?.AddDone(range);
+        }
     }
 
     /// <summary>The end of the batch that has an offset, or where the records in a row end before it.</summary>

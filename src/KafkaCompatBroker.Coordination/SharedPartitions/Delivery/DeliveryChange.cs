@@ -14,5 +14,6 @@ public sealed class DeliveryChange
     /// <summary>Ranges that change only when it is written.</summary>
     internal List<DeliveryRange> Pending { get; } = [];
 
-    internal void AddDone(DeliveryRange range) => _done.Add(range.As(range.State));
+    internal void AddDone(DeliveryRange range) =>
+        _done.Add(range.As(range.State == DeliveryState.Missing ? DeliveryState.Archived : range.State));
 }

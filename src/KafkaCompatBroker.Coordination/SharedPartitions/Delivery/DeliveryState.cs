@@ -18,6 +18,6 @@ public enum DeliveryState : sbyte
     /// <summary>Given up.</summary>
     Archived = 4,
 
-    /// <summary>No record for consumers has this offset. Never written: whoever reads the log finds out again.</summary>
+    /// <summary>No record for consumers has this offset. An aborted record is written as archived, a hole not at all.</summary>
     Missing = 5,
 }

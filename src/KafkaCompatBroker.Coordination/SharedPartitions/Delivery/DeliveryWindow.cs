@@ -90,11 +90,13 @@ public sealed class DeliveryWindow
     /// <param name="read">The batches in their order.</param>
     /// <param name="limits">What the group's properties say.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
+    /// <param name="aborted">Gets the aborted records that are passed over: the next leader may read at another isolation level.</param>
     public IReadOnlyList<AcquiredRange> Acquire(
-        in RecordDemand demand, long from, IReadOnlyList<ReadBatch> read, in DeliveryLimits limits, long nowMs)
+        in RecordDemand demand, long from, IReadOnlyList<ReadBatch> read, in DeliveryLimits limits, long nowMs,
+        DeliveryChange? aborted = null)
     {
         if (read.Count == 0) return [];
-        List<AcquiredRange> acquired = new Acquisition(_ranges, read, demand, limits, nowMs).Run(from, Room(limits));
+        List<AcquiredRange> acquired = new Acquisition(_ranges, read, demand, limits, nowMs).Run(from, Room(limits), aborted);
         _ranges.Tidy();
         return acquired;
     }

@@ -116,7 +116,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         TaskCompletionSource<ErrorCode> written = new(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock)
         {
-            if (_window is null) return (ErrorCode.InvalidRecordState, ErrorCode.InvalidRecordState.Message());
+            if (_window is null) return (ErrorCode.InvalidRecordState, ErrorCode.InvalidRecordState.Text());
             AcknowledgeOutcome outcome = _window.Acknowledge(memberId, all, Limits, Timers.NowMs);
             Schedule(_window);
             if (outcome.Error != ErrorCode.None || outcome.Change.IsEmpty) return (outcome.Error, outcome.Reason);
@@ -125,7 +125,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
 
         _ = WriteAllAsync();
         ErrorCode error = await written.Task.ConfigureAwait(false);
-        return (error, error == ErrorCode.None ? null : error.Message());
+        return (error, error == ErrorCode.None ? null : error.Text());
     }
 
     /// <summary>Takes back what a member has.</summary>
@@ -176,7 +176,9 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             long last = Math.Min(window.LastOffsetFor(asked.Demand.RecordsMax, limits), read.EndOffset - 1);
             BatchesRead batches = log.Read(next, last, asked.BytesMax, out FetchRead found);
             if (found.Error != ErrorCode.OffsetOutOfRange) read.Error = found.Error;
-            read.Acquired = window.Acquire(asked.Demand, next, batches.Batches, limits, Timers.NowMs);
+            DeliveryChange aborted = new();
+            read.Acquired = window.Acquire(asked.Demand, next, batches.Batches, limits, Timers.NowMs, aborted);
+            if (!aborted.IsEmpty) WriteAside(aborted);
             if (read.Acquired.Count > 0)
             {
                 read.Records = batches.Cut(found.Records, read.Acquired[0].First, read.Acquired[^1].Last);
@@ -197,11 +199,17 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         {
             // Nobody will acknowledge what was deleted: unless the new start is written, it counts as lag.
             _window.MoveStart(start);
-            _unwritten.Add(new(new DeliveryChange(), null));
-            _ = Task.Run(WriteAllAsync);
+            WriteAside(new DeliveryChange());
         }
 
         return _window?.NextOffset(Limits) is { } next && next < endOffset ? next : null;
+    }
+
+    /// <summary>Has a change written for which nobody waits; under the lock.</summary>
+    private void WriteAside(DeliveryChange change)
+    {
+        _unwritten.Add(new(change, null));
+        _ = Task.Run(WriteAllAsync);
     }
 
     /// <summary>Changes the window at once and has that written: if it is not, the next leader only does something again.</summary>
@@ -309,7 +317,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         LeaderEpoch = log.LeaderEpoch,
         StartOffset = startOffset,
         DeliveryCompleteCount = settled,
-        StateBatches = [.. batches.Select(static batch => batch.ToWrite())],
+        StateBatches = [.. ShareStateBatch.Merge(batches, startOffset).Select(static batch => batch.ToWrite())],
     };
 
     private readonly record struct Unwritten(DeliveryChange Change, TaskCompletionSource<ErrorCode>? Answer);
