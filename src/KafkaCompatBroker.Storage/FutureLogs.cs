@@ -15,6 +15,7 @@ public sealed class FutureLogs
 {
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _copies = new();
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _current;
+    private readonly ConcurrentDictionary<(LogDirectory, TopicPartition), string> _orphans = new();
     private readonly LogDeletions _deletions;
     private readonly Housekeeping _housekeeping;
     private readonly ILogger _logger;
@@ -90,12 +91,13 @@ public sealed class FutureLogs
 
     /// <summary>
     /// Takes up a copy that the last run left behind, from its start after a crash: nobody knows what it lacks then. One of a log that is
-    /// not here (its directory may be offline) is left alone.
+    /// not here (its directory may be offline) is left for <see cref="Adopt"/>.
     /// </summary>
     internal void Resume(LogDirectory directory, string path, TopicPartition topicPartition, long nowMs)
     {
         if (!_current.TryGetValue(topicPartition, out PartitionLog? source))
         {
+            _orphans[(directory, topicPartition)] = path;
             StorageLog.StrayDirectory(_logger, path);
             return;
         }
@@ -112,6 +114,23 @@ public sealed class FutureLogs
         {
             copy.TruncateFullyAndStartAt(source.LogStartOffset, nowMs);
         }
+    }
+
+    /// <summary>
+    /// Renames a copy whose log is gone to the path where an empty log would be made: it has all the records that are left here.
+    /// </summary>
+    /// <returns>False when the directory has no such copy.</returns>
+    internal bool Adopt(LogDirectory directory, string path, TopicPartition topicPartition, Uuid topicId)
+    {
+        if (!_orphans.TryRemove((directory, topicPartition), out string? orphan) || !directory.Store.DirectoryExists(orphan)
+            || PartitionMetadata.Read(directory.Store, orphan) != topicId)
+        {
+            return false;
+        }
+
+        directory.Store.Rename(orphan, path);
+        directory.Store.SyncDirectory(directory.Path);
+        return true;
     }
 
     // The log may have been cut and gone on differently before the last run ended.

@@ -440,6 +440,7 @@ public sealed class LogStore : IDisposable
             if (!isThere)
             {
                 _housekeeping.Forget(directory, topicPartition);
+                isThere = Futures.Adopt(directory, path, topicPartition, topicId);
             }
 
             directory.Store.CreateDirectory(path);

@@ -81,6 +81,21 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_copy_whose_log_is_gone_becomes_the_log()
+    {
+        await ProduceAsync(10);
+        (DescribeLogDirsResult from, _) = await PlacesAsync();
+        _client.Dispose();
+        await _broker.Server.StopAsync();
+        Directory.Move($"{from.LogDir}/t-0", $"{from.LogDir}/t-0.{Guid.Empty:N}-future");
+
+        await _broker.RunAsync();
+        _client = await _broker.ConnectAsync();
+        Assert.Empty(Directory.GetDirectories(from.LogDir, "*-future"));
+        await UntilAsync(async () => await EndOffsetAsync() == _produced);
+    }
+
+    [Fact]
     public async Task A_slow_move_is_fast_as_soon_as_the_limit_is_lifted()
     {
         for (int at = 0; at < 100; at++)
