@@ -116,9 +116,6 @@ internal sealed class BrokerRole
         await _lifecycle.RegisterAsync(registration, registrationTimeout, token).ConfigureAwait(false);
         _directories.Logs.BeginRun(_lifecycle.BrokerEpoch);
         await publisher.AppliedAsync(_lifecycle.BrokerEpoch).WaitAsync(token).ConfigureAwait(false);
-        if (!RecordVersions.KeepsCordons(publisher.Image.MetadataVersion) && _node.Config.Values.List("cordoned.log.dirs").Count > 0)
-            throw new BrokerStartException(RecordVersions.WhyNoCordons);
-
         _host.SetAsideStrays(publisher.Image);
         LogKeeper keeper = new(_directories.Logs, _host, _node.Timers, _node.Time, _node.Logger);
         _node.Stops.Add("log keeper", _ => keeper.Stop());

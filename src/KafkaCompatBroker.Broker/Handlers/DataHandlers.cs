@@ -25,8 +25,6 @@ public sealed class DataHandlers(
         .Add(new OffsetForLeaderEpochHandler(host))
         .Add(new DeleteRecordsHandler(host, timers))
         .Add(new DescribeProducersHandler(host))
-        .Add(new DescribeLogDirsHandler(logs, host.DataDirectories, CordonedDirectories))
+        .Add(new DescribeLogDirsHandler(logs, host.DataDirectories, directory => host.Directories.IsCordoned(host.Image, directory)))
         .Add(new AlterReplicaLogDirsHandler(host, logs));
-
-    private IReadOnlyList<string> CordonedDirectories() => cluster.BrokerValues().List("cordoned.log.dirs");
 }

@@ -216,7 +216,7 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
         IReadOnlyList<Uuid> cordoned = CordonedDirectories();
         bool hasNone = cordoned.Count == 0
             && cluster.Image.Brokers.GetValueOrDefault(cluster.NodeId) is not { CordonedLogDirs.IsDefaultOrEmpty: false };
-        return hasNone ? null : [.. cordoned];
+        return hasNone || !RecordVersions.KeepsCordons(cluster.Image.MetadataVersion) ? null : [.. cordoned];
     }
 
     // A directory that fails is told at once.

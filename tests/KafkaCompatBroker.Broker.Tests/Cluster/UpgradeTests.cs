@@ -38,12 +38,21 @@ public class UpgradeTests
     }
 
     [Fact]
-    public async Task A_broker_with_cordoned_directories_does_not_start_before_they_are_kept()
+    public async Task Cordons_of_the_properties_file_wait_for_the_version_that_keeps_them()
     {
         await using TestBroker node = TestBroker.Prepare(
             new Dictionary<string, string> { ["cordoned.log.dirs"] = "*" }, quorum: ["--standalone", "--release-version", "4.2"]);
-        BrokerStartException refusal = await Assert.ThrowsAsync<BrokerStartException>(node.RunAsync);
-        Assert.Contains("requires metadata.version >= 4.3-IV0", refusal.Message, StringComparison.Ordinal);
+        await node.RunAsync();
+        await node.CreateTopicAsync("t");
+        using TestClient admin = await node.ConnectAsync();
+        Assert.False(await IsCordonedAsync());
+
+        await admin.CallAsync<UpdateFeaturesRequest, UpdateFeaturesResponse>(
+            new() { FeatureUpdates = [new() { Feature = "metadata.version", MaxVersionLevel = 30 }] }, 1);
+        await UntilAsync(IsCordonedAsync);
+
+        async Task<bool> IsCordonedAsync() =>
+            (await admin.CallAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new(), 5)).Results[0].IsCordoned;
     }
 
     private static int Mentions(string log, Uuid id)

@@ -9,12 +9,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 /// whole, v4 size and room of the volume (KIP-827), v5 cordoned directories (KIP-1066). A replica that moves is there twice, its copy
 /// with isFutureKey and how many offsets it lacks. Null topics mean all; unknown ones are left out.
 /// </summary>
-public sealed class DescribeLogDirsHandler(
-    LogStore logs, IReadOnlyList<string> dataDirectories, Func<IReadOnlyList<string>> cordonedDirectories)
+public sealed class DescribeLogDirsHandler(LogStore logs, IReadOnlyList<string> dataDirectories, Predicate<LogDirectory> isCordoned)
     : IRequestHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>
 {
     private const long UnknownBytes = -1;
-    private const string EveryDirectory = "*";
 
     public ValueTask<DescribeLogDirsResponse> HandleAsync(RequestContext context, DescribeLogDirsRequest request, CancellationToken token)
     {
@@ -24,24 +22,22 @@ public sealed class DescribeLogDirsHandler(
         ILookup<string, PartitionLog> byDirectory = logs.Logs.Concat(logs.Futures.All)
             .Where(log => wanted is null || wanted.Contains((log.TopicPartition.Topic, log.TopicPartition.Partition)))
             .ToLookup(log => log.LogDirectory, StringComparer.Ordinal);
-        IReadOnlyList<string> cordoned = cordonedDirectories();
         return new(new DescribeLogDirsResponse
         {
             Results =
                 [.. logs.Directories.Where(directory => dataDirectories.Contains(directory.Path))
-                    .Select(directory => Describe(directory, byDirectory[directory.Path], cordoned))],
+                    .Select(directory => Describe(directory, byDirectory[directory.Path]))],
         });
     }
 
-    private DescribeLogDirsResponse.DescribeLogDirsResult Describe(
-        LogDirectory directory, IEnumerable<PartitionLog> hosted, IReadOnlyList<string> cordoned)
+    private DescribeLogDirsResponse.DescribeLogDirsResult Describe(LogDirectory directory, IEnumerable<PartitionLog> hosted)
     {
         DescribeLogDirsResponse.DescribeLogDirsResult result = new()
         {
             LogDir = directory.Path,
             TotalBytes = UnknownBytes,
             UsableBytes = UnknownBytes,
-            IsCordoned = cordoned.Contains(EveryDirectory) || cordoned.Contains(directory.Path),
+            IsCordoned = isCordoned(directory),
         };
         if (directory.IsOffline)
         {
