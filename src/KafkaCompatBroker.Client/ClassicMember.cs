@@ -10,6 +10,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
 
     private readonly bool _isCooperative = settings.Assignors.All(static name => name == ClassicAssignors.CooperativeSticky);
     private bool _mustJoin = true;
+    private bool _wasRefused;
     private long _nextHeartbeatMs;
     private string[] _topics = [];
     private List<TopicPartition> _lastAssigned = [];
@@ -20,7 +21,9 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
 
     public override void KeepUp(string[] topics)
     {
-        if (!_mustJoin && Environment.TickCount64 >= _nextHeartbeatMs) Beat();
+        if (!_mustJoin && (_wasRefused || Environment.TickCount64 >= _nextHeartbeatMs))
+            _mustJoin = !IsAccepted(Beat()) || !client.Partitions(_topicsOfAll).SequenceEqual(_divided);
+        _wasRefused = false;
         _mustJoin |= !topics.SequenceEqual(_topics);
         _topics = topics;
         while (_mustJoin)
@@ -35,6 +38,11 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
         }
     }
 
+    public override void StayAlive(string[] topics)
+    {
+        if (Environment.TickCount64 >= _nextHeartbeatMs) _wasRefused = Beat() != ErrorCode.None;
+    }
+
     public override void Leave()
     {
         GiveUp(Assigned);
@@ -47,7 +55,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
         code is ErrorCode.MemberIdRequired or ErrorCode.RebalanceInProgress or ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration
             ? default : (code, null);
 
-    private void Beat()
+    private ErrorCode Beat()
     {
         HeartbeatRequest request = new()
         {
@@ -59,7 +67,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
         ErrorCode error = client.CallCoordinator<HeartbeatRequest, HeartbeatResponse>(
             "heartbeat", CoordinatorKind.Group, settings.Group, request, static answer => UnlessRejoin(answer.ErrorCode)).ErrorCode;
         _nextHeartbeatMs = Environment.TickCount64 + settings.HeartbeatMs;
-        _mustJoin = !IsAccepted(error) || !client.Partitions(_topicsOfAll).SequenceEqual(_divided);
+        return error;
     }
 
     private bool IsAccepted(ErrorCode error)

@@ -23,9 +23,13 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     private const sbyte BrokerEndpoints = 1;
     private const sbyte ControllerEndpoints = 2;
 
+    // How long a server may be silent at first when another one could be asked.
+    private const int FirstChanceMs = 2_000;
+
     private readonly Dictionary<DnsEndPoint, ServerConnection> _connections = [];
     private readonly Dictionary<int, DnsEndPoint> _brokers = [];
     private readonly HashSet<string> _reported = [];
+    private readonly Dictionary<DnsEndPoint, long> _failedAtMs = [];
 
     // Where to ask when none of the first servers is left.
     private DnsEndPoint[] _lastSeen = [];
@@ -33,6 +37,17 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     private bool _isTrying;
 
     public ClientSettings Settings => settings;
+
+    /// <summary>Asked while a server is silent, as a coordinator is during a rebalance; true fails that attempt.</summary>
+    public Func<bool>? GivesUp
+    {
+        get;
+        set
+        {
+            field = value;
+            foreach (ServerConnection connection in _connections.Values) connection.GivesUp = value;
+        }
+    }
 
     /// <summary>Asks any broker, or the active controller when the servers are controllers.</summary>
     /// <param name="call">What Apache Kafka's client calls it: that name stands in messages about time.</param>
@@ -52,6 +67,13 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
         Repeat(call, () => Ask(Broker(broker), request, error, highest));
+
+    /// <summary>Asks every broker. When one is lost all are asked again, since others take over what it had.</summary>
+    public List<(int Broker, TResponse Answer)> CallAll<TRequest, TResponse>(
+        string call, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)> error)
+        where TRequest : IRequest<TRequest>
+        where TResponse : IMessage<TResponse> =>
+        Repeat(call, () => Metadata(call, []).Brokers.Select(one => (one.NodeId, CallBroker(call, one.NodeId, request, error))).ToList());
 
     /// <summary>Asks who coordinates a group or a transactional id.</summary>
     public TResponse CallCoordinator<TRequest, TResponse>(
@@ -113,16 +135,20 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
 
     /// <summary>A connection to one broker, or to one controller when the servers are such.</summary>
     /// <exception cref="IOException">It cannot be reached.</exception>
-    public ServerConnection Broker(int id)
-    {
-        if (!_brokers.TryGetValue(id, out DnsEndPoint? address))
-        {
-            ServerConnection any = Any();
-            if (!settings.AreControllers) Remember(any.Call<MetadataRequest, MetadataResponse>(new MetadataRequest { Topics = [] }));
-            if (!_brokers.TryGetValue(id, out address)) throw new IOException($"Broker {id} is not available.");
-        }
+    public ServerConnection Broker(int id) => Reach([AddressOf(id) ?? throw new IOException($"Broker {id} is not available.")]);
 
-        return Reach([address]);
+    /// <summary>The same, or null when it cannot be reached; other connections stay as they are.</summary>
+    public ServerConnection? BrokerIfReachable(int id)
+    {
+        if (AddressOf(id) is not { } address) return null;
+        try
+        {
+            return Reach([address]);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Tries something until it succeeds, fails for good or the time is over.</summary>
@@ -164,6 +190,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
 
     private Exception? Try(Action attempt)
     {
+        bool wasTrying = _isTrying;
         _isTrying = true;
         try
         {
@@ -183,7 +210,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         }
         finally
         {
-            _isTrying = false;
+            _isTrying = wasTrying;
         }
     }
 
@@ -222,6 +249,14 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         return found;
     }
 
+    private DnsEndPoint? AddressOf(int id)
+    {
+        if (_brokers.TryGetValue(id, out DnsEndPoint? address)) return address;
+        ServerConnection any = Any();
+        if (!settings.AreControllers) Remember(any.Call<MetadataRequest, MetadataResponse>(new MetadataRequest { Topics = [] }));
+        return _brokers.GetValueOrDefault(id);
+    }
+
     private ServerConnection ActiveController(ServerConnection one)
     {
         DescribeClusterResponse cluster = one.Call<DescribeClusterRequest, DescribeClusterResponse>(
@@ -236,15 +271,19 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     {
         IOException? last = null;
         bool isAnyNameKnown = _lastSeen.Length > 0 || _connections.Count > 0;
-        foreach (DnsEndPoint server in servers)
+        foreach (DnsEndPoint server in servers.Distinct().OrderBy(_failedAtMs.GetValueOrDefault))
         {
             if (_connections.TryGetValue(server, out ServerConnection? known)) return known;
             try
             {
-                return _connections[server] = ServerConnection.Open(server, settings);
+                bool isHasty = servers.Count > 1 && !_failedAtMs.ContainsKey(server) && settings.RequestTimeoutMs > FirstChanceMs;
+                ServerConnection opened = ServerConnection.Open(server, settings, isHasty ? FirstChanceMs : null);
+                opened.GivesUp = GivesUp;
+                return _connections[server] = opened;
             }
             catch (Exception cause) when (cause is IOException or TimeoutException)
             {
+                _failedAtMs[server] = Environment.TickCount64;
                 last = new IOException(cause.Message, cause);
                 isAnyNameKnown |=
                     cause.InnerException is not SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData };

@@ -28,7 +28,7 @@ internal sealed class FetchRounds(ClusterClient client)
         return true;
     }
 
-    /// <summary>One round; its records are good until the next. Partitions without a leader are left out.</summary>
+    /// <summary>One round; its records are good until the next. Partitions whose leader is not there are left out.</summary>
     public List<(ServerConnection Leader, TResponse Answer)> Ask<TRequest, TResponse>(
         IReadOnlyCollection<TopicPartition> partitions, int waitMs, short highest,
         Func<ServerConnection, IEnumerable<TopicPartition>, int, TRequest> question)
@@ -41,18 +41,22 @@ internal sealed class FetchRounds(ClusterClient client)
 
         // Stays so when a connection fails on the way: the leaders are then looked for again.
         _wasRefused = true;
-        List<(ServerConnection Leader, IGrouping<int, TopicPartition> Partitions)> asked =
-        [
-            .. partitions.GroupBy(one => _leaders.GetValueOrDefault(one, -1)).Where(static group => group.Key >= 0)
-                .Select(group => (client.Broker(group.Key), group)),
-        ];
+        bool isAnyLost = false;
+        List<(ServerConnection Leader, IGrouping<int, TopicPartition> Partitions)> asked = [];
+        foreach (IGrouping<int, TopicPartition> own in partitions.GroupBy(one => _leaders.GetValueOrDefault(one, -1)))
+        {
+            if (own.Key < 0) continue;
+            if (client.BrokerIfReachable(own.Key) is { } leader) asked.Add((leader, own));
+            else isAnyLost = true;
+        }
+
         if (asked.Count == 0) Thread.Sleep(Math.Min(waitMs, partitions.Count == 0 ? IdleMs : SharedWaitMs));
         if (asked.Count > 1) waitMs = HadRecords ? 0 : Math.Min(waitMs, SharedWaitMs);
         foreach ((ServerConnection leader, IGrouping<int, TopicPartition> own) in asked)
             leader.Send(question(leader, own, Math.Min(waitMs, client.Settings.RequestTimeoutMs / 2)), Version(leader));
         List<(ServerConnection, TResponse)> answers =
             [.. asked.Select(one => (one.Leader, one.Leader.Receive<TRequest, TResponse>(Version(one.Leader), isBorrowed: true)))];
-        _wasRefused = false;
+        _wasRefused = isAnyLost;
         return answers;
 
         short Version(ServerConnection leader) => leader.VersionOf(TRequest.ApiKey, highest);

@@ -45,6 +45,9 @@ public abstract class GroupMember
     /// <param name="topics">What it subscribes to.</param>
     public abstract void KeepUp(string[] topics);
 
+    /// <summary>Only says that it lives, when that is due: its partitions stay until the next <see cref="KeepUp"/>.</summary>
+    public abstract void StayAlive(string[] topics);
+
     public abstract void Leave();
 
     protected void GiveUp(IReadOnlyList<TopicPartition> partitions)

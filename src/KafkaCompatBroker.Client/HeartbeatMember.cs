@@ -13,6 +13,7 @@ public abstract class HeartbeatMember : GroupMember
     private (Uuid Topic, int[] Partitions)[]? _target;
     private long _nextHeartbeatMs;
     private int _pauseMs = FirstPauseMs;
+    private bool _isFenced;
 
     protected HeartbeatMember(ClusterClient client)
     {
@@ -29,7 +30,19 @@ public abstract class HeartbeatMember : GroupMember
 
     public override void KeepUp(string[] topics)
     {
-        if (Environment.TickCount64 < _nextHeartbeatMs) return;
+        StayAlive(topics);
+        if (_isFenced)
+        {
+            GiveUp(Assigned);
+            (Epoch, _target, _isFenced) = (0, null, false);
+        }
+
+        if (_target is not null) Reconcile(topics, _target);
+    }
+
+    public override void StayAlive(string[] topics)
+    {
+        if (_isFenced || Environment.TickCount64 < _nextHeartbeatMs) return;
         Answer answer;
         try
         {
@@ -37,8 +50,7 @@ public abstract class HeartbeatMember : GroupMember
         }
         catch (ServerErrorException refusal) when (refusal.Code is ErrorCode.FencedMemberEpoch or ErrorCode.UnknownMemberId)
         {
-            GiveUp(Assigned);
-            (Epoch, _target) = (0, null);
+            _isFenced = true;
             return;
         }
 
@@ -47,7 +59,6 @@ public abstract class HeartbeatMember : GroupMember
         _nextHeartbeatMs = Environment.TickCount64 + _pauseMs;
         Epoch = answer.Epoch;
         _target = answer.Assignment?.ToArray() ?? _target;
-        if (_target is not null) Reconcile(topics, _target);
     }
 
     public override void Leave()

@@ -13,6 +13,8 @@ internal sealed class PartitionBatch(int partition, CompressionType codec, (long
     /// <summary>Number of the first record; after 2^31-1 comes 0.</summary>
     public int Sequence { get; set; }
 
+    public (long Id, short Epoch) Producer { get; set; } = producer;
+
     public int Count { get; private set; }
 
     public long Bytes => Count == 0 ? 0 : _builder!.SizeInBytes;
@@ -36,7 +38,7 @@ internal sealed class PartitionBatch(int partition, CompressionType codec, (long
         _built = default;
     }
 
-    /// <summary>Puts the present <see cref="Sequence"/> into a batch that was built with another one.</summary>
+    /// <summary>Puts the present <see cref="Producer"/> and <see cref="Sequence"/> into a batch that was built with others.</summary>
     public void Rebuild()
     {
         byte[] old = Built.ToArray();
@@ -47,8 +49,8 @@ internal sealed class PartitionBatch(int partition, CompressionType codec, (long
     /// <summary>Two batches with half of the records each.</summary>
     public PartitionBatch[] Split()
     {
-        PartitionBatch first = new(Partition, codec, producer, isTransactional);
-        PartitionBatch second = new(Partition, codec, producer, isTransactional);
+        PartitionBatch first = new(Partition, codec, Producer, isTransactional);
+        PartitionBatch second = new(Partition, codec, Producer, isTransactional);
         first.CopyFrom(Built.Span, 0, Count / 2);
         second.CopyFrom(Built.Span, Count / 2, int.MaxValue);
         return [first, second];
@@ -71,9 +73,9 @@ internal sealed class PartitionBatch(int partition, CompressionType codec, (long
         RecordBatchOptions options = new()
         {
             Codec = codec,
-            ProducerId = producer.Id,
-            ProducerEpoch = producer.Epoch,
-            BaseSequence = producer.Id < 0 ? -1 : Sequence,
+            ProducerId = Producer.Id,
+            ProducerEpoch = Producer.Epoch,
+            BaseSequence = Producer.Id < 0 ? -1 : Sequence,
             IsTransactional = isTransactional,
         };
         if (_builder is null) _builder = new RecordBatchBuilder(options);

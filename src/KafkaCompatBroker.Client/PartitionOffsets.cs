@@ -99,6 +99,9 @@ public static class PartitionOffsets
             foreach (ListOffsetsResponse.ListOffsetsPartitionResponse partition in topic.Partitions)
             {
                 TopicPartition one = new(topic.Name, partition.PartitionIndex);
+
+                // A leader may hear of a new topic later than the broker that named it.
+                if (partition.ErrorCode == ErrorCode.UnknownTopicOrPartition) throw new ServerErrorException(ErrorCode.NotLeaderOrFollower);
                 if (partition.ErrorCode == ErrorCode.None) found[one] = partition.Offset;
                 else Fail(one, new ServerErrorException(partition.ErrorCode), failed, skipped);
             }

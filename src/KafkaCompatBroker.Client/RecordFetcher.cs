@@ -61,13 +61,24 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
         if (time >= 0) Seek(offsets.Keys.Where(one => offsets[one] < 0), PartitionOffsets.Latest);
     }
 
+    /// <summary>Those that a leader can be asked about now. The others must not keep them waiting.</summary>
+    public List<TopicPartition> Available(IReadOnlyCollection<TopicPartition> partitions)
+    {
+        Dictionary<TopicPartition, int> leaders = client.Leaders("fetch", partitions.Select(static one => one.Topic));
+        return
+        [
+            .. partitions.GroupBy(one => leaders.GetValueOrDefault(one, -1))
+                .Where(own => own.Key >= 0 && client.BrokerIfReachable(own.Key) is not null).SelectMany(static own => own),
+        ];
+    }
+
     public void Drop(TopicPartition partition) => _positions.Remove(partition);
 
     /// <summary>Gives out what is there, or waits for the first; the number of records.</summary>
     /// <exception cref="ServerErrorException">A partition cannot be read.</exception>
     public int Poll(int waitMs, RecordVisitor visit, IReadOnlyCollection<TopicPartition>? only = null) => client.Repeat("fetch", () =>
     {
-        if (_outOfRange.Count > 0) Seek(_outOfRange.Where(_positions.ContainsKey), settings.ResetTo!.Value);
+        if (_outOfRange.Count > 0) Seek(Available([.. _outOfRange.Where(_positions.ContainsKey)]), settings.ResetTo!.Value);
         _outOfRange.Clear();
         int count = Fetch(only ?? _positions.Keys, waitMs, visit);
         _rounds.HadRecords = count > 0;

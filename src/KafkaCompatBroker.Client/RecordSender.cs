@@ -97,7 +97,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         if (!_hasGivenUp || _producer.Id < 0) return;
 
         // A batch that was given up may have arrived: the next one with its numbers would be dropped as a repetition.
-        _producer = _producer.Epoch < short.MaxValue - 1 ? (_producer.Id, (short)(_producer.Epoch + 1)) : BecomeProducer();
+        TakeNextEpoch();
         _batches.Clear();
         _hasGivenUp = false;
     }
@@ -121,6 +121,9 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         Refused(record);
     }
 
+    private void TakeNextEpoch() =>
+        _producer = _producer.Epoch < short.MaxValue - 1 ? (_producer.Id, (short)(_producer.Epoch + 1)) : BecomeProducer();
+
     private void TakeNextPartition()
     {
         _unkeyedPartition = Enumerable.Range(_unkeyedPartition + 1, _leaders.Length).Select(at => at % _leaders.Length)
@@ -134,17 +137,18 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         long deadline = Environment.TickCount64 + settings.DeliveryTimeoutMs;
         for (int retries = 0; ;)
         {
-            // Waiting for a leader that cannot be reached is no retry.
+            // Looking for the leader is no retry.
             bool wasSent = false;
             bool isLate = Environment.TickCount64 >= deadline;
             foreach (IGrouping<int, PartitionBatch> group in due.ToLookup(batch => _leaders[batch.Partition]))
             {
                 Dictionary<int, ProduceResponse.PartitionProduceResponse>? answers = Exchange(group.Key, group);
-                bool isLast = isLate || (answers is not null && retries >= settings.Retries);
                 foreach (PartitionBatch batch in group)
                 {
-                    if (Settle(batch, answers?.GetValueOrDefault(batch.Partition), isLast)) batch.Clear();
-                    else wasSent |= answers is not null;
+                    ProduceResponse.PartitionProduceResponse? answer = answers?.GetValueOrDefault(batch.Partition);
+                    bool counts = answers is not null && answer?.ErrorCode != ErrorCode.NotLeaderOrFollower;
+                    if (Settle(batch, answer, isLate || (counts && retries >= settings.Retries))) batch.Clear();
+                    else wasSent |= counts;
                 }
             }
 
@@ -173,6 +177,13 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         client.Attempt(() =>
         {
             ServerConnection server = client.Broker(leader);
+            if (server.HasEnded)
+            {
+                // A write would still succeed, and without acknowledgements nobody would miss the records.
+                client.Forget();
+                return;
+            }
+
             short version = server.VersionOf(ApiKey.Produce, _transaction is null ? NamesHighest : TransactionsHighest);
             answers = [];
             server.Send(request, version);
@@ -199,16 +210,24 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         {
             foreach (PartitionBatch half in batch.Split())
             {
-                half.Sequence = batch.Sequence;
+                (half.Producer, half.Sequence) = (batch.Producer, batch.Sequence);
                 half.Rebuild();
                 Deliver([half]);
-                batch.Sequence = half.Sequence;
+                (batch.Producer, batch.Sequence) = (half.Producer, half.Sequence);
             }
 
             return true;
         }
 
         if (error.IsRetriable() && !isLast) return false;
+        if (error is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId && _transaction is null && batch.Sequence > 0)
+        {
+            // The leader lacks the batches before, as after its topic was made anew. It has not taken this one.
+            TakeNextEpoch();
+            (batch.Producer, batch.Sequence) = (_producer, 0);
+            batch.Rebuild();
+            return false;
+        }
 
         // The other half of a split batch must not take the numbers of one that may have arrived.
         if (error.IsRetriable()) batch.Advance();

@@ -27,6 +27,9 @@ public sealed class ServerConnection : IDisposable
     // A listener that wants a log-in answers ApiVersions and closes at the request after it.
     private const int FirstRequests = 2;
 
+    // Longer than the fetches of tools wait for records.
+    private const int SilenceMs = 1_000;
+
     private readonly Socket _socket;
     private readonly Stream _stream;
     private readonly ClientSettings _settings;
@@ -47,23 +50,34 @@ public sealed class ServerConnection : IDisposable
 
     public bool IsClosed { get; private set; }
 
+    /// <summary>Whether the server has closed it; only to be asked while no answer is due.</summary>
+    public bool HasEnded => _socket.Poll(0, SelectMode.SelectRead);
+
+    /// <summary>Asked each second while a server is silent; true ends the wait as a timeout does.</summary>
+    internal Func<bool>? GivesUp { get; set; }
+
     /// <summary>What the server serves.</summary>
     public ApiVersionsResponse Served { get; private set; } = new();
 
-    /// <summary>Connects, logs in and asks what is served.</summary>
+    /// <summary>Connects, logs in and asks what is served, with <paramref name="stepMs"/> for each step.</summary>
     /// <exception cref="IOException">The server cannot be reached, or is not who it should be.</exception>
     /// <exception cref="ServerErrorException">The log-in was refused.</exception>
-    public static ServerConnection Open(DnsEndPoint address, ClientSettings settings)
+    public static ServerConnection Open(DnsEndPoint address, ClientSettings settings, int? stepMs = null)
     {
-        Socket socket = Connect(address, settings.RequestTimeoutMs);
+        Socket socket = Connect(address, stepMs ?? settings.RequestTimeoutMs);
         try
         {
-            Stream stream = new NetworkStream(socket, ownsSocket: false) { ReadTimeout = settings.RequestTimeoutMs };
+            NetworkStream stream = new(socket, ownsSocket: false)
+            {
+                ReadTimeout = stepMs ?? settings.RequestTimeoutMs,
+                WriteTimeout = settings.RequestTimeoutMs,
+            };
             ServerConnection connection = new(address, socket, settings.Security?.Secure(stream, address.Host) ?? stream, settings);
             connection.LogIn();
             connection.Send(VersionsQuestion(), ApiVersionsVersion);
             connection.Served = connection.Receive<ApiVersionsRequest, ApiVersionsResponse>(ApiVersionsVersion);
             if (connection.Served.ErrorCode != ErrorCode.None) throw new ServerErrorException(connection.Served.ErrorCode);
+            stream.ReadTimeout = settings.RequestTimeoutMs;
             return connection;
         }
         catch (IOException cause) when (cause.InnerException is AuthenticationException)
@@ -144,6 +158,7 @@ public sealed class ServerConnection : IDisposable
     {
         try
         {
+            AwaitAnswer(TRequest.ApiKey);
             _stream.ReadExactly(_length);
             int size = BinaryPrimitives.ReadInt32BigEndian(_length);
             if (size is < LengthBytes or > FrameBytesMax)
@@ -160,8 +175,7 @@ public sealed class ServerConnection : IDisposable
             SocketErrorCode: SocketError.TimedOut or SocketError.WouldBlock,
         })
         {
-            throw new TimeoutException(
-                $"{Address.Host}:{Address.Port} did not answer {TRequest.ApiKey} in {_settings.RequestTimeoutMs} ms.", cause);
+            throw Silence(TRequest.ApiKey, _socket.ReceiveTimeout);
         }
         catch (IOException cause) when (cause is EndOfStreamException || cause.InnerException is SocketException)
         {
@@ -180,6 +194,17 @@ public sealed class ServerConnection : IDisposable
         IsClosed = true;
         _stream.Dispose();
         _socket.Dispose();
+    }
+
+    private TimeoutException Silence(ApiKey api, long ms) => new($"{Address.Host}:{Address.Port} did not answer {api} in {ms} ms.");
+
+    private void AwaitAnswer(ApiKey api)
+    {
+        int stepMs = Math.Min(SilenceMs, _settings.RequestTimeoutMs);
+        for (long ms = stepMs; GivesUp is not null && !_socket.Poll(TimeSpan.FromMilliseconds(stepMs), SelectMode.SelectRead); ms += stepMs)
+        {
+            if (ms >= _settings.RequestTimeoutMs || GivesUp()) throw Silence(api, ms);
+        }
     }
 
     private ApiVersionsResponse.ApiVersion? Find(ApiKey api)

@@ -9,8 +9,12 @@ namespace KafkaCompatBroker.Tools;
 /// <summary>TLS and log-in as the properties of a client say, by the same code with which nodes reach each other.</summary>
 internal sealed class ClientSecurity(NodeSecurity security) : IConnectionSecurity
 {
-    public Stream Secure(Stream connection, string host) => security.SecureAsync(connection, host, CancellationToken.None).GetAwaiter()
-        .GetResult();
+    public Stream Secure(Stream connection, string host)
+    {
+        Task<Stream> handshake = security.SecureAsync(connection, host, CancellationToken.None);
+        return Task.WaitAny([handshake], connection.ReadTimeout) == 0 ? handshake.GetAwaiter().GetResult()
+            : throw new TimeoutException($"{host} did not finish the SSL handshake in {connection.ReadTimeout} ms.");
+    }
 
     public ISaslClient? BeginLogIn(string host)
     {

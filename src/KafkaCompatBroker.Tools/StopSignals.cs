@@ -6,10 +6,12 @@ namespace KafkaCompatBroker.Tools;
 internal sealed class StopSignals : IDisposable
 {
     private const int ExitBase = 128;
+    private const int EchoMs = 500;
 
     private readonly PosixSignalRegistration[] _registrations;
     private readonly CancellationToken _stop;
     private volatile int _exitCode;
+    private long _firstMs;
 
     public StopSignals(CancellationToken stop)
     {
@@ -29,8 +31,10 @@ internal sealed class StopSignals : IDisposable
 
     private PosixSignalRegistration Watch(PosixSignal signal, int number) => PosixSignalRegistration.Create(signal, context =>
     {
-        // The second one ends the process at once.
-        context.Cancel = _exitCode == 0;
+        // A second one ends the process at once, unless it is an echo: timeout(1) signals its child, then its whole group.
+        long nowMs = Environment.TickCount64;
+        long firstMs = Interlocked.CompareExchange(ref _firstMs, nowMs, 0);
+        context.Cancel = firstMs == 0 || nowMs - firstMs < EchoMs;
         _exitCode = ExitBase + number;
     });
 }

@@ -30,17 +30,9 @@ internal static class BrokerApiVersionsTool
         {
             string fenced = broker.IsFenced ? "true" : "false";
             string node = $"{broker.Host}:{broker.Port} (id: {broker.BrokerId} rack: {broker.Rack ?? "null"} isFenced: {fenced}) -> ";
-            try
-            {
-                ServerConnection connection = client.Repeat("apiVersions", () => client.Broker(broker.BrokerId));
-                context.Out.WriteLine($"{node}(");
-                context.Out.WriteLine(string.Join(",\n", Lines(connection, listener)));
-                context.Out.WriteLine(")");
-            }
-            catch (TimeoutException problem)
-            {
-                context.Out.WriteLine($"{node}ERROR: {KafkaErrors.WithName(problem)}");
-            }
+            context.Out.WriteLine(client.Repeat("apiVersions", () => client.BrokerIfReachable(broker.BrokerId)) is { } connection
+                ? $"{node}(\n{string.Join(",\n", Lines(connection, listener))}\n)"
+                : $"{node}ERROR: org.apache.kafka.common.errors.DisconnectException");
         }
 
         return 0;

@@ -12,14 +12,12 @@ internal static class GroupListing
         ClusterClient client, IEnumerable<string>? states = null, IEnumerable<string>? types = null)
     {
         ListGroupsRequest request = new() { StatesFilter = [.. states ?? []], TypesFilter = [.. types ?? []] };
-        List<ListGroupsResponse.ListedGroup> found = [];
-        foreach (MetadataResponse.MetadataResponseBroker broker in Brokers(client))
-        {
-            found.AddRange(client.CallBroker<ListGroupsRequest, ListGroupsResponse>(
-                "listGroups", broker.NodeId, request, static answer => (answer.ErrorCode, null)).Groups);
-        }
-
-        return found;
+        RequireBroker(client);
+        return
+        [
+            .. client.CallAll<ListGroupsRequest, ListGroupsResponse>("listGroups", request, static answer => (answer.ErrorCode, null))
+                .SelectMany(static one => one.Answer.Groups).DistinctBy(static one => one.GroupId),
+        ];
     }
 
     /// <summary>Those of consumers: of the consumer protocol, of the classic one, and those that only have offsets.</summary>
@@ -31,11 +29,11 @@ internal static class GroupListing
     /// <summary>A type with its first letter in upper case.</summary>
     public static string NameOf(string type) => type.Length == 0 ? "Unknown" : char.ToUpperInvariant(type[0]) + type[1..];
 
-    private static MetadataResponse.MetadataResponseBroker[] Brokers(ClusterClient client)
+    private static void RequireBroker(ClusterClient client)
     {
         try
         {
-            return client.Metadata("findAllBrokers", []).Brokers;
+            client.Repeat("findAllBrokers", client.Any);
         }
         catch (TimeoutException)
         {

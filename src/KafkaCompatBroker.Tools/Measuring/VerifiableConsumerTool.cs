@@ -24,7 +24,7 @@ internal static class VerifiableConsumerTool
             new("session-timeout", '\0', "For the classic protocol, in ms."),
             new("enable-autocommit", '\0', "Commits now and then, without an event.") { TakesValue = false },
             new("reset-policy", '\0', "Without a committed offset: earliest, which is the default, latest or none."),
-            new("close-timeout", '\0', "Accepted; leaving the group is tried twice and never waited for."),
+            new("close-timeout", '\0', "How long the last commit and leaving the group may take, in ms; 30000 unless given."),
             new("consumer.config", '\0', "The former name of --command-config."),
         ]);
 
@@ -47,10 +47,12 @@ internal static class VerifiableConsumerTool
         long left = EventLines.RecordsMax(given);
         using ClusterClient client = ClientProperties.Connect(
             context, given.Value(ClusterOptions.Server.Name)!, properties, $"consumer-{properties["group.id"]}-1");
-        RecordSource source = new(context, client, ConsumerSettings.Read(context, properties, given.Value("topic"), null));
+        SourceSettings settings = ConsumerSettings.Read(context, properties, given.Value("topic"), null);
+        RecordSource source = new(context, client, settings with { CloseTimeoutMs = given.Int("close-timeout") });
         source.Member!.Gained += partitions => Tell("partitions_assigned", partitions);
         source.Member.Revoking += partitions => Tell("partitions_revoked", partitions);
         using StopSignals signals = new(context.Stop);
+        client.GivesUp = () => signals.HaveCome;
         context.Event("startup_complete");
         context.LogFailure("Error during processing, terminating consumer process", () =>
         {

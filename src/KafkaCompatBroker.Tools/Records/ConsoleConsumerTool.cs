@@ -34,12 +34,13 @@ internal static class ConsoleConsumerTool
         SourceSettings settings = Source(context, given, printer.Properties);
         using ClusterClient client = ClientProperties.Connect(context, servers, printer.Properties, "console-consumer");
         RecordSource source = new(context, client, settings);
-        return printer.Run(waitMs => source.Poll(waitMs, Show), () => source.Leave(printer.IsOutputOpen));
+        if (source.Member is not null) printer.AroundWrite = source.Outlast;
+        return printer.Run(client, waitMs => source.Poll(waitMs, Show), () => source.Leave(printer.IsOutputOpen));
 
         bool Show(TopicPartition partition, RecordBatchView batch, RecordView record)
         {
             printer.Show(partition, batch, record);
-            return printer.WantsMore;
+            return printer.WantsMore && !source.WasHeldUp;
         }
     }
 

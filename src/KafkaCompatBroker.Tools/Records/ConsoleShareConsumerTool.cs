@@ -35,7 +35,7 @@ internal static class ConsoleShareConsumerTool
         Dictionary<string, string> properties = printer.Properties;
         using ClusterClient client = ClientProperties.Connect(context, servers, properties, Name);
         ShareReader reader = new(client, properties.GetValueOrDefault("group.id", Name), topic, ConsumerSettings.ReadFetch(properties));
-        return printer.Run(Poll, reader.Leave);
+        return printer.Run(client, Poll, reader.Leave);
 
         int Poll(int waitMs)
         {

@@ -1,4 +1,5 @@
 using System.Buffers;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -32,6 +33,9 @@ internal sealed class RecordPrinter
     private const int WaitMs = 500;
     private const int ChunkBytes = 64 * 1024;
 
+    // A new group begins after three seconds; a shorter --timeout-ms does not end that wait.
+    private const int JoinMs = 5_000;
+
     private readonly ToolContext _context;
     private readonly GivenOptions _given;
     private readonly IRecordFormatter _formatter;
@@ -41,6 +45,7 @@ internal sealed class RecordPrinter
     private readonly bool _outlastsErrors;
     private long _count;
     private bool _hasFailed;
+    private StopSignals? _signals;
 
     /// <param name="context">Where records go.</param>
     /// <param name="given">The command line.</param>
@@ -72,7 +77,10 @@ internal sealed class RecordPrinter
     /// <summary>Whether standard output has taken everything so far.</summary>
     public bool IsOutputOpen { get; private set; } = true;
 
-    public bool WantsMore => _count < _most && IsOutputOpen && !_hasFailed;
+    /// <summary>Runs each write to standard output.</summary>
+    public Action<Action> AroundWrite { get; set; } = static write => write();
+
+    public bool WantsMore => _count < _most && IsOutputOpen && !_hasFailed && _signals is not { HaveCome: true };
 
     /// <summary>False when the record cannot be shown. A delivery count of 0 is none.</summary>
     public bool Show(TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount = 0)
@@ -96,7 +104,7 @@ internal sealed class RecordPrinter
     {
         try
         {
-            if (IsOutputOpen) _context.Output.Write(_text.WrittenSpan);
+            if (IsOutputOpen && _text.WrittenCount > 0) AroundWrite(() => _context.Output.Write(_text.WrittenSpan));
         }
         catch (IOException)
         {
@@ -108,11 +116,12 @@ internal sealed class RecordPrinter
     }
 
     /// <summary>Polls, with the time to wait at most, then leaves; the exit code. What a cluster refuses is a log line and 0.</summary>
-    public int Run(Func<int, int> poll, Action leave)
+    public int Run(ClusterClient client, Func<int, int> poll, Action leave)
     {
         _context.Out.Flush();
-        using StopSignals signals = new(_context.Stop);
-        _context.LogFailure("Error processing message, terminating consumer process", () => Poll(poll, signals));
+        using StopSignals signals = _signals = new(_context.Stop);
+        _context.LogFailure("Error processing message, terminating consumer process", () => Poll(client, poll));
+        client.GivesUp = null;
         Flush();
         _context.LogFailure("The group could not be left", leave);
         _context.Error.WriteLine($"Processed a total of {_count} messages");
@@ -120,10 +129,12 @@ internal sealed class RecordPrinter
         return _hasFailed ? 1 : signals.ExitCode;
     }
 
-    private void Poll(Func<int, int> poll, StopSignals signals)
+    private void Poll(ClusterClient client, Func<int, int> poll)
     {
         using ProgressLine progress = new(_context, isWanted: !_context.IsTerminal);
-        for (long lastMs = Environment.TickCount64, idleMs = 0; WantsMore && !signals.HaveCome;)
+        long lastMs = Environment.TickCount64;
+        client.GivesUp = () => !WantsMore || Environment.TickCount64 - lastMs >= Math.Max(_patienceMs, JoinMs);
+        for (long idleMs = 0; WantsMore;)
         {
             int count = poll((int)Math.Clamp(_patienceMs - idleMs, 0, WaitMs));
             Flush();

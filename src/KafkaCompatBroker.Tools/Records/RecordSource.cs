@@ -21,6 +21,9 @@ internal sealed record SourceSettings
     /// <summary>How often a member commits by itself, as it does when it gives partitions up; null for never.</summary>
     public int? CommitEveryMs { get; init; }
 
+    /// <summary>How long the last commit is tried while the group has no coordinator.</summary>
+    public int? CloseTimeoutMs { get; init; }
+
     public bool MayCreateTopic { get; init; }
 
     public bool MatchesInternalTopics { get; init; }
@@ -35,6 +38,9 @@ internal sealed record SourceSettings
 internal sealed class RecordSource
 {
     private const int LookForTopicsEveryMs = 5_000;
+    private const int CloseTimeoutMs = 30_000;
+    private const int AliveEveryMs = 100;
+    private const int PollMsMax = 3_000;
 
     private readonly ToolContext _context;
     private readonly ClusterClient _client;
@@ -45,7 +51,9 @@ internal sealed class RecordSource
     private string[] _topics = [];
     private long _nextCommitMs;
     private long _nextLookMs;
+    private long _pollEndMs;
     private bool _commits;
+    private bool _hasUncommitted;
 
     public RecordSource(ToolContext context, ClusterClient client, SourceSettings settings)
     {
@@ -65,6 +73,9 @@ internal sealed class RecordSource
 
     public GroupMember? Member { get; }
 
+    /// <summary>Whether the present poll takes long and should end, so that commits and rebalances get their turn.</summary>
+    public bool WasHeldUp { get; private set; }
+
     /// <summary>Gives out records, or waits for the first; how many there were.</summary>
     public int Poll(int waitMs, RecordVisitor visit)
     {
@@ -75,9 +86,29 @@ internal sealed class RecordSource
             if (_topics.Length > 0) Member?.KeepUp(_topics);
             if (_commits && Environment.TickCount64 >= _nextCommitMs) CommitAll();
             Begin([.. (Member?.Assigned ?? _partitions).Where(one => !_fetcher.Positions.ContainsKey(one))]);
+            (WasHeldUp, _pollEndMs) = (false, Environment.TickCount64 + PollMsMax);
             count = _fetcher.Poll(waitMs, visit);
         });
+        _hasUncommitted |= count > 0;
         return count;
+    }
+
+    /// <summary>Does what may block, as writing to a slow reader does, and stays in the group meanwhile.</summary>
+    public void Outlast(Action work)
+    {
+        Task working = Task.Run(work);
+        try
+        {
+            do _client.Attempt(() => Member!.StayAlive(_topics));
+            while (Task.WaitAny([working], AliveEveryMs) < 0);
+        }
+        catch (ServerErrorException)
+        {
+            // The next poll meets the refusal again, when the work is done.
+        }
+
+        working.GetAwaiter().GetResult();
+        WasHeldUp = Environment.TickCount64 >= _pollEndMs;
     }
 
     /// <summary>Why the commit failed, or null.</summary>
@@ -85,7 +116,7 @@ internal sealed class RecordSource
     {
         try
         {
-            GroupOffsets.Commit(_client, _settings.Member!.Group, offsets, Member, _settings.Member.InstanceId);
+            Send(offsets);
             return null;
         }
         catch (Exception problem) when (problem is ServerErrorException or TimeoutException)
@@ -100,9 +131,25 @@ internal sealed class RecordSource
     public void Leave(bool isAllHandled = true)
     {
         _commits &= isAllHandled;
+        long deadline = Environment.TickCount64 + (_settings.CloseTimeoutMs ?? CloseTimeoutMs);
+        _client.GivesUp = () => Environment.TickCount64 >= deadline;
+        if (Member is null) return;
+
+        // Without this commit the next run would show the same records again, so it waits for a new coordinator.
+        _context.LogFailure("Offsets could not be committed", () =>
+        {
+            while (_commits && _hasUncommitted && !_client.GivesUp())
+                _commits = !_client.Attempt(() => Send(_fetcher.Positions.ToDictionary()));
+        });
 
         // The first try may only find out that a connection has ended.
-        if (Member is not null && !_client.Attempt(Member.Leave)) _client.Attempt(Member.Leave);
+        if (!_client.Attempt(Member.Leave)) _client.Attempt(Member.Leave);
+    }
+
+    private void Send(Dictionary<TopicPartition, CommittedOffset> offsets)
+    {
+        GroupOffsets.Commit(_client, _settings.Member!.Group, offsets, Member, _settings.Member.InstanceId);
+        _hasUncommitted = false;
     }
 
     private void CommitAll()
@@ -111,8 +158,9 @@ internal sealed class RecordSource
         if (Commit(_fetcher.Positions.ToDictionary()) is { } problem) _context.Log("WARN", $"Offsets could not be committed: {problem}");
     }
 
-    private void Begin(List<TopicPartition> fresh)
+    private void Begin(List<TopicPartition> unplaced)
     {
+        List<TopicPartition> fresh = _fetcher.Available(unplaced);
         if (fresh.Count == 0) return;
         if (_settings.Only is (_, long first))
         {

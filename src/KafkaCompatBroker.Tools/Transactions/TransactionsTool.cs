@@ -56,9 +56,8 @@ internal static class TransactionsTool
     /// <summary>All transactions of all coordinators, with the broker that told of them.</summary>
     public static IEnumerable<(int Broker, ListTransactionsResponse.TransactionStateData State)> ListAll(
         ClusterClient client, ListTransactionsRequest request) =>
-        client.Metadata("listNodes", []).Brokers.SelectMany(broker => client.CallBroker<ListTransactionsRequest, ListTransactionsResponse>(
-            "listTransactions", broker.NodeId, request, static answer => (answer.ErrorCode, null))
-            .TransactionStates.Select(one => (broker.NodeId, one)));
+        client.CallAll<ListTransactionsRequest, ListTransactionsResponse>("listTransactions", request, answer => (answer.ErrorCode, null))
+            .SelectMany(static told => told.Answer.TransactionStates.Select(one => (told.Broker, one)));
 
     /// <summary>The producers that write to partitions, by the broker that leads them unless one is named.</summary>
     public static Dictionary<TopicPartition, Producer[]> Producers(ClusterClient client, IReadOnlyCollection<TopicPartition> partitions,
