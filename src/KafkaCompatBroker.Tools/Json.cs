@@ -25,27 +25,37 @@ internal static class Json
         }
     }
 
+    /// <summary>The items of the list that a file of version 1 has; null when it lacks that list.</summary>
+    /// <exception cref="ToolFailure">It is no such file.</exception>
+    public static IEnumerable<JsonElement>? ReadList(string file, string name)
+    {
+        JsonElement root = ReadFile(file);
+        if (root.ValueKind != JsonValueKind.Object) throw new ToolFailure($"Expected JSON object, received {root.GetRawText()}");
+        if (root.TryGetProperty("version", out JsonElement version) && version.Int() != 1)
+            throw new ToolFailure($"Not supported version field value {version.Int()}");
+        return root.TryGetProperty(name, out JsonElement list) ? list.Items() : null;
+    }
+
     /// <exception cref="ToolFailure">There is no such field.</exception>
     public static JsonElement Field(this JsonElement element, string name) =>
         element.ValueKind == JsonValueKind.Object && element.TryGetProperty(name, out JsonElement field) ? field
-            : throw new ToolFailure($"No such field exists: \"{name}\" in the JSON file");
+            : throw new ToolFailure($"No such field exists: `{name}`");
 
     /// <exception cref="ToolFailure">It is no array.</exception>
     public static IEnumerable<JsonElement> Items(this JsonElement element) => element.ValueKind == JsonValueKind.Array
-        ? element.EnumerateArray() : throw new ToolFailure($"Expected an array in the JSON file, not {element.GetRawText()}");
+        ? element.EnumerateArray() : throw new ToolFailure($"Expected JSON array, received {element.GetRawText()}");
 
     /// <exception cref="ToolFailure">It is no whole number.</exception>
     public static long Whole(this JsonElement element) => element.ValueKind == JsonValueKind.Number && element.TryGetInt64(out long number)
-        ? number : throw new ToolFailure($"Expected a number in the JSON file, not {element.GetRawText()}");
+        ? number : throw new ToolFailure($"Expected `Long` value, received {element.GetRawText()}");
 
     /// <exception cref="ToolFailure">It is no whole number of 32 bits.</exception>
-    public static int Int(this JsonElement element) => element.Whole() is >= int.MinValue and <= int.MaxValue and var number
-        ? (int)number
-        : throw new ToolFailure($"{element.GetRawText()} in the JSON file is out of range");
+    public static int Int(this JsonElement element) => element.ValueKind == JsonValueKind.Number && element.TryGetInt32(out int number)
+        ? number : throw new ToolFailure($"Expected `Integer` value, received {element.GetRawText()}");
 
     /// <exception cref="ToolFailure">It is no text.</exception>
     public static string Text(this JsonElement element) => element.ValueKind == JsonValueKind.String ? element.GetString()!
-        : throw new ToolFailure($"Expected a text in the JSON file, not {element.GetRawText()}");
+        : throw new ToolFailure($"Expected `String` value, received {element.GetRawText()}");
 
     /// <summary>A text in quotes.</summary>
     public static string Quote(string? text) => text is null ? "null" : $"\"{JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(text)}\"";

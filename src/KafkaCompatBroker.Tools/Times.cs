@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Xml;
 
 namespace KafkaCompatBroker.Tools;
@@ -10,17 +11,25 @@ internal static class Times
 
     /// <summary>2026-01-31T10:00:00.000, in UTC unless it names a zone.</summary>
     /// <exception cref="ToolFailure">It is no such time.</exception>
-    public static long Read(string text)
+    public static long Read(ToolContext context, string text)
     {
         if (!text.Contains('T', StringComparison.Ordinal))
             throw new ToolFailure($"{Refusal}Error parsing timestamp. It does not contain a 'T' according to ISO8601 format");
 
         // The year stands first: 01/02/2026 could be either of two days.
-        return text is [_, _, _, _, '-', ..]
-            && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
-            ? Math.Max(0, time.ToUnixTimeMilliseconds())
-            : throw new ToolFailure($"{Refusal}Unparseable date: \"{text}\"");
+        if (text is [_, _, _, _, '-', ..] && text.Contains('.', StringComparison.Ordinal)
+            && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time))
+        {
+            return Math.Max(0, time.ToUnixTimeMilliseconds());
+        }
+
+        context.Log("WARN", "Write a time with its milliseconds, such as 2026-01-31T10:00:00.000");
+        throw new ToolFailure($"{Refusal}Unparseable date: \"{text}{(text.Split('T')[1].AsSpan().ContainsAny("+-Z") ? "" : "Z")}\"");
     }
+
+    /// <summary>Java's pattern for a date in the letters of .NET; what stands in quotes stays.</summary>
+    public static string FormatOf(string pattern) => string.Join('\'', pattern.Split('\'').Select(static (part, i) => i % 2 == 1 ? part
+        : new StringBuilder(part).Replace('S', 'f').Replace('E', 'd').Replace("a", "tt").Replace('X', 'z').ToString()));
 
     /// <summary>The time a duration such as PT1H ago.</summary>
     /// <exception cref="ToolFailure">It is no duration.</exception>
@@ -28,6 +37,8 @@ internal static class Times
     {
         try
         {
+            // Years and months have no fixed length, and P5M is most often meant as PT5M.
+            if (duration.ToUpperInvariant().Split('T')[0].AsSpan().ContainsAny('Y', 'M')) throw new FormatException();
             return Math.Max(0, context.NowMs - (long)XmlConvert.ToTimeSpan(duration.ToUpperInvariant()).TotalMilliseconds);
         }
         catch (Exception problem) when (problem is FormatException or OverflowException)

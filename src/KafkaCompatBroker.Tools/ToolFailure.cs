@@ -13,6 +13,9 @@ internal sealed class ToolFailure(string message) : Exception(message)
     /// <summary>Whether tools that begin such lines with "Error:" leave that out.</summary>
     public bool IsPlain { get; init; }
 
+    /// <summary>The cause, for a log line, where the message has to stay as scripts know it.</summary>
+    public string? Detail { get; init; }
+
     /// <summary>Whether a user, a file or a cluster caused it, not a mistake of this program.</summary>
     public static bool Covers(Exception problem) => problem is ToolFailure or ServerErrorException or TimeoutException or IOException
         or UnauthorizedAccessException or FormatException or FormatFailure or BrokerConfigException or RecordFormatException

@@ -5,8 +5,6 @@ namespace KafkaCompatBroker.Tools;
 /// <summary>Chooses topics as tools do: a regular expression for the whole name, in which a comma means "or".</summary>
 internal sealed class TopicPattern
 {
-    private static readonly string[] InternalTopics = ["__consumer_offsets", "__transaction_state", "__share_group_state"];
-
     private readonly string[] _names;
     private readonly Regex? _expression;
 
@@ -19,7 +17,7 @@ internal sealed class TopicPattern
         if (pattern.All(static one => char.IsAsciiLetterOrDigit(one) || one is '.' or '_' or '-' or ',')) return;
         try
         {
-            _expression = new Regex($"^(?:{pattern.Replace(',', '|')})$", RegexOptions.CultureInvariant);
+            _expression = new Regex($"^(?:{Alternatives(pattern)})$", RegexOptions.CultureInvariant);
         }
         catch (ArgumentException)
         {
@@ -27,9 +25,10 @@ internal sealed class TopicPattern
         }
     }
 
-    public static bool IsInternal(string topic) => InternalTopics.Contains(topic);
-
     public bool Matches(string topic) => _expression?.IsMatch(topic) ?? Array.Exists(_names, name => IsLike(name, topic));
+
+    /// <summary>The comma of a count, as in a{1,2}, stays.</summary>
+    private static string Alternatives(string pattern) => Regex.Replace(pattern, @",(?!\d*})", "|");
 
     private static bool IsLike(string name, string topic)
     {

@@ -27,7 +27,7 @@ internal static class LeaderElectionTool
         string servers = given.Required("bootstrap-server");
         string type = given.Required("election-type").ToUpperInvariant();
         if (type is not ("PREFERRED" or "UNCLEAN"))
-            throw given.Refuse($"Cannot parse argument '{given.Value("election-type")}' of option election-type");
+            throw given.Unreadable("election-type");
         if (Scopes.Count(given.Has) != 1)
             throw given.Refuse("One and only one of the following options is required: topic, all-topic-partitions, path-to-json-file");
         if (given.Has("topic") != given.Has("partition"))
@@ -71,7 +71,7 @@ internal static class LeaderElectionTool
             context.Out.WriteLine($"Successfully completed leader election ({type}) for partitions {string.Join(", ", elected)}");
         if (notNeeded.Length > 0) context.Out.WriteLine($"Valid replica already elected for partitions {string.Join(", ", notNeeded)}");
         int failed = 0;
-        foreach ((TopicPartition partition, ElectLeadersResponse.PartitionResultData result) in results)
+        foreach ((TopicPartition partition, ElectLeadersResponse.PartitionResultData result) in results.InHashOrder(one => one.Partition))
         {
             if (result.ErrorCode is ErrorCode.None or ErrorCode.ElectionNotNeeded) continue;
             failed++;
@@ -82,7 +82,8 @@ internal static class LeaderElectionTool
         return failed == 0 ? 0 : throw new ToolFailure($"{failed} replica(s) could not be elected");
 
         string[] Names(ErrorCode code) =>
-            [.. results.Where(one => one.Result.ErrorCode == code).Select(static one => one.Partition.ToString())];
+            [.. results.Where(one => one.Result.ErrorCode == code).Select(static one => one.Partition).InHashOrder()
+                .Select(static one => one.ToString())];
     }
 
     private static List<TopicPartition> Read(string file)

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Cluster;
@@ -24,7 +25,7 @@ internal static class LogDirsTool
         int[] existing = [.. client.Metadata("listNodes", []).Brokers.Select(static one => one.NodeId).Order()];
         int[] asked = given.Value("broker-list") is not { Length: > 0 } list ? existing
             : [.. list.Split(',', StringSplitOptions.TrimEntries).Select(one => int.TryParse(one, out int id) ? id
-                : throw given.Refuse($"Cannot parse argument '{one}' of option broker-list"))];
+                : throw given.Refuse($"Cannot parse argument '{one}' of option broker-list")).Distinct().Order()];
         int[] missing = [.. asked.Except(existing)];
         if (missing.Length > 0)
         {
@@ -51,11 +52,11 @@ internal static class LogDirsTool
 
     private static string Directory(DescribeLogDirsResponse.DescribeLogDirsResult directory, HashSet<string>? topics)
     {
-        IEnumerable<string> partitions = directory.Topics.Where(topic => topics?.Contains(topic.Name) ?? true).SelectMany(static topic =>
-            topic.Partitions.Select(one =>
-                $"{{\"partition\":{Json.Quote($"{topic.Name}-{one.PartitionIndex}")},"
-                + $"\"size\":{one.PartitionSize},\"offsetLag\":{one.OffsetLag},"
-                + $"\"isFuture\":{JavaText.Of(one.IsFutureKey)}}}"));
+        IEnumerable<string> partitions = directory.Topics.Where(topic => topics?.Contains(topic.Name) ?? true)
+            .SelectMany(topic => topic.Partitions.Select(one => (Name: new TopicPartition(topic.Name, one.PartitionIndex), Log: one)))
+            .InHashOrder(static one => one.Name)
+            .Select(static one => $"{{\"partition\":{Json.Quote($"{one.Name}")},\"size\":{one.Log.PartitionSize},"
+                + $"\"offsetLag\":{one.Log.OffsetLag},\"isFuture\":{JavaText.Of(one.Log.IsFutureKey)}}}");
         string error = directory.ErrorCode == ErrorCode.None ? "null" : Json.Quote(KafkaErrors.ExceptionName(directory.ErrorCode));
         return $"{{\"partitions\":[{string.Join(',', partitions)}],\"error\":{error},\"logDir\":{Json.Quote(directory.LogDir)}}}";
     }

@@ -59,10 +59,13 @@ internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, 
     /// <summary>The refusal of this command line.</summary>
     public UsageException Refuse(string message) => new(table, message);
 
+    public UsageException Unreadable(string name) =>
+        new(table, $"Cannot parse argument '{Value(name)}' of option {name}") { IsAboutValue = true };
+
     private long? Whole(string name, long lowest, long highest)
     {
         if (Value(name) is not { } text) return null;
         return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
-            && number >= lowest && number <= highest ? number : throw Refuse($"Cannot parse argument '{text}' of option {name}");
+            && number >= lowest && number <= highest ? number : throw Unreadable(name);
     }
 }

@@ -15,6 +15,9 @@ internal sealed class OptionTable(string about, params Option[] options)
     private const int HelpColumn = 42;
     private const int Width = 120;
 
+    // As with Apache Kafka, --name=false switches an option on. For these that would destroy what was meant to be kept.
+    private static readonly string[] Drastic = ["execute", "force", "delete", "remove", "reject", "delete-all-internal-topics"];
+
     private readonly Option[] _options =
         [.. options, new(HelpName, null, "Print usage information."), new(VersionName, null, "Display Kafka version.")];
 
@@ -34,7 +37,7 @@ internal sealed class OptionTable(string about, params Option[] options)
             if (value is null && option.Value is not null && i + 1 < words.Count && (!option.MayLackValue || !IsOption(words[i + 1])))
                 value = words[++i];
             if (value is null && !option.MayLackValue) throw new UsageException(this, $"Option {name} requires an argument");
-            if (value is not null && option.Value is null && value != "true")
+            if (value is not null && option.Value is null && value != "true" && Drastic.Contains(name))
                 throw new UsageException(this, $"Option {name} takes no argument");
             given.Add(new(name, value));
         }

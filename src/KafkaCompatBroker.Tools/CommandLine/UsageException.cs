@@ -4,6 +4,9 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 internal sealed class UsageException(OptionTable options, string message) : Exception(message)
 {
     public OptionTable Options { get; } = options;
+
+    /// <summary>Whether only a value cannot be read. Some tools tell that as a failure of their work.</summary>
+    public bool IsAboutValue { get; init; }
 }
 
 /// <summary>--version was asked for.</summary>

@@ -58,6 +58,7 @@ internal static class ClientQuotas
                 entry.Entity.Where(one => one.EntityType == kind.Item1)
                     .Select(one => one.EntityName is null ? $"the default {kind.Item2}" : $"{kind.Item2} '{one.EntityName}'")));
             string values = string.Join(", ", entry.Values.OrderBy(static one => Array.IndexOf(Quotas, one.Key))
+                .InHashOrder(static one => one.Key, entry.Values.Length)
                 .Select(static one => $"{one.Key}={JavaNumber.Text(one.Value)}"));
             context.Out.WriteLine($"Quota configs for {who} are {values}");
         }

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.Groups;
 using KafkaCompatBroker.Tools.Topics;
 using Entry = KafkaCompatBroker.Protocol.Messages.DescribeConfigsResponse.DescribeConfigsResourceResult;
@@ -16,6 +17,8 @@ internal static class ResourceConfigs
 
     public static void Print(ToolContext context, ClusterClient client, ConfigEntities entities, bool isAll)
     {
+        if (entities is { Type: ConfigEntities.Topics, Name: { } topic } && TopicName.FindProblem(topic) is { } problem)
+            throw new ToolFailure(problem);
         if (!string.IsNullOrEmpty(entities.Name) && !isAll && !Names(client, entities.Type).Contains(entities.Name))
         {
             context.Out.WriteLine($"The {entities.Singular} '{entities.Name}' doesn't exist and doesn't have dynamic config.");
@@ -103,7 +106,7 @@ internal static class ResourceConfigs
 
     private static List<string> Names(ClusterClient client, string type) => type switch
     {
-        ConfigEntities.Topics => TopicsTool.Find(client, null, withoutInternal: false),
+        ConfigEntities.Topics => TopicsTool.Find(client, null, withoutInternal: false).InHashOrder(),
         ConfigEntities.Brokers => [.. client.Describe().Brokers.Select(static one => $"{one.BrokerId}").Order(), ""],
         ConfigEntities.Loggers => [.. client.Describe().Brokers.Select(static one => $"{one.BrokerId}").Order()],
         ConfigEntities.Groups =>

@@ -91,7 +91,7 @@ internal static class ConsumerGroupsTool
         }
 
         OffsetReset reset = new(command);
-        foreach (string group in command.Chosen())
+        foreach (string group in command.Chosen().InHashOrder())
         {
             if (!reset.IsInactive(group, GroupCommand.UnlessMissing(() => GroupDescription.Read(client, group))?.State)) continue;
             Dictionary<TopicPartition, long> offsets = reset.Plan(group, GroupOffsets.Of(client, group));

@@ -55,7 +55,7 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
             run(new GroupCommand(context, client, given, kind));
             return true;
         }
-        catch (Exception problem) when (ToolFailure.Covers(problem))
+        catch (Exception problem) when (ToolFailure.Covers(problem) || problem is UsageException { IsAboutValue: true })
         {
             string text = problem is FileNotFoundException ? $"java.nio.file.NoSuchFileException: {given.Value("command-config")}"
                 : problem is IOException ? $"java.io.IOException: {problem.Message}"
@@ -75,6 +75,7 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
         given.Required("bootstrap-server");
         given.Exclude("group", "all-groups", "list");
         given.Exclude(topic, "list", "describe");
+        if (action != "describe") given.Exclude(action, "members", "offsets", "verbose");
         if (action is "describe" or "delete" or "reset-offsets" && !given.Has("group") && !given.Has("all-groups"))
             throw given.Refuse($"Option [{action}] takes one of these options: [all-groups], [group]");
         if (action == "describe" && Views.Count(given.Has) > 1)

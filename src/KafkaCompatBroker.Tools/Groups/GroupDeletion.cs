@@ -17,7 +17,7 @@ internal static class GroupDeletion
             : command.Listed().ToDictionary(static one => one.GroupId, static one => one.GroupState);
         List<string> deleted = [];
         List<string> failed = [];
-        foreach (string group in command.Chosen())
+        foreach (string group in command.Chosen().InHashOrder())
         {
             string? problem = (states is null ? null : Obstacle(kind, group, states.GetValueOrDefault(group))) ?? Delete(command, group);
             if (problem is null) deleted.Add(group);

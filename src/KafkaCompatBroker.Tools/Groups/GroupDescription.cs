@@ -32,7 +32,9 @@ internal sealed record GroupDescription(string Id, string State, string Assignor
         }
         catch (ServerErrorException refusal) when (refusal.Code is ErrorCode.GroupIdNotFound or ErrorCode.UnsupportedVersion)
         {
-            return OfClassicProtocol(client, group);
+            if (refusal.Code == ErrorCode.UnsupportedVersion) return OfClassicProtocol(client, group);
+            if (GroupCommand.UnlessMissing(() => OfClassicProtocol(client, group)) is { } classic) return classic;
+            throw;
         }
     }
 

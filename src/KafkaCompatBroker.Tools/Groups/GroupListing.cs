@@ -13,11 +13,8 @@ internal static class GroupListing
     {
         ListGroupsRequest request = new() { StatesFilter = [.. states ?? []], TypesFilter = [.. types ?? []] };
         RequireBroker(client);
-        return
-        [
-            .. client.CallAll<ListGroupsRequest, ListGroupsResponse>("listGroups", request, static answer => (answer.ErrorCode, null))
-                .SelectMany(static one => one.Answer.Groups).DistinctBy(static one => one.GroupId),
-        ];
+        return client.CallAll<ListGroupsRequest, ListGroupsResponse>("listGroups", request, static answer => (answer.ErrorCode, null))
+            .SelectMany(static one => one.Answer.Groups).DistinctBy(static one => one.GroupId).InHashOrder(static one => one.GroupId);
     }
 
     /// <summary>Those of consumers: of the consumer protocol, of the classic one, and those that only have offsets.</summary>

@@ -11,6 +11,7 @@ namespace KafkaCompatBroker.Tools.Groups;
 internal static class OffsetPlan
 {
     private const int CellsWithoutGroup = 3;
+    private const int BareLengthMax = 24;
     private const string Separators = ",;\t";
     private const string Heads = "topic,partition,offset";
 
@@ -44,9 +45,10 @@ internal static class OffsetPlan
         return plan;
     }
 
-    /// <summary>A cell as it must be written.</summary>
+    /// <summary>A cell as Apache Kafka's tools write it: a long one in quotes, too.</summary>
     public static string Quote(string cell) =>
-        cell.AsSpan().IndexOfAny(",\" \n") < 0 ? cell : $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+        cell.Length <= BareLengthMax && !cell.AsSpan().ContainsAnyInRange('\0', ',')
+            ? cell : $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
     private static List<string> Cells(string line, char separator)
     {

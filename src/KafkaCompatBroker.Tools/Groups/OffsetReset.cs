@@ -53,7 +53,7 @@ internal sealed class OffsetReset(GroupCommand command)
             : _targets.Find(Scope(current), current) ?? throw _given.Refuse(
                 "Option '[reset-offsets]' requires one of the following scenarios: "
                 + string.Join(", ", OffsetTargets.Options.Select(static one => $"[{one.Name}]")));
-        _planned.AddRange(offsets.Keys.InOrder().Select(one => (group, one, offsets[one])));
+        _planned.AddRange(offsets.Keys.InHashOrder().Select(one => (group, one, offsets[one])));
         return offsets;
     }
 
@@ -62,7 +62,7 @@ internal sealed class OffsetReset(GroupCommand command)
         if (_given.Has("export"))
         {
             foreach ((string group, TopicPartition one, long offset) in _planned)
-                command.Context.Out.WriteLine($"{FirstCell(group)}{one.Topic},{one.Partition},{offset}");
+                command.Context.Out.WriteLine($"{FirstCell(group)}{OffsetPlan.Quote(one.Topic)},{one.Partition},{offset}");
             command.Context.Out.WriteLine();
             return;
         }
@@ -83,7 +83,16 @@ internal sealed class OffsetReset(GroupCommand command)
 
     private Dictionary<TopicPartition, long> FromFile(string group, string file)
     {
-        Dictionary<TopicPartition, long> plan = OffsetPlan.Read(file, group, IsForOneGroup);
+        Dictionary<TopicPartition, long> plan = [];
+        try
+        {
+            plan = OffsetPlan.Read(file, group, IsForOneGroup);
+        }
+        catch (ToolFailure problem)
+        {
+            command.Context.Log("ERROR", problem.Message);
+        }
+
         if (plan.Count == 0) command.PrintError($"No reset plan for group {group} found");
         Existing([.. plan.Keys]);
         return _targets.WithinLogs(plan);

@@ -37,7 +37,7 @@ internal sealed class OffsetTargets(ToolContext context, ClusterClient client, G
         if (given.Has("to-earliest")) return PartitionOffsets.Find(client, partitions, PartitionOffsets.Earliest);
         if (given.Has("to-latest")) return Ends(partitions);
         if (given.Long("to-offset") is { } offset) return WithinLogs(partitions.ToDictionary(static one => one, _ => offset));
-        if (given.Value("to-datetime") is { } time) return AtTime(partitions, Times.Read(time));
+        if (given.Value("to-datetime") is { } time) return AtTime(partitions, Times.Read(context, time));
         if (given.Value("by-duration") is { } duration) return AtTime(partitions, Times.Ago(context, duration));
         if (given.Has("to-current"))
             return Ends(partitions).ToDictionary(one => one.Key, one => current.GetValueOrDefault(one.Key, one.Value));
@@ -66,7 +66,7 @@ internal sealed class OffsetTargets(ToolContext context, ClusterClient client, G
     private Dictionary<TopicPartition, long> AtTime(List<TopicPartition> partitions, long timeMs)
     {
         Dictionary<TopicPartition, long> offsets = PartitionOffsets.Find(client, partitions, timeMs);
-        foreach ((TopicPartition one, long end) in Ends(partitions.Where(one => offsets[one] < 0)))
+        foreach ((TopicPartition one, long end) in Ends(partitions.Where(one => offsets[one] < 0)).InHashOrder(static one => one.Key))
         {
             TooLate(one);
             offsets[one] = end;

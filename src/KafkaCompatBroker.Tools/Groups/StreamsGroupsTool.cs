@@ -75,6 +75,12 @@ internal static class StreamsGroupsTool
         foreach (string group in command.Chosen())
         {
             Described? known = GroupCommand.UnlessMissing(() => Read(command, group));
+            if (known is null && given.Has("all-input-topics"))
+            {
+                ServerErrorException missing = new(ErrorCode.GroupIdNotFound, $"Group {group} not found.");
+                throw new ToolFailure(KafkaErrors.AsCause(missing));
+            }
+
             if (!reset.IsInactive(group, known?.GroupState)) continue;
             Dictionary<TopicPartition, long> current = InputOffsets(command, known);
             if (given.Values("input-topic").Select(static one => one.Split(':')[0]).Except(current.Keys.Select(one => one.Topic)).Any())

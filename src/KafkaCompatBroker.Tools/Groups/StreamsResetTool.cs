@@ -122,7 +122,7 @@ internal static partial class StreamsResetTool
         Dictionary<TopicPartition, long> offsets = given.Value("from-file") is { } file
             ? targets.WithinLogs(OffsetPlan.Read(file, group, isSingle: true).IntersectBy(inputs, static one => one.Key).ToDictionary())
             : targets.Find(inputs, current) ?? PartitionOffsets.Find(client, inputs, PartitionOffsets.Earliest);
-        foreach (TopicPartition one in offsets.Keys.InOrder())
+        foreach (TopicPartition one in offsets.Keys.InHashOrder())
             output.WriteLine($"Topic: {one.Topic} Partition: {one.Partition} Offset: {offsets[one]}");
         Dictionary<TopicPartition, long> ends = targets.Ends(client.Partitions(given.Items(Intermediates)));
         if (ends.Count > 0) output.WriteLine($"Following intermediate topics offsets will be reset to end (for consumer group {group})");

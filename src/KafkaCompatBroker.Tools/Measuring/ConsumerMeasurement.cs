@@ -70,7 +70,7 @@ internal sealed class ConsumerMeasurement
     }
 
     public string Time(Tally tally) =>
-        _context.LocalTime(tally.AtMs, (_given.Value("date-format") ?? "yyyy-MM-dd HH:mm:ss:SSS").Replace('S', 'f'));
+        _context.LocalTime(tally.AtMs, Times.FormatOf(_given.Value("date-format") ?? "yyyy-MM-dd HH:mm:ss:SSS"));
 
     /// <summary>Reads until all who call this, each on its thread, have enough together.</summary>
     /// <param name="poll">Gives out records.</param>

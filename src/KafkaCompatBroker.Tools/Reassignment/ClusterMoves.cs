@@ -131,8 +131,10 @@ internal sealed class ClusterMoves(ClusterClient client)
                 {
                     // It is asked again until the replica has arrived at that broker.
                     if (one.ErrorCode is ErrorCode.ReplicaNotAvailable or ErrorCode.UnknownTopicOrPartition) continue;
-                    if (one.ErrorCode != ErrorCode.None) throw new ServerErrorException(one.ErrorCode);
-                    begun.Add(new ReplicaPlace(new TopicPartition(topic.TopicName, one.PartitionIndex), broker.Key));
+                    ReplicaPlace place = new(new TopicPartition(topic.TopicName, one.PartitionIndex), broker.Key);
+                    if (one.ErrorCode != ErrorCode.None)
+                        throw new ToolFailure($"Failed to alter dir for {place}") { Detail = KafkaErrors.Text(one.ErrorCode) };
+                    begun.Add(place);
                 }
             }
         }

@@ -1,23 +1,32 @@
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
+using Node = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseBroker;
 
 namespace KafkaCompatBroker.Tools.Reassignment;
 
 /// <summary>Proposes brokers for the partitions of topics: leaders in turn, and the replicas of a partition on different racks.</summary>
 internal static class PlanProposal
 {
+    private const string NoBroker = "All brokers are currently fenced, or have all their log directories cordoned.";
+
     public static void Print(ToolContext context, ClusterMoves moves, string file, GivenOptions given)
     {
         int[] brokers = [.. given.Required("broker-list").Split(',', StringSplitOptions.TrimEntries).Select(one =>
-            int.TryParse(one, out int id) ? id : throw given.Refuse($"Cannot parse argument '{one}' of option broker-list"))];
+            int.TryParse(one, out int id) ? id : throw new ToolFailure($"For input string: \"{one}\""))];
         if (brokers.Distinct().Count() < brokers.Length)
             throw new ToolFailure($"Broker list contains duplicate entries: [{string.Join(", ", Repeated(brokers))}]");
-        string[] topics = [.. Json.ReadFile(file).Field("topics").Items().Select(static one => one.Field("topic").Text())];
+        string[] topics = [.. (Json.ReadList(file, "topics") ?? []).Select(static one => one.Field("topic").Text())];
         if (topics.Distinct().Count() < topics.Length)
             throw new ToolFailure($"List of topics to reassign contains duplicate entries: [{string.Join(", ", Repeated(topics))}]");
         Dictionary<TopicPartition, int[]> present = moves.Replicas(topics);
-        List<int> ring = Ring([.. moves.Brokers().Where(one => brokers.Contains(one.NodeId))], given.Has("disable-rack-aware"));
+        bool ignoresRacks = given.Has("disable-rack-aware");
+        List<Node> ring = Ring([.. moves.Brokers().Where(one => brokers.Contains(one.NodeId))], ignoresRacks);
+        foreach (int unknown in brokers.Except(ring.Select(static one => one.NodeId)))
+            context.Log("WARN", $"Broker {unknown} is not among those that run, and gets no replicas.");
+        if (ring.Count == 0)
+            throw new ToolFailure($"{NoBroker}\n{new ServerErrorException(ErrorCode.InvalidReplicationFactor, NoBroker).WithName}\n");
         Dictionary<TopicPartition, int[]> proposed = [];
         foreach (IGrouping<string, KeyValuePair<TopicPartition, int[]>> topic in present.GroupBy(static one => one.Key.Topic))
         {
@@ -31,7 +40,11 @@ internal static class PlanProposal
 
             int start = Random.Shared.Next(ring.Count);
             foreach ((TopicPartition partition, int[] _) in topic)
-                proposed[partition] = [.. Enumerable.Range(start + partition.Partition, factor).Select(at => ring[at % ring.Count])];
+            {
+                // Where racks differ in size, the ring ends with neighbours of one rack.
+                IEnumerable<Node> turned = Enumerable.Range(start + partition.Partition, ring.Count).Select(at => ring[at % ring.Count]);
+                proposed[partition] = [.. RackByRack(turned, ignoresRacks).Take(factor).Select(static one => one.NodeId)];
+            }
         }
 
         context.Out.WriteLine($"Current partition replica assignment\n{ReassignPartitionsTool.Describe(moves, present)}\n");
@@ -40,7 +53,7 @@ internal static class PlanProposal
     }
 
     /// <summary>The brokers so that neighbours are on different racks as far as that can be.</summary>
-    private static List<int> Ring(MetadataResponse.MetadataResponseBroker[] brokers, bool ignoresRacks)
+    private static List<Node> Ring(Node[] brokers, bool ignoresRacks)
     {
         int without = brokers.Count(static one => one.Rack is null);
         if (!ignoresRacks && without > 0 && without < brokers.Length)
@@ -50,14 +63,12 @@ internal static class PlanProposal
                     + "information.");
         }
 
-        return
-        [
-            .. brokers.GroupBy(one => ignoresRacks ? null : one.Rack).SelectMany(static rack => rack.OrderBy(static one => one.NodeId)
-                .Select(static (one, turn) => (one, turn))).OrderBy(static one => one.turn)
-                    .ThenBy(static one => one.one.Rack, StringComparer.Ordinal)
-                .Select(static one => one.one.NodeId),
-        ];
+        return [.. RackByRack(brokers.OrderBy(static one => one.NodeId), ignoresRacks)];
     }
+
+    private static IEnumerable<Node> RackByRack(IEnumerable<Node> brokers, bool ignoresRacks) =>
+        brokers.GroupBy(one => ignoresRacks ? null : one.Rack).SelectMany(static rack => rack.Index())
+            .OrderBy(static one => one.Index).Select(static one => one.Item);
 
     private static IEnumerable<T> Repeated<T>(IEnumerable<T> items) => items.GroupBy(static one => one)
         .Where(static one => one.Count() > 1).Select(static one => one.Key);

@@ -65,9 +65,10 @@ internal static class ReassignPartitionsTool
 
             return 0;
         }
-        catch (Exception problem) when (ToolFailure.Covers(problem))
+        catch (Exception problem) when (ToolFailure.Covers(problem) || problem is UsageException { IsAboutValue: true })
         {
             context.Out.WriteLine(problem is ToolFailure { IsPlain: true } ? problem.Message : $"Error: {KafkaErrors.WithName(problem)}");
+            if (problem is ToolFailure { Detail: { } detail }) context.Log("WARN", detail);
             return 1;
         }
     }
@@ -246,9 +247,15 @@ internal static class ReassignPartitionsTool
         if (!given.Has("preserve-throttles")) LiftThrottles(context, client, moves, plan);
     }
 
-    private static void LiftThrottles(ToolContext context, ClusterClient client, ClusterMoves moves, ReassignmentPlan plan) =>
-        new Throttles(context, client).Lift(
-            moves.Brokers().Select(static one => one.NodeId), plan.Partitions.Select(static one => one.Key.Topic));
+    private static void LiftThrottles(ToolContext context, ClusterClient client, ClusterMoves moves, ReassignmentPlan plan)
+    {
+        int[] alive = [.. moves.Brokers().Select(static one => one.NodeId)];
+        new Throttles(context, client).Lift(alive, plan.Partitions.Select(static one => one.Key.Topic));
+
+        // Ending with 0 would tell a script that no throttle is left.
+        if (alive.Length > 0 && plan.Partitions.SelectMany(static one => one.Value).Except(alive).ToArray() is [_, ..] away)
+            throw new ToolFailure($"Throttles stay on brokers that are away: {string.Join(',', away)}. Run --verify when they are back.");
+    }
 
     private static string Lines(Dictionary<TopicPartition, string> errors) =>
         string.Join('\n', ReassignmentPlan.InOrder(errors).Select(static one => $"{one.Key}: {one.Value}"));

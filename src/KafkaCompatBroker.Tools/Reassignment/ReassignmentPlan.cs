@@ -18,12 +18,11 @@ internal sealed record ReassignmentPlan(
     /// <exception cref="ToolFailure">It is no such file.</exception>
     public static ReassignmentPlan Read(string file)
     {
-        JsonElement root = Json.ReadFile(file);
-        if (root.ValueKind == JsonValueKind.Object && root.TryGetProperty("version", out JsonElement version) && version.Whole() != 1)
-            throw new ToolFailure($"Not supported version field value {version.Whole()}");
+        IEnumerable<JsonElement> items =
+            Json.ReadList(file, "partitions") ?? throw new ToolFailure("Partition reassignment list cannot be empty");
         List<KeyValuePair<TopicPartition, int[]>> partitions = [];
         Dictionary<ReplicaPlace, string> directories = [];
-        foreach (JsonElement one in root.Field("partitions").Items())
+        foreach (JsonElement one in items)
         {
             TopicPartition partition = new(one.Field("topic").Text(), one.Field("partition").Int());
             int[] replicas = [.. one.Field("replicas").Items().Select(static id => id.Int())];

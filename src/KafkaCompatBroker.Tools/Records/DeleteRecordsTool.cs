@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
+using Result = KafkaCompatBroker.Protocol.Messages.DeleteRecordsResponse.DeleteRecordsPartitionResult;
 
 namespace KafkaCompatBroker.Tools.Records;
 
@@ -24,11 +25,26 @@ internal static class DeleteRecordsTool
         Dictionary<TopicPartition, long> offsets = Read(given.Required("offset-json-file"));
         using ClusterClient client = ClientProperties.Connect(context, given);
         context.Out.WriteLine("Executing records delete operation");
-        Dictionary<TopicPartition, DeleteRecordsResponse.DeleteRecordsPartitionResult> results = Delete(client, offsets);
+        Dictionary<TopicPartition, Result> results = [];
+        string? late = null;
+        try
+        {
+            client.Repeat("deleteRecords", () => Delete(client, offsets, results));
+        }
+        catch (Exception problem) when (problem is TimeoutException or ServerErrorException)
+        {
+            late = KafkaErrors.WithName(problem);
+        }
+
         context.Out.WriteLine("Records delete operation completed:");
         foreach (TopicPartition partition in offsets.Keys)
         {
-            DeleteRecordsResponse.DeleteRecordsPartitionResult result = results[partition];
+            if (!results.TryGetValue(partition, out Result? result))
+            {
+                context.Out.WriteLine($"partition: {partition}\terror: {late}");
+                continue;
+            }
+
             if (result.ErrorCode == ErrorCode.None)
             {
                 context.Out.WriteLine($"partition: {partition}\tlow_watermark: {result.LowWatermark}");
@@ -46,12 +62,9 @@ internal static class DeleteRecordsTool
 
     private static Dictionary<TopicPartition, long> Read(string file)
     {
-        JsonElement root = Json.ReadFile(file);
-        if (root.ValueKind == JsonValueKind.Object && root.TryGetProperty("version", out JsonElement version) && version.Whole() != 1)
-            throw new ToolFailure($"Not supported version field value {version.Whole()}");
         Dictionary<TopicPartition, long> offsets = [];
         List<TopicPartition> repeated = [];
-        foreach (JsonElement one in root.Field("partitions").Items())
+        foreach (JsonElement one in Json.ReadList(file, "partitions") ?? throw new ToolFailure("Missing partitions field"))
         {
             TopicPartition partition = new(one.Field("topic").Text(), one.Field("partition").Int());
             if (!offsets.TryAdd(partition, one.Field("offset").Whole())) repeated.Add(partition);
@@ -61,43 +74,32 @@ internal static class DeleteRecordsTool
             : throw new ToolFailure($"Offset json file contains duplicate topic partitions: {string.Join(',', repeated)}");
     }
 
-    private static Dictionary<TopicPartition, DeleteRecordsResponse.DeleteRecordsPartitionResult> Delete(
-        ClusterClient client, Dictionary<TopicPartition, long> offsets)
+    /// <summary>Adds the results that can be had now, and throws while some are missing.</summary>
+    private static bool Delete(ClusterClient client, Dictionary<TopicPartition, long> offsets, Dictionary<TopicPartition, Result> results)
     {
-        Dictionary<TopicPartition, DeleteRecordsResponse.DeleteRecordsPartitionResult> results = [];
-        return client.Repeat("deleteRecords", () =>
+        Dictionary<TopicPartition, int> leaders = client.Leaders("deleteRecords", offsets.Keys.Select(static one => one.Topic));
+        foreach (TopicPartition one in offsets.Keys.Except(leaders.Keys))
+            results[one] = new Result { ErrorCode = ErrorCode.UnknownTopicOrPartition };
+        foreach (IGrouping<int, TopicPartition> own in offsets.Keys.Except(results.Keys).ToLookup(one => leaders[one]))
         {
-            Dictionary<TopicPartition, int> leaders =
-                client.Leaders("deleteRecords", offsets.Keys.Select(static one => one.Topic));
-            foreach (TopicPartition one in offsets.Keys.Where(one => !leaders.ContainsKey(one)))
-                results[one] = new DeleteRecordsResponse.DeleteRecordsPartitionResult { ErrorCode = ErrorCode.UnknownTopicOrPartition };
-            foreach (IGrouping<int, TopicPartition> group in offsets.Keys.Where(one => !results.ContainsKey(one))
-                .GroupBy(one => leaders[one]).ToList())
+            if (client.BrokerIfReachable(own.Key) is not { } leader) continue;
+            DeleteRecordsRequest request = new()
             {
-                DeleteRecordsRequest request = new()
+                TimeoutMs = client.Settings.RequestTimeoutMs,
+                Topics = own.ByTopic((topic, numbers) => new DeleteRecordsRequest.DeleteRecordsTopic
                 {
-                    TimeoutMs = client.Settings.RequestTimeoutMs,
-                    Topics = [.. group.GroupBy(static one => one.Topic).Select(topic => new DeleteRecordsRequest.DeleteRecordsTopic
-                    {
-                        Name = topic.Key,
-                        Partitions = [.. topic.Select(one => new DeleteRecordsRequest.DeleteRecordsPartition
-                        {
-                            PartitionIndex = one.Partition, Offset = offsets[one],
-                        })],
-                    })],
-                };
-                foreach (DeleteRecordsResponse.DeleteRecordsTopicResult topic in
-                    client.Broker(group.Key).Call<DeleteRecordsRequest, DeleteRecordsResponse>(request).Topics)
-                {
-                    foreach (DeleteRecordsResponse.DeleteRecordsPartitionResult one in topic.Partitions)
-                    {
-                        if (one.ErrorCode == ErrorCode.NotLeaderOrFollower) throw new ServerErrorException(one.ErrorCode);
-                        results[new TopicPartition(topic.Name, one.PartitionIndex)] = one;
-                    }
-                }
+                    Name = topic,
+                    Partitions = [.. numbers.Select(one =>
+                        new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = one, Offset = offsets[new(topic, one)] })],
+                }),
+            };
+            foreach (var topic in leader.Call<DeleteRecordsRequest, DeleteRecordsResponse>(request).Topics)
+            {
+                foreach (Result one in topic.Partitions.Where(static one => one.ErrorCode != ErrorCode.NotLeaderOrFollower))
+                    results[new TopicPartition(topic.Name, one.PartitionIndex)] = one;
             }
+        }
 
-            return results;
-        });
+        return results.Count == offsets.Count ? true : throw new TimeoutException("A partition has no leader that can be reached.");
     }
 }

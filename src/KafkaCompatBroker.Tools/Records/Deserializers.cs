@@ -12,9 +12,8 @@ internal static class Deserializers
 {
     private const string Package = "org.apache.kafka.common.serialization.";
 
-    /// <summary>Null where the bytes are shown as they are.</summary>
-    /// <exception cref="ToolFailure">The class is not built in.</exception>
-    public static FieldText? Find(string? name)
+    /// <summary>Null where the bytes are shown as they are, as for a class that is not built in.</summary>
+    public static FieldText? Find(ToolContext context, string? name)
     {
         if (name is null) return null;
         return (name.StartsWith(Package, StringComparison.Ordinal) ? name[Package.Length..] : "") switch
@@ -29,10 +28,18 @@ internal static class Deserializers
             "DoubleDeserializer" => static bytes =>
                 JavaNumber.Text(BinaryPrimitives.ReadDoubleBigEndian(Sized(bytes, 8, "Deserializer"))),
             "BooleanDeserializer" => static bytes => Sized(bytes, 1, "BooleanDeserializer")[0] != 0 ? "true" : "false",
-            "StringDeserializer" or "UUIDDeserializer" => static bytes => Encoding.UTF8.GetString(bytes),
+            "UUIDDeserializer" =>
+                static bytes => Guid.TryParse(bytes, out Guid id) ? $"{id}" : throw new ToolFailure("Error parsing data into UUID"),
+            "StringDeserializer" => static bytes => Encoding.UTF8.GetString(bytes),
             "VoidDeserializer" => static _ => throw new ToolFailure("Data should be null for a VoidDeserializer."),
-            _ => throw new ToolFailure(JavaOnly.Class(name)),
+            _ => Missing(context, name),
         };
+    }
+
+    private static FieldText? Missing(ToolContext context, string name)
+    {
+        context.Log("ERROR", $"Unable to instantiate a deserializer: {JavaOnly.Class(name)}");
+        return null;
     }
 
     private static ReadOnlySpan<byte> Sized(ReadOnlySpan<byte> bytes, int size, string name) => bytes.Length == size ? bytes

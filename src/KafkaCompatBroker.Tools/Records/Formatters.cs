@@ -9,9 +9,9 @@ internal static class Formatters
     private const string SharePackage = "org.apache.kafka.tools.consumer.group.share.";
 
     /// <exception cref="ToolFailure">The class is not built in.</exception>
-    public static IRecordFormatter Find(string? name, IReadOnlyDictionary<string, string> properties) => name switch
+    public static IRecordFormatter Find(ToolContext context, string? name, IReadOnlyDictionary<string, string> properties) => name switch
     {
-        null or Package + "DefaultMessageFormatter" or Package + "LoggingMessageFormatter" => new FieldFormatter(properties),
+        null or Package + "DefaultMessageFormatter" or Package + "LoggingMessageFormatter" => new FieldFormatter(context, properties),
         Package + "NoOpMessageFormatter" => new SilentFormatter(),
         Package + "OffsetsMessageFormatter" => new CoordinatorFormatter(CoordinatorLog.Group, static type => type is 0 or 1),
         Package + "GroupMetadataMessageFormatter" => new CoordinatorFormatter(CoordinatorLog.Group, static type => type == 2),

@@ -49,7 +49,7 @@ internal static class GetOffsetsTool
         [
             .. client.Metadata("listTopics").Topics
                 .Where(topic => topic.ErrorCode == ErrorCode.None)
-                .Where(topic => !given.Has("exclude-internal-topics") || !(topic.IsInternal || TopicPattern.IsInternal(topic.Name!)))
+                .Where(topic => !given.Has("exclude-internal-topics") || !(topic.IsInternal || TopicName.IsInternal(topic.Name!)))
                 .SelectMany(static topic => topic.Partitions.Select(one => new TopicPartition(topic.Name!, one.PartitionIndex)))
                 .Where(isChosen),
         ];

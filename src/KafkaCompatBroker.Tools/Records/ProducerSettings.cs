@@ -15,6 +15,8 @@ internal static class ProducerSettings
         SenderSettings standard = new();
         string acks = ClientProperties.OneOf(properties, "acks", "all", "-1", "0", "1");
         string codec = ClientProperties.OneOf(properties, "compression.type", "none", "gzip", "snappy", "lz4", "zstd");
+        if (acks is "0" or "1" && ClientProperties.OneOf(properties, "enable.idempotence", "false", "true") == "true")
+            throw new ToolFailure("Must set acks to all in order to use the idempotent producer.");
         return new SenderSettings
         {
             Acks = acks == "all" ? SenderSettings.AllReplicas : short.Parse(acks, CultureInfo.InvariantCulture),

@@ -41,7 +41,7 @@ internal sealed class FieldFormatter : IRecordFormatter
     private readonly FieldText? _valueText;
     private readonly FieldText? _headersText;
 
-    public FieldFormatter(IReadOnlyDictionary<string, string> properties)
+    public FieldFormatter(ToolContext context, IReadOnlyDictionary<string, string> properties)
     {
         _timestamp = IsSet("print.timestamp", false);
         _partition = IsSet("print.partition", false);
@@ -55,9 +55,9 @@ internal sealed class FieldFormatter : IRecordFormatter
         _lineEnd = Bytes("line.separator", "\n");
         _headersSeparator = Bytes("headers.separator", ",");
         _null = Bytes("null.literal", "null");
-        _keyText = Deserializers.Find(properties.GetValueOrDefault("key.deserializer"));
-        _valueText = Deserializers.Find(properties.GetValueOrDefault("value.deserializer"));
-        _headersText = Deserializers.Find(properties.GetValueOrDefault("headers.deserializer"));
+        _keyText = Deserializers.Find(context, properties.GetValueOrDefault("key.deserializer"));
+        _valueText = Deserializers.Find(context, properties.GetValueOrDefault("value.deserializer"));
+        _headersText = Deserializers.Find(context, properties.GetValueOrDefault("headers.deserializer"));
 
         bool IsSet(string name, bool standard) => properties.GetValueOrDefault(name) is { } text
             ? text.Trim().Equals("true", StringComparison.OrdinalIgnoreCase) : standard;

@@ -68,7 +68,7 @@ internal sealed class RecordPrinter
         Dictionary<string, string> form = renamed.Properties(renamed.Name("formatter-property", "property"), "formatter-config");
         if (given.Value("key-deserializer") is { } key) form["key.deserializer"] = key;
         if (given.Value("value-deserializer") is { } value) form["value.deserializer"] = value;
-        _formatter = Formatters.Find(given.Value("formatter"), form);
+        _formatter = Formatters.Find(context, given.Value("formatter"), form);
     }
 
     /// <summary>Those of the consumer.</summary>

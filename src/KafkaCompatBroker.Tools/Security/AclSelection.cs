@@ -19,7 +19,7 @@ internal sealed record AclSelection(IReadOnlyList<AclResource> Resources, IReadO
     {
         string word = given.Value("resource-pattern-type") ?? "literal";
         AclPatternType pattern = ValueOf<AclPatternType>(word);
-        if (pattern == AclPatternType.Unknown) throw given.Refuse($"Unknown resource-pattern-type: {word}");
+        if (pattern == AclPatternType.Unknown) throw given.Unreadable("resource-pattern-type");
         List<AclResource> resources =
             [.. Named.SelectMany(kind => given.Values(kind.Option).Select(name => new AclResource(kind.Type, name.Trim(), pattern)))];
         if (given.Has("idempotent") || (given.Has("cluster") && pattern == AclPatternType.Literal))

@@ -52,7 +52,7 @@ internal static class AclsTool
             else Remove(context, client, given, selection);
             return 0;
         }
-        catch (Exception problem) when (ToolFailure.Covers(problem))
+        catch (Exception problem) when (ToolFailure.Covers(problem) || problem is UsageException { IsAboutValue: true })
         {
             context.Out.WriteLine($"Error while executing ACL command: {KafkaErrors.WithName(problem)}");
             return 1;
@@ -88,7 +88,7 @@ internal static class AclsTool
         List<(AclResource Resource, AclLine[] Lines)> found = [];
         foreach (AclResource filter in selection.Resources.DefaultIfEmpty(new(AclResourceType.Any, null, AclPatternType.Any)))
         {
-            found.AddRange(Find(client, filter));
+            found = [.. found.UnionBy(Find(client, filter), static one => one.Resource)];
         }
 
         if (!given.Has("principal"))
@@ -153,7 +153,8 @@ internal static class AclsTool
             {
                 context.Out.WriteLine(question);
                 context.Out.Flush();
-                if (!"y".Equals(answers.ReadLine()?.Trim(), StringComparison.OrdinalIgnoreCase)) continue;
+                string reply = answers.ReadLine() ?? throw new ToolFailure("Nobody answered. With --force no question is asked.");
+                if (!"y".Equals(reply.Trim(), StringComparison.OrdinalIgnoreCase)) continue;
             }
 
             DeleteAclsRequest request = new()

@@ -32,10 +32,10 @@ internal static class TopicDescriptions
         Dictionary<TopicPartition, Ongoing> moving = Reassignments(client);
         bool wantsHealth = given.Has("under-replicated-partitions") || given.Has("unavailable-partitions")
             || given.Has("under-min-isr-partitions") || given.Has("at-min-isr-partitions");
-        foreach (DescribedTopic topic in topics)
+        foreach (DescribedTopic topic in context.IsTerminal ? topics : topics.InHashOrder(static one => one.Name!, topics.Count))
         {
             DescribeConfigsResponse.DescribeConfigsResourceResult[] own =
-                [.. configs[topic.Name!].Where(static one => one.ConfigSource != (sbyte)ConfigSource.Default)];
+                [.. configs[topic.Name!].InHashOrder(one => one.Name).Where(one => one.ConfigSource != (sbyte)ConfigSource.Default)];
             bool onlyOwn = given.Has("topics-with-overrides");
             if (!wantsHealth && (!onlyOwn || own.Length > 0)) PrintTopic(context.Out, topic, own, moving);
             if (onlyOwn) continue;

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Topics;
@@ -79,7 +80,7 @@ internal static class TopicsTool
         return
         [
             .. client.Metadata("listTopics").Topics
-                .Where(topic => !(withoutInternal && (topic.IsInternal || TopicPattern.IsInternal(topic.Name!))))
+                .Where(topic => !(withoutInternal && (topic.IsInternal || TopicName.IsInternal(topic.Name!))))
                 .Select(static topic => topic.Name!).Where(name => chosen?.Matches(name) ?? true).Order(StringComparer.Ordinal),
         ];
     }

@@ -66,7 +66,9 @@ internal static class HangingTransactions
             DescribeTransactionsResponse.TransactionStateData state =
                 client.CallCoordinator<DescribeTransactionsRequest, DescribeTransactionsResponse>(
                     "describeTransactions", CoordinatorKind.Transaction, one.TransactionalId,
-                    new DescribeTransactionsRequest { TransactionalIds = [one.TransactionalId] }).TransactionStates[0];
+                    new DescribeTransactionsRequest { TransactionalIds = [one.TransactionalId] },
+                static answer => answer.TransactionStates[0].ErrorCode is not ErrorCode.TransactionalIdNotFound and var error
+                    ? (error, null) : default).TransactionStates[0];
             foreach (DescribeTransactionsResponse.TopicData topic in state.Topics)
             {
                 foreach (int partition in topic.Partitions) known.Add((one.ProducerId, new TopicPartition(topic.Topic, partition)));

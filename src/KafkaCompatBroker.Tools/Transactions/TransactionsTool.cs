@@ -70,7 +70,8 @@ internal static class TransactionsTool
             Dictionary<TopicPartition, Producer[]> found = [];
             foreach (IGrouping<int, TopicPartition> group in partitions.GroupBy(one => broker ?? leaders.GetValueOrDefault(one, -1)))
             {
-                if (group.Key < 0) throw new ServerErrorException(ErrorCode.UnknownTopicOrPartition);
+                if (group.Any(one => !leaders.ContainsKey(one))) throw new ServerErrorException(ErrorCode.UnknownTopicOrPartition);
+                if (group.Key < 0) throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
                 DescribeProducersRequest request = new()
                 {
                     Topics = [.. group.GroupBy(static one => one.Topic).Select(static one => new DescribeProducersRequest.TopicRequest
@@ -83,6 +84,8 @@ internal static class TransactionsTool
                 {
                     foreach (DescribeProducersResponse.PartitionResponse one in topic.Partitions)
                     {
+                        if (one.ErrorCode == ErrorCode.NotLeaderOrFollower && broker is not null)
+                            throw new ToolFailure($"Failed to describe producers: broker {broker} lacks {topic.Name}-{one.PartitionIndex}");
                         if (one.ErrorCode != ErrorCode.None) throw new ServerErrorException(one.ErrorCode, one.ErrorMessage);
                         found[new TopicPartition(topic.Name, one.PartitionIndex)] = one.ActiveProducers;
                     }

@@ -11,6 +11,17 @@ public sealed class FileTests(ToolCluster cluster) : IDisposable
 
     public void Dispose() => _files.Dispose();
 
+    [Fact]
+    public async Task An_export_has_the_order_and_the_quotes_of_Apache_Kafka()
+    {
+        const string Long = "a-topic-with-a-really-long-name";
+        const string Export = "consumer-groups --reset-offsets --group export --to-latest --dry-run --export --topic";
+        await cluster.NewTopicAsync(replicas: "1,1,1,1", name: "t4f3");
+        await cluster.NewTopicAsync(name: Long);
+        Assert.Equal("t4f3,1,0\nt4f3,2,0\nt4f3,0,0\nt4f3,3,0\n\n", await cluster.RunAsync($"{Export} t4f3"));
+        Assert.Equal($"\"{Long}\",0,0\n\n", await cluster.RunAsync($"{Export} {Long}"));
+    }
+
     [Theory]
     [InlineData("\uFEFFNAME,0,2\r\n\r\n", "NAME,0,2\n\n")]
     [InlineData("Topic;Partition;Offset\r\"NAME\"; 0 ;2;\r;;", "NAME,0,2\n\n")]
@@ -21,9 +32,9 @@ public sealed class FileTests(ToolCluster cluster) : IDisposable
     {
         string topic = await cluster.NewTopicAsync("a\nb\nc\n");
         string file = _files.Write("offsets.csv", text.Replace("NAME", topic));
-        Assert.Contains(
-            expected.Replace("NAME", topic),
-            await cluster.RunAsync($"consumer-groups --reset-offsets --group planned --from-file {file} --dry-run --export"));
+        CommandResult result = await ToolRun.ToEndAsync(
+            cluster.Line($"consumer-groups --reset-offsets --group planned --from-file {file} --dry-run --export"));
+        Assert.Contains(expected.Replace("NAME", topic), result.Succeeded().Output + result.Errors);
     }
 
     [Theory]

@@ -1,0 +1,93 @@
+using System.IO.Pipelines;
+using System.Net;
+using System.Net.Sockets;
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Tools;
+
+namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+
+/// <summary>The tools while a broker is away or silent, or a reader is slow.</summary>
+public sealed class TroubleTests : IAsyncLifetime
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    private readonly ToolCluster _cluster = new();
+
+    public Task InitializeAsync() => _cluster.InitializeAsync();
+
+    public Task DisposeAsync() => _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task A_partition_without_a_leader_keeps_no_other_from_being_read()
+    {
+        string topic = await _cluster.NewTopicAsync("a\n");
+        await _cluster.NewTopicAsync(replicas: "2");
+        await _cluster.Nodes.Brokers[1].Server.StopAsync();
+        Assert.Equal("a\n", await _cluster.RunAsync("console-consumer --include topic.{1,2} --from-beginning --max-messages 1"));
+        Assert.Contains($"{topic}:0:1", await _cluster.RunAsync("get-offsets"));
+    }
+
+    [Fact]
+    public async Task A_silent_server_does_not_hold_up_the_next_one()
+    {
+        using TcpListener silent = new(IPAddress.Loopback, 0);
+        silent.Start();
+        using ScratchDirectory files = new();
+        string patient = files.Write("client.properties", "request.timeout.ms=100000");
+        string line = $"cluster cluster-id -b {silent.LocalEndpoint},{_cluster.Servers} -c {patient}";
+        Assert.StartsWith("Cluster ID: ", await ToolRun.OutputAsync(line));
+    }
+
+    [Fact]
+    public async Task A_consumer_sends_heartbeats_while_nobody_takes_its_output()
+    {
+        string lines = string.Concat(Enumerable.Range(0, 500).Select(number => $"{number,1000}\n"));
+        string topic = await _cluster.NewTopicAsync(lines);
+        string join = $"console-consumer --group {topic} --command-property group.protocol=consumer --from-beginning --topic";
+        Pipe output = new();
+        using StreamReader reader = new(output.Reader.AsStream());
+        Task<int?> blocked = Start($"{join} {topic} --max-messages 500", Stream.Null, output.Writer.AsStream());
+        char[] read = new char[lines.Length];
+        await reader.ReadBlockAsync(read, 0, 1).WaitAsync(Patience);
+        string before = await EpochAsync();
+
+        // Only a heartbeat takes a member to the epoch that another one has begun.
+        await _cluster.RunAsync($"{join} {await _cluster.NewTopicAsync("a\n")} --max-messages 1 --command-property client.id=other");
+        await UntilAsync(EpochAsync, epoch => epoch != before);
+        await reader.ReadBlockAsync(read, 1, read.Length - 1).WaitAsync(Patience);
+        Assert.Equal(0, await blocked.WaitAsync(Patience));
+        Assert.Equal(lines, new string(read));
+
+        async Task<string> EpochAsync() => (await _cluster.RunAsync($"consumer-groups --describe --members --verbose --group {topic}"))
+            .Split(" console-consumer ")[1].Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
+    }
+
+    [Theory]
+    [InlineData("0")]
+    [InlineData("all")]
+    public async Task A_producer_that_was_idle_during_a_restart_loses_no_line(string acks)
+    {
+        string topic = await _cluster.NewTopicAsync(replicas: "2");
+        Pipe input = new();
+        using Stream keys = input.Writer.AsStream();
+        string line = $"console-producer --topic {topic} --request-required-acks {acks} --message-send-max-retries 0";
+        Task<int?> producer = Start(line, input.Reader.AsStream(), Stream.Null);
+        keys.Write("a\n"u8);
+        await _cluster.UntilShownAsync($"get-offsets --topic {topic}", ":0:1");
+        await _cluster.Nodes.Brokers[1].RestartAsync();
+        await _cluster.UntilShownAsync($"get-offsets --topic {topic}", ":0:1");
+        keys.Write("b\n"u8);
+        await _cluster.UntilShownAsync($"get-offsets --topic {topic}", ":0:2");
+        keys.Close();
+        Assert.Equal(0, await producer.WaitAsync(Patience));
+    }
+
+    private Task<int?> Start(string line, Stream input, Stream output)
+    {
+        string[] words = _cluster.Line(line).Split(' ');
+        return Task.Factory.StartNew(
+            () => Toolbox.Run(words[0], words[1..], () => new ToolContext(input, output, Stream.Null, JavaProperties.ReadFile)),
+            TaskCreationOptions.LongRunning);
+    }
+}
