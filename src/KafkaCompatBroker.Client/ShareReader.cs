@@ -12,6 +12,9 @@ public enum AcknowledgeType : sbyte
     Accept = 1,
     Release = 2,
     Reject = 3,
+
+    /// <summary>It stays with this member, whose next poll gives it out again.</summary>
+    Renew = 4,
 }
 
 /// <summary>Reads one topic as a member of a share group: <see cref="Poll"/>, then <see cref="Acknowledge"/>. For one thread.</summary>
@@ -42,6 +45,14 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
             _member.KeepUp([topic]);
             foreach (ServerConnection closed in _sessions.Keys.Where(static one => one.IsClosed).ToList()) _sessions.Remove(closed);
             bool wantsMore = true;
+            foreach (Session session in _sessions.Values)
+            {
+                for (int left = session.Renewed.Count; left > 0; left--)
+                    count += Visit(session, session.Renewed.Dequeue(), visit, ref wantsMore);
+            }
+
+            // A fetch would overwrite the bytes of what was renewed once more.
+            if (count > 0) return;
             foreach ((ServerConnection leader, ShareFetchResponse answer) in
                 _rounds.Ask<ShareFetchRequest, ShareFetchResponse>(_member.Assigned, waitMs, short.MaxValue, Question))
             {
@@ -77,6 +88,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
                 GroupId = group,
                 MemberId = _member.Id,
                 ShareSessionEpoch = isLast ? ClosingEpoch : session.NextEpoch(),
+                IsRenewAck = !isLast && session.Renewed.Count > 0,
                 Topics = isLast ? [] : [new() { TopicId = _member.IdOf(topic), Partitions = [.. session.Acquired] }],
             };
             ShareAcknowledgeResponse answer = new() { ErrorCode = ErrorCode.NetworkException };
@@ -123,6 +135,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
         if (ranges.Length == 0 || !wantsMore) return 0;
         TopicPartition partition = new(topic, data.PartitionIndex);
         ShareVerdicts verdicts = new(ranges);
+        List<ShareFetchResponse.AcquiredRecordsData> renewed = [];
         int count = 0;
         for (ReadOnlySpan<byte> rest = data.Records.Span; FetchRounds.TryTake(ref rest, partition, out RecordBatchView batch);)
         {
@@ -130,10 +143,13 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
             using RecordReader records = new(batch);
             while (wantsMore && records.MoveNext())
             {
-                if (verdicts.SkipTo(records.Current.Offset) is not { } range) continue;
+                long offset = records.Current.Offset;
+                if (verdicts.SkipTo(offset) is not { } range) continue;
                 DeliveryCount = range.DeliveryCount;
                 wantsMore = visit(partition, batch, records.Current);
                 verdicts.Add(Verdict);
+                if (Verdict == AcknowledgeType.Renew)
+                    renewed.Add(new() { FirstOffset = offset, LastOffset = offset, DeliveryCount = DeliveryCount });
                 count++;
             }
         }
@@ -141,6 +157,8 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
         // What was not wanted gets no verdict: it is released when the session ends.
         if (wantsMore) verdicts.SkipTo(long.MaxValue);
         session.Acquired.Add(new() { PartitionIndex = data.PartitionIndex, AcknowledgementBatches = verdicts.ToArray() });
+        if (renewed.Count > 0)
+            session.Renewed.Enqueue(new() { PartitionIndex = data.PartitionIndex, Records = data.Records, AcquiredRecords = [.. renewed] });
         return count;
     }
 
@@ -151,6 +169,8 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
         public int[] Partitions { get; set; } = [];
 
         public List<ShareAcknowledgeRequest.AcknowledgePartition> Acquired { get; } = [];
+
+        public Queue<ShareFetchResponse.PartitionData> Renewed { get; } = [];
 
         public int NextEpoch() => _epoch = _epoch == int.MaxValue ? 1 : _epoch + 1;
     }

@@ -20,7 +20,7 @@ internal static class VerifiableShareConsumerTool
         [
             .. EventLines.ConsumerOptions,
             new("acknowledgement-mode", '\0', "auto, sync or async; in each, records are acknowledged before the next are fetched."),
-            new("ack-pattern", '\0', "A list of accept, release and reject, which offsets take in turn."),
+            new("ack-pattern", '\0', "A list of accept, release, reject and renew, which offsets take in turn."),
             new("offset-reset-strategy", '\0', "earliest or latest: sets the group's share.auto.offset.reset first."),
         ]);
 
@@ -30,7 +30,7 @@ internal static class VerifiableShareConsumerTool
     {
         if (given.Value("acknowledgement-mode")?.ToLowerInvariant() is not (null or "auto" or "sync" or "async"))
             throw new UsageFailure("argument --acknowledgement-mode: must be auto, sync or async");
-        AcknowledgeType[] pattern = [.. (given.Value("ack-pattern") ?? "accept").Split(',').Select(ReadVerdict)];
+        AckPattern? pattern = given.Value("ack-pattern") is { Length: > 0 } words ? new(words) : null;
         long left = EventLines.RecordsMax(given);
         string group = given.Value("group-id")!;
         Dictionary<string, string> properties = ClientProperties.Read(context, given.Value(ClusterOptions.Config.Name));
@@ -54,23 +54,15 @@ internal static class VerifiableShareConsumerTool
         return signals.ExitCode;
     }
 
-    private static AcknowledgeType ReadVerdict(string word) => word.Trim().ToLowerInvariant() switch
-    {
-        "accept" => AcknowledgeType.Accept,
-        "release" => AcknowledgeType.Release,
-        "reject" => AcknowledgeType.Reject,
-        _ => throw new UsageFailure($"argument --ack-pattern: '{word}' is not accept, release or reject"),
-    };
-
     /// <summary>How many records were acknowledged.</summary>
-    private static int Poll(ToolContext context, ShareReader reader, AcknowledgeType[] pattern, bool isVerbose)
+    private static int Poll(ToolContext context, ShareReader reader, AckPattern? pattern, bool isVerbose)
     {
         context.Out.Flush();
-        List<(TopicPartition Partition, long Offset)> taken = [];
+        List<(TopicPartition Partition, long Offset, AcknowledgeType Verdict)> taken = [];
         reader.Poll(WaitMs, (partition, _, record) =>
         {
-            taken.Add((partition, record.Offset));
-            reader.Verdict = pattern[record.Offset % pattern.Length];
+            reader.Verdict = pattern?.Next(partition, record.Offset) ?? AcknowledgeType.Accept;
+            taken.Add((partition, record.Offset, reader.Verdict));
             if (isVerbose) context.RecordEvent(partition, record);
             return true;
         });
@@ -81,13 +73,15 @@ internal static class VerifiableShareConsumerTool
         foreach (var records in byError)
         {
             string? error = records.Key == ErrorCode.None ? null : KafkaErrors.Text(records.Key);
-            context.Event("offsets_acknowledged", Summary([.. records]), EventLines.Outcome(error));
+            IEnumerable<string> counts = records.CountBy(one => one.Verdict).Select(one => $"\"{one.Key}\":{one.Value}".ToUpperInvariant());
+            string[] verdicts = pattern is null || error is not null ? [] : [$"\"ackTypeCounts\":{{{string.Join(',', counts)}}}"];
+            context.Event("offsets_acknowledged", [Summary([.. records]), EventLines.Outcome(error), .. verdicts]);
         }
 
         return byError[ErrorCode.None].Count();
     }
 
-    private static string Summary(List<(TopicPartition Partition, long Offset)> records) =>
+    private static string Summary(List<(TopicPartition Partition, long Offset, AcknowledgeType Verdict)> records) =>
         $"\"count\":{records.Count}," + EventLines.Objects(
             "partitions",
             records.GroupBy(static one => one.Partition, static one => one.Offset)

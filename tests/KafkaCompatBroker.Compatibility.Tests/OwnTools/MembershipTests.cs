@@ -80,6 +80,17 @@ public sealed class MembershipTests(ToolCluster cluster)
         Assert.EndsWith("was successful.\n", await cluster.RunAsync($"share-groups --delete --group {topic}"));
     }
 
+    [Fact]
+    public async Task A_renewed_record_comes_again_and_takes_the_next_verdict()
+    {
+        string topic = await cluster.NewTopicAsync("a\nb\n");
+        await cluster.UntilShownAsync($"share-groups --reset-offsets --group {topic} --topic {topic} --to-earliest --execute", "NEW-");
+        string events = await cluster.RunAsync(
+            $"verifiable-share-consumer --topic {topic} --group-id {topic} --max-messages 3 --ack-pattern renew,accept");
+        Assert.Contains("[0,1]}],\"success\":true,\"ackTypeCounts\":{\"RENEW\":1,\"ACCEPT\":1}", events);
+        Assert.Contains("[0]}],\"success\":true,\"ackTypeCounts\":{\"ACCEPT\":1}", events);
+    }
+
     private static IEnumerable<JsonElement> Events(ToolRun run, string name) => run.Output.Split('\n').SkipLast(1)
         .Select(line => JsonElement.Parse(line))
         .Where(one => one.GetProperty("name").GetString()!.StartsWith(name, StringComparison.Ordinal));
