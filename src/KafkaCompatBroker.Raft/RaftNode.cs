@@ -31,7 +31,7 @@ public sealed class RaftNode
             return;
         }
         // Who had fetched most is forgotten, but voters that are not named at all wait for a whole election time-out.
-        ReplicaKey[] successors = [.. _state.Log.Voters.Voters.Select(static voter => voter.Key).Where(key => key.Id != options.Local.Id)];
+        ReplicaKey[] successors = _state.Log.Voters.KeysExcept(options.Local.Id);
         if (_state.LeaderId == options.Local.Id) _state.BecomeResigned(successors, nowMs);
         else if (_state.LeaderId != QuorumStateRecord.NoLeader) _state.BecomeFollower(_state.Epoch, _state.LeaderId, nowMs);
         else _state.BecomeUnattached(_state.Epoch, nowMs);

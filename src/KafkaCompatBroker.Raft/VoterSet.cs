@@ -57,6 +57,9 @@ public sealed class VoterSet
     /// <summary>The voters' ids, ascending.</summary>
     public IEnumerable<int> Ids => Array.ConvertAll(_voters, static voter => voter.Key.Id);
 
+    /// <summary>All voters but one, in the same order on every node.</summary>
+    public ReplicaKey[] KeysExcept(int id) => [.. _voters.Select(static voter => voter.Key).Where(key => key.Id != id)];
+
     /// <summary>Whether exactly this replica votes: the id alone is not enough when the set knows directory ids.</summary>
     public bool Contains(ReplicaKey replica) => TryGet(replica.Id, out var voter) && voter.Key.Covers(replica);
 

@@ -38,8 +38,6 @@ internal sealed class LeaderWatch(int localId)
         _failures = 0;
         _alarms++;
         // In one order on all nodes, so that they do not stand at once.
-        return new RaftEndQuorumEpochRequest(
-            0, fetch.Destination, localId, node.Epoch,
-            [.. node.Voters.Voters.Select(static voter => voter.Key).Where(key => key.Id != fetch.Destination)]);
+        return new RaftEndQuorumEpochRequest(0, fetch.Destination, localId, node.Epoch, node.Voters.KeysExcept(fetch.Destination));
     }
 }
