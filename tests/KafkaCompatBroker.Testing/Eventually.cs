@@ -21,6 +21,22 @@ public static class Eventually
     public static Task UntilAsync(Func<Task<bool>> holds, [CallerArgumentExpression(nameof(holds))] string what = "") =>
         UntilAsync(holds, static seen => seen, _ => what);
 
+    /// <summary>Repeats reads and assertions about them until all hold at once: for facts that come about one after the other.</summary>
+    public static Task UntilPassesAsync(Func<Task> readAndAssert) => UntilAsync<Exception?>(
+        async () =>
+        {
+            try
+            {
+                await readAndAssert();
+                return null;
+            }
+            catch (Exception failure) when (failure is KeyNotFoundException || failure.GetType().Namespace == "Xunit.Sdk")
+            {
+                return failure;
+            }
+        },
+        static failure => failure is null);
+
     /// <summary>Asks again and again, and gives the first answer that is right.</summary>
     /// <exception cref="TimeoutException">None was; the message describes the last.</exception>
     public static async Task<T> UntilAsync<T>(Func<Task<T>> ask, Func<T, bool> isRight, Func<T, string>? describe = null)
