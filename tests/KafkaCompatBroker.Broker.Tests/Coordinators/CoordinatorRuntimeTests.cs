@@ -225,7 +225,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         await AskAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));
 
         string last = new string('t', 100) + "-99";
-        await UntilAsync(() => OffsetAsync(last).GetAwaiter().GetResult() == 99);
+        await UntilAsync(async () => await OffsetAsync(last) == 99);
     }
 
     [Fact]
@@ -277,7 +277,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         Images.Publish(MinInSync(1));
 
         string written = new string('t', 100) + "-0";
-        await UntilAsync(() => OffsetAsync(written).GetAwaiter().GetResult() == 0);
+        await UntilAsync(async () => await OffsetAsync(written) == 0);
         Assert.False(kept.IsCompleted);
         Assert.Single(Shards);
     }

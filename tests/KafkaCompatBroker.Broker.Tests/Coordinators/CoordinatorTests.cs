@@ -87,11 +87,12 @@ public abstract class CoordinatorTests : IDisposable
         Start();
 
         // Not asked for an answer: it might wait for followers.
-        bool isLoaded = false;
+        // Tests count on commands that run at once, as they do only when the thread that loaded the shard has left the mailbox.
         await UntilAsync(() =>
         {
-            _ = AskAsync((_, _, _) => isLoaded = true);
-            return isLoaded;
+            Thread? runner = null;
+            _ = AskAsync((_, _, _) => runner = Thread.CurrentThread);
+            return runner == Thread.CurrentThread;
         });
     }
 
