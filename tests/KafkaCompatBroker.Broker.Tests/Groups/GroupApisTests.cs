@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Tests.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -146,8 +147,7 @@ public sealed class GroupApisTests : IAsyncLifetime
     {
         FindCoordinatorRequest request = version < 4 ? new() { Key = keys[0] } : new() { CoordinatorKeys = keys };
         FindCoordinatorResponse response = await CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(request, version);
-        await UntilAsync(async () =>
-            (await CallAsync<ListGroupsRequest, ListGroupsResponse>(new(), 5)).ErrorCode != ErrorCode.CoordinatorLoadInProgress);
+        await _client.LoadGroupsAsync();
         return response;
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KafkaCompatBroker.Broker.Tests.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Testing;
@@ -24,7 +25,7 @@ public sealed class EpochBumpTests : IAsyncLifetime
         });
         await _broker.CreateTopicAsync("t");
         _client = await _broker.ConnectAsync();
-        await _client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = ["x"], KeyType = 1 }, 5);
+        await _client.LoadTransactionsAsync();
     }
 
     public async Task DisposeAsync()

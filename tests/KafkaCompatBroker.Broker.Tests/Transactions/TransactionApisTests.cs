@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Tests.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 
@@ -21,8 +22,8 @@ public sealed class TransactionApisTests : IAsyncLifetime
         });
         await _broker.CreateTopicAsync("t");
         _client = await _broker.ConnectAsync();
-        foreach (sbyte kind in (sbyte[])[0, 1])
-            await _client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = ["x"], KeyType = kind }, 5);
+        await _client.LoadGroupsAsync();
+        await _client.LoadTransactionsAsync();
         await RetryAsync(async () => (await _client.InitAsync("ready")).ErrorCode);
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Broker.Tests.Coordinators;
 using KafkaCompatBroker.Broker.WebConsole.Api;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;
 using KafkaCompatBroker.Protocol.Messages;
@@ -106,7 +107,7 @@ public sealed class ConsoleCallTests : IAsyncLifetime
     {
         string group = "g \"<b>";
         await FillAsync(100);
-        await _client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = [group] }, 6);
+        await _client.LoadGroupsAsync();
         await UntilAsync(() => JoinAsync(type, group), static error => error == ErrorCode.None);
         JsonNode plan = await PlanAsync("time", Batches.TimestampMs + 60);
         Assert.Equal(400, await _visitor.StatusAsync("offsets/set", new { group, offsets = plan }));

@@ -1,0 +1,30 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Coordinators;
+
+/// <summary>
+/// Has a single node make the topic of a coordinator, and waits until all its partitions are loaded. FindCoordinator itself waits only a
+/// moment for the first, and not at all for the second.
+/// </summary>
+internal static class LoadedCoordinators
+{
+    public static async Task LoadGroupsAsync(this TestClient client)
+    {
+        await FindAsync(client, keyType: 0);
+        await UntilAsync(
+            () => client.CallAsync<ListGroupsRequest, ListGroupsResponse>(new(), 5), static answer => answer.ErrorCode == ErrorCode.None);
+    }
+
+    public static async Task LoadTransactionsAsync(this TestClient client)
+    {
+        await FindAsync(client, keyType: 1);
+        await UntilAsync(
+            () => client.CallAsync<ListTransactionsRequest, ListTransactionsResponse>(new(), 0),
+            static answer => answer.ErrorCode == ErrorCode.None);
+    }
+
+    private static Task<FindCoordinatorResponse> FindAsync(TestClient client, sbyte keyType) => UntilAsync(
+        () => client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "any", KeyType = keyType }, 3),
+        static answer => answer.ErrorCode == ErrorCode.None);
+}
