@@ -32,6 +32,7 @@ public sealed class CrossBrokerTransactionTests
 
         Assert.Equal(ErrorCode.None, ended.ErrorCode);
         Assert.Equal(isCommit ? 0 : 1, (await data.UntilStableAsync("t", 2)).Length);
+        await coordinator.UntilMarkedAsync("x");
         ErrorCode late = await data.ProduceAsync("x", producer, "t", 1, 9, "late");
         Assert.Equal(endVersion < 5 ? ErrorCode.InvalidTxnState : ErrorCode.InvalidProducerEpoch, late);
     }

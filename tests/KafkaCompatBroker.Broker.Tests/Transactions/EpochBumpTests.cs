@@ -83,10 +83,14 @@ public sealed class EpochBumpTests : IAsyncLifetime
     {
         InitProducerIdResponse producer = await UntilSettledAsync(() => _client.InitAsync(name), static answer => answer.ErrorCode);
         List<string> played = [];
+        int endedEpoch = -1;
         string[] lines = table.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         foreach (string[] words in lines.Select(static line => line.Split(" : ")[0].Split(' ')))
         {
             producer.ProducerEpoch = short.Parse(words[1], CultureInfo.InvariantCulture);
+            // A partition knows that a batch is late only by the marker.
+            if (producer.ProducerEpoch <= endedEpoch) await _client.UntilMarkedAsync(name);
+            if (words[0] != "write") endedEpoch = producer.ProducerEpoch;
             string answer = words[0] == "write"
                 ? await WriteAsync(name, producer, Number(words[2]), Number(words[3]))
                 : await EndAsync(name, producer, isCommit: words[0] == "commit");

@@ -66,6 +66,12 @@ internal static class TransactionConversation
             new() { TransactionalId = id, ProducerId = producer.ProducerId, ProducerEpoch = producer.ProducerEpoch, Committed = isCommit },
             version);
 
+    /// <summary>Waits until no markers are under way: the end of a transaction is answered before they are written.</summary>
+    public static Task UntilMarkedAsync(this TestClient coordinator, string id) => UntilAsync(
+        async () => (await coordinator.CallAsync<DescribeTransactionsRequest, DescribeTransactionsResponse>(
+            new() { TransactionalIds = [id] }, 0)).TransactionStates[0].TransactionState,
+        static state => state is not ("PrepareCommit" or "PrepareAbort"));
+
     /// <summary>Waits until the last stable offset is there; gives the aborted transactions.</summary>
     public static async Task<FetchResponse.AbortedTransaction[]> UntilStableAsync(this TestClient client, string topic, long offset)
     {
