@@ -33,7 +33,8 @@ public class BrokerRemovalTests
                 }, 1);
         Assert.All(moved.Responses[0].Partitions, static one => Assert.Equal(ErrorCode.None, one.ErrorCode));
         await UntilAsync(async () =>
-            (await DescribeAsync(staying)).Topics[0].Partitions.All(static one => one is { LeaderId: 1, ReplicaNodes: [1] }));
+            (await DescribeAsync(staying)).Topics[0].Partitions is { Length: Partitions } all
+            && all.All(static one => one is { LeaderId: 1, ReplicaNodes: [1] }));
 
         await cluster.Brokers[1].Server.StopAsync();
         UnregisterBrokerResponse removed = await staying.CallAsync<UnregisterBrokerRequest, UnregisterBrokerResponse>(

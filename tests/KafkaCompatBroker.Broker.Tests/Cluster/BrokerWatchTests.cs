@@ -33,6 +33,8 @@ public sealed class BrokerWatchTests
     {
         await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, LongSessions);
         foreach (TestBroker node in quorum.Nodes) await node.CreateTopicAsync($"t{node.Server.NodeId}");
+        // The next controller watches only those that it has seen alive.
+        foreach (TestBroker node in quorum.Nodes) await UntilAsync(() => BrokersAsync(node), static ids => ids.Length == 3);
         using TestClient client = await quorum.Nodes[0].ConnectAsync();
         DescribeQuorumResponse described = await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
             new() { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new()] }] }, 0);
@@ -69,12 +71,13 @@ public sealed class BrokerWatchTests
 
     private static async Task KnockAsync(PlayedFollower broker) => (await broker.Listener.AcceptAsync().WaitAsync(Deadline)).Dispose();
 
-    private static async Task<int[]> BrokersWithoutAsync(TestBroker node, int gone)
+    private static Task<int[]> BrokersWithoutAsync(TestBroker node, int gone) =>
+        UntilAsync(() => BrokersAsync(node), ids => !ids.Contains(gone), _ => $"broker {gone} is not fenced");
+
+    private static async Task<int[]> BrokersAsync(TestBroker node)
     {
         using TestClient client = await node.ConnectAsync();
-        MetadataResponse answer = await UntilAsync(
-            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 12),
-            seen => seen.Brokers.All(broker => broker.NodeId != gone));
+        MetadataResponse answer = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 12);
         return [.. answer.Brokers.Select(static broker => broker.NodeId)];
     }
 }

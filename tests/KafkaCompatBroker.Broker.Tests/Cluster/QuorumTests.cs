@@ -20,8 +20,8 @@ public class QuorumTests
         }
 
         using TestClient client = await quorum.Nodes[0].ConnectAsync();
-        MetadataResponse metadata = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);
-        Assert.Equal(9, metadata.Topics.Length);
+        MetadataResponse metadata = await UntilAsync(
+            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12), static seen => seen.Topics.Length == 9);
         Assert.All(
             metadata.Topics,
             static topic => Assert.Equal([1, 2, 3], topic.Partitions.Select(static partition => partition.ReplicaNodes[0]).Order()));

@@ -304,6 +304,10 @@ public sealed class ReplicationTests
             },
             7);
         Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
+        // Until then the broker may still serve a deleted topic of that name.
+        await UntilAsync(
+            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12),
+            answer => answer.Topics.Any(one => one.TopicId == response.Topics[0].TopicId));
     }
 
     private static async Task ProduceAsync(TestBroker broker, string topic, int partition, short acks, byte[] batch)

@@ -52,5 +52,9 @@ public sealed class CrossBrokerTransactionTests
             },
             7);
         Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
+        // The controller answers before the broker that asked has heard of it.
+        await UntilAsync(
+            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12),
+            answer => answer.Topics.Any(one => one.Name == topic));
     }
 }
