@@ -31,7 +31,7 @@ public sealed class BrokerWatchTests
     [Fact]
     public async Task A_broker_that_dies_with_the_active_controller_is_fenced_by_the_next_and_the_rest_stop_without_a_quorum()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, LongSessions);
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, PatientVoters.Properties(LongSessions));
         foreach (TestBroker node in quorum.Nodes) await node.CreateTopicAsync($"t{node.Server.NodeId}");
         // The next controller watches only those that it has seen alive.
         foreach (TestBroker node in quorum.Nodes) await UntilAsync(() => BrokersAsync(node), static ids => ids.Length == 3);

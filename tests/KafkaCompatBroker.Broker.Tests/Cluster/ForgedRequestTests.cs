@@ -16,7 +16,7 @@ public class ForgedRequestTests
     [Fact]
     public async Task Nothing_that_is_forged_ends_a_node_or_changes_the_quorum()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true);
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, PatientVoters.Properties());
         await quorum.Nodes[0].CreateTopicAsync("before");
         DescribeQuorumResponse.PartitionData before = await DescribeAsync(quorum.Nodes[0]);
         foreach (TestBroker node in quorum.Nodes)

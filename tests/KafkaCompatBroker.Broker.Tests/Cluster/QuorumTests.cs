@@ -10,7 +10,7 @@ public class QuorumTests
     [InlineData(true)]
     public async Task Three_voters_form_one_cluster_that_outlives_each_leader(bool isDynamic)
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic);
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic, PatientVoters.Properties());
         for (int round = 0; round < 3; round++)
         {
             foreach (TestBroker node in quorum.Nodes) await node.CreateTopicAsync($"topic-{round}-{node.Server.NodeId}", partitions: 3);
@@ -30,8 +30,8 @@ public class QuorumTests
     [Fact]
     public async Task Controllers_become_voters_and_cease_to_be()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true);
-        TestBroker second = quorum.Prepare();
+        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, PatientVoters.Properties());
+        TestBroker second = quorum.Prepare(PatientVoters.Properties());
         await second.RunAsync();
         DescribeQuorumResponse.ReplicaState joining = await ObserverAsync(quorum.Nodes[0], 2);
         using TestClient client = await second.ConnectAsync();
@@ -53,7 +53,9 @@ public class QuorumTests
 
         DescribeQuorumResponse.ReplicaState first = (await DescribeAsync(second)).CurrentVoters[0];
         RemoveRaftVoterRequest remove = new() { ClusterId = quorum.ClusterId, VoterId = 1, VoterDirectoryId = first.ReplicaDirectoryId };
-        Assert.Equal(ErrorCode.None, (await client.CallAsync<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(remove, 0)).ErrorCode);
+        // Not through the other: that would ask again if it heard of the leader's end before the answer.
+        using TestClient leaving = await quorum.Nodes[0].ConnectAsync();
+        Assert.Equal(ErrorCode.None, (await leaving.CallAsync<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(remove, 0)).ErrorCode);
         await second.CreateTopicAsync("of-one");
         DescribeQuorumResponse.PartitionData alone = await DescribeAsync(second);
         Assert.Equal((2, 2), (alone.LeaderId, Assert.Single(alone.CurrentVoters).ReplicaId));
@@ -99,7 +101,7 @@ public class QuorumTests
     [Fact]
     public async Task Requests_of_strangers_neither_end_a_node_nor_unseat_the_leader()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true);
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, PatientVoters.Properties());
         DescribeQuorumResponse.PartitionData before = await DescribeAsync(quorum.Nodes[0]);
         foreach (TestBroker node in quorum.Nodes)
         {
