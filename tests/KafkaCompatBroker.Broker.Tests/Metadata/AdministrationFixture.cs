@@ -35,7 +35,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         Cluster = new ClusterView(1, ClusterId, resolver, Publisher, this);
         _machine = new MetadataStateMachine(Shell.Publish, static _ => { });
         Controller = new LocalController(Shell);
-        Handlers = new AdministrationHandlers(Cluster, Controller, Loggers, TimeProvider.System);
+        Handlers = new AdministrationHandlers(Cluster, Controller, Loggers, new StandingTime());
     }
 
     public MetadataPublisher Publisher { get; } = new();

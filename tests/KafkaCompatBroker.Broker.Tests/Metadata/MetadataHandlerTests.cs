@@ -91,10 +91,4 @@ public class MetadataHandlerTests
 
         Assert.Empty((await answer.WaitAsync(TimeSpan.FromMinutes(1))).Brokers);
     }
-
-    private sealed class StandingTime : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
-    }
 }

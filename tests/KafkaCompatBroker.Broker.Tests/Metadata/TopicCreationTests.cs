@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
@@ -15,7 +16,9 @@ public sealed class TopicCreationTests
         var creation = new TopicCreation(controller, fixture.Cluster, TimeProvider.System);
 
         await creation.CreateAsync(["orders"], default);
+        await UntilAsync(() => !controller.Asked.IsEmpty);
         await creation.CreateAsync(["orders", "payments"], default);
+        await UntilAsync(() => controller.Asked.Contains("payments"));
         Assert.Equal(["orders", "payments"], controller.Asked);
 
         controller.Answer.SetResult(new CreateTopicsResponse());
@@ -30,7 +33,7 @@ public sealed class TopicCreationTests
     {
         using var fixture = await AdministrationFixture.StartAsync();
         var log = new ListLogger();
-        var creation = new TopicCreation(fixture.Controller, fixture.Cluster, TimeProvider.System) { Logger = log };
+        var creation = new TopicCreation(fixture.Controller, fixture.Cluster, new StandingTime()) { Logger = log };
 
         for (int i = 0; i < 3; i++) await creation.CreateAsync(["__consumer_offsets"], default);
 
@@ -59,13 +62,13 @@ public sealed class TopicCreationTests
     {
         public TaskCompletionSource<CreateTopicsResponse> Answer { get; } = new();
 
-        public List<string> Asked { get; } = [];
+        public ConcurrentQueue<string> Asked { get; } = [];
 
         public Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)
             where TRequest : IRequest<TRequest>
             where TResponse : IMessage<TResponse>
         {
-            lock (Asked) Asked.AddRange(Assert.IsType<CreateTopicsRequest>(request).Topics.Select(static topic => topic.Name));
+            foreach (var topic in Assert.IsType<CreateTopicsRequest>(request).Topics) Asked.Enqueue(topic.Name);
             return Assert.IsType<Task<TResponse>>(Answer.Task);
         }
     }

@@ -47,7 +47,7 @@ public sealed class ClientQuotaTests : OneBrokerTests
         await SendProduceAsync(acks: 0);
         await AssertMutedAsync();
         // Nobody tells when it is there.
-        while (await EndOffsetAsync() < 1) await Task.Yield();
+        await UntilAsync(async () => await EndOffsetAsync() == 1);
     }
 
     [Fact]
@@ -149,15 +149,15 @@ public sealed class ClientQuotaTests : OneBrokerTests
         other.ClientId = "other";
         await AlterAsync(other, "client-id", client.ClientId, "controller_mutation_rate", Tiny);
         await UseAsync(client, "first");
-        while (await UseAsync(other, "first", mayCreate: false) != ErrorCode.None) await Task.Yield();
+        await UntilAsync(async () => await UseAsync(other, "first", mayCreate: false) == ErrorCode.None);
         // That was one of eleven tokens.
         CreateTopicsResponse created = await CreateAsync(client, 7, ("a", 60));
         Assert.Equal(ErrorCode.None, created.Topics[0].ErrorCode);
 
         await UseAsync(client, "second");
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, await UseAsync(client, "second"));
-        await UseAsync(other, "second");
-        while (await UseAsync(other, "second", mayCreate: false) != ErrorCode.None) await Task.Yield();
+        // Again and again: while the refused creation is under way no other begins.
+        await UntilAsync(async () => await UseAsync(other, "second") == ErrorCode.None);
     }
 
     [Fact]
