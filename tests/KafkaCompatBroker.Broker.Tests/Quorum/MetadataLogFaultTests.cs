@@ -36,8 +36,13 @@ public sealed class MetadataLogFaultTests : IDisposable
     {
         using var node = await OpenAsync();
         var before = _files.Flushes;
-        await Task.WhenAll(Enumerable.Range(0, 1000).Select(i => node.AppendTopicAsync($"topic-{i}")));
-        Assert.InRange(_files.Flushes - before, 1, 900);
+        // A log that is as quick as the test would leave none waiting.
+        TaskCompletionSource asked = new();
+        node.Machine.Committing = asked.Task.Wait;
+        Task appends = Task.WhenAll(Enumerable.Range(0, 1000).Select(i => node.AppendTopicAsync($"topic-{i}")));
+        asked.SetResult();
+        await appends;
+        Assert.InRange(_files.Flushes - before, 1, 10);
     }
 
     [Fact]

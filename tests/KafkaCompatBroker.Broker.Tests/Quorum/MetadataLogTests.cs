@@ -136,6 +136,8 @@ public sealed class MetadataLogTests : IDisposable
         _properties["metadata.max.retention.bytes"] = "6000";
         var node = await MetadataNode.LeadAsync(_properties);
         for (var i = 0; i < 200; i++) await node.AppendTopicAsync($"topic-{i % 20:d2}");
+        // Snapshots are written aside, and one that ends after the close replaces nothing.
+        await UntilAsync(() => node.Log.StartOffset > 0);
         node.Close(clean: true);
         var snapshots = Directory.GetFiles(LogDirectory, "*.checkpoint").Select(path => Path.GetFileName(path)!).Order().ToArray();
         Assert.NotEmpty(snapshots);

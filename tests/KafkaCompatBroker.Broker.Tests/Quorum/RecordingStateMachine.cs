@@ -18,6 +18,9 @@ internal sealed class RecordingStateMachine : IMetadataStateMachine
 
     public int Resets { get; private set; }
 
+    /// <summary>Called before records are taken, on the quorum's thread.</summary>
+    public Action? Committing { get; set; }
+
     public IEnumerable<string> Topics => _topics.Keys;
 
     public IReadOnlyDictionary<string, Protocol.Types.Uuid> TopicIds =>
@@ -32,6 +35,7 @@ internal sealed class RecordingStateMachine : IMetadataStateMachine
 
     public void Committed(long offset, int epoch, IReadOnlyList<IMessage> records)
     {
+        Committing?.Invoke();
         if (Offsets.Count > 0) Assert.True(offset >= Offsets[^1], $"Offset {offset} after {Offsets[^1]}.");
         Offsets.Add(offset);
         Records.AddRange(records);
