@@ -20,6 +20,8 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
         {
             ["log.dirs"] = $"{directories}/one,{directories}/two",
             ["log.segment.bytes"] = "1048576",
+            // A throttle that forgets what was copied lets a slow move come to its end.
+            ["alter.log.dirs.replication.quota.window.num"] = "3600",
         });
         await _broker.CreateTopicAsync("t");
         _client = await _broker.ConnectAsync();
