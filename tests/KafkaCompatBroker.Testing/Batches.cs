@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Testing;
 /// <summary>Record batches as producers send them.</summary>
 public static class Batches
 {
-    /// <summary>A time that is neither old nor in the future, in milliseconds since 1970.</summary>
+    /// <summary>A fixed time in the past, in milliseconds since 1970.</summary>
     public const long TimestampMs = 1_700_000_000_000;
 
     /// <summary>A batch with these values, a millisecond apart.</summary>

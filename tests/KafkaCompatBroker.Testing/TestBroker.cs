@@ -45,7 +45,10 @@ public sealed class TestBroker : IAsyncDisposable
         string[]? quorum = null)
     {
         EventCounts counts = new(loggers ?? NullLoggerFactory.Instance);
-        TestBroker broker = new(new LocalNode(properties ?? new Dictionary<string, string>(), counts), counts);
+        Dictionary<string, string> all = new(properties ?? new Dictionary<string, string>());
+        // The batches of tests are years old: retention would take them from a test that lasts half a minute.
+        all.TryAdd("log.initial.task.delay.ms", "3600000");
+        TestBroker broker = new(new LocalNode(all, counts), counts);
         broker._node.Format(clusterId, quorum);
         return broker;
     }

@@ -78,7 +78,7 @@ public sealed class ConfluentConsumerTests(RunningBroker broker) : IClassFixture
 
     private async Task FillAsync(string topic, int partitions, int records)
     {
-        await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic, partitions);
+        await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic, partitions, new() { ["retention.ms"] = "-1" });
         using var producer = ConfluentClients.Producer(broker.Bootstrap);
         for (var partition = 0; partition < partitions; partition++)
         {

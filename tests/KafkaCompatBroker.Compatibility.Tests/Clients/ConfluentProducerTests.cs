@@ -33,7 +33,7 @@ public sealed class ConfluentProducerTests(RunningBroker broker) : IClassFixture
     public async Task Headers_timestamps_and_null_values_survive()
     {
         var topic = broker.NewTopicName("details");
-        await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic);
+        await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic, configs: new() { ["retention.ms"] = "-1" });
         using var producer = ConfluentClients.Producer(broker.Bootstrap);
         var time = new Timestamp(1_760_000_000_123, TimestampType.CreateTime);
         var report = await producer.ProduceAsync(topic, new Message<string, string>
