@@ -61,7 +61,7 @@ public sealed class KafkaClusterTests
     private static async Task InSyncAsync(KafkaBroker witness, params int[] nodes)
     {
         using CancellationTokenSource deadline = new(TimeSpan.FromMinutes(1));
-        while (!Partitions(witness).TrueForAll(partition => partition.InSyncReplicas.Order().SequenceEqual(nodes)))
+        while (Partitions(witness).Count(partition => partition.InSyncReplicas.Order().SequenceEqual(nodes)) < 3)
             await Task.Delay(200, deadline.Token);
     }
 

@@ -13,7 +13,7 @@ public sealed class CoordinatorFailoverTests
     public async Task Transactions_and_groups_go_on_where_they_were_after_their_coordinators_were_killed()
     {
         await using var cluster = await StartAsync(Node(), Node(), Node());
-        using ReplicatedTopics topics = new(cluster);
+        ReplicatedTopics topics = new(cluster);
         await topics.CreateAsync(ExactCopy.Source, partitions: 1);
         await topics.CreateAsync(ExactCopy.Target, partitions: 2);
         var copy = await ExactCopy.StartAsync(topics.Bootstrap, Records);
@@ -37,14 +37,14 @@ public sealed class CoordinatorFailoverTests
     public async Task Commits_that_were_acknowledged_are_there_after_their_coordinator_was_killed()
     {
         await using var cluster = await StartAsync(Node(), Node(), Node());
-        using ReplicatedTopics topics = new(cluster);
+        ReplicatedTopics topics = new(cluster);
         await topics.CreateAsync("t", partitions: 1);
         TopicPartition partition = new("t", 0);
         using var committer = ConfluentClients.Consumer(topics.Bootstrap);
         for (var offset = 1; offset <= 100; offset++) committer.Commit([new TopicPartitionOffset(partition, offset)]);
         await topics.UntilInSyncAsync("__consumer_offsets", 1, 2, 3);
 
-        await cluster.KillAsync(topics.Leader("__consumer_offsets"));
+        await cluster.KillAsync(await topics.LeaderAsync("__consumer_offsets"));
 
         using var reader = ConfluentClients.Consumer(topics.Bootstrap);
         Assert.Equal(100, reader.Committed([partition], TimeSpan.FromSeconds(60)).Single().Offset.Value);
@@ -55,7 +55,7 @@ public sealed class CoordinatorFailoverTests
     private static async Task KillLeaderAsync(NodeCluster cluster, ReplicatedTopics topics, string topic)
     {
         await topics.UntilInSyncAsync(topic, 1, 2, 3);
-        var leader = topics.Leader(topic);
+        var leader = await topics.LeaderAsync(topic);
         await cluster.KillAsync(leader);
         await cluster.StartAsync(leader);
     }

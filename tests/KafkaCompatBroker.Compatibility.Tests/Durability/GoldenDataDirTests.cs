@@ -70,6 +70,7 @@ public sealed class GoldenDataDirTests
             .Select(id => BrokerProcess.StartAsync(BrokerNode.Script("kafka-server-start.sh"), [scratch[$"{id}.properties"]])));
         try
         {
+            await MetadataSpread.UntilEverywhereAsync(ports[..3]);
             // What is written would have to be replicated.
             var verdict = await VerifyAsync(golden, Path.Combine(golden, "three-nodes", "manifest.json"), $"localhost:{ports[1]}");
             Assert.True(verdict.ExitCode == 0, verdict.Output + verdict.Errors);

@@ -13,7 +13,7 @@ public sealed class KilledReplicasTests
     public async Task Nothing_acknowledged_is_lost_with_a_leader_and_a_follower_that_are_killed()
     {
         await using var cluster = await StartAsync(Node(), Node(), Node());
-        using ReplicatedTopics topics = new(cluster);
+        ReplicatedTopics topics = new(cluster);
         await topics.CreateAsync(Topic, 1, 2, 3);
         await using var load = new OrderedLoad(topics.Bootstrap, Topic);
         await load.MoreAsync(300);
@@ -40,11 +40,14 @@ public sealed class KilledReplicasTests
     {
         // The controller is elsewhere: what is asked here is what a leader does that the controller has left alone.
         await using var cluster = await StartAsync(Node("broker"), Node("broker"), Node("broker"), Node("controller"));
-        using ReplicatedTopics topics = new(cluster);
-        await topics.CreateAsync(Topic, 2, 3, 1);
+        ReplicatedTopics topics = new(cluster);
+        await topics.CreateAsync(Topic, 2, 1, 3);
         Assert.Equal(ErrorCode.NoError, await ProduceAsync(cluster, Acks.All, "committed"));
 
         await cluster.KillAsync(2);
+        await topics.UntilInSyncAsync(Topic, 1, 3);
+        // A follower hears of a commit after the producer does, and alone it could not find out any more.
+        ConfluentClients.Read(cluster.Bootstrap(1), Topic, 0, 1);
         await cluster.KillAsync(3);
         await topics.UntilInSyncAsync(Topic, 1);
         Assert.Equal(ErrorCode.NotEnoughReplicas, await ProduceAsync(cluster, Acks.All, "refused"));
@@ -63,7 +66,7 @@ public sealed class KilledReplicasTests
     public async Task Unclean_leader_loses_what_it_does_not_have_and_the_old_one_cuts_it()
     {
         await using var cluster = await StartAsync(Node("broker"), Node("broker"), Node("broker"), Node("controller"));
-        using ReplicatedTopics topics = new(cluster);
+        ReplicatedTopics topics = new(cluster);
         await topics.CreateAsync(Topic, 2, 3);
         Assert.Equal(ErrorCode.NoError, await ProduceAsync(cluster, Acks.All, "common"));
         await cluster.KillAsync(3);
@@ -75,7 +78,7 @@ public sealed class KilledReplicasTests
         File.Delete(Path.Combine(cluster.DataDirectory(3), ".kafka_running"));
         await cluster.StartAsync(3);
         await cluster.SeesAsync(1, 1, 3);
-        Assert.Equal(-1, topics.Leader(Topic));
+        Assert.Equal(-1, await topics.LeaderAsync(Topic));
         await topics.ConfigureAsync(Topic, "unclean.leader.election.enable", "true");
         await topics.UntilInSyncAsync(Topic, 3);
         Assert.Equal(ErrorCode.NoError, await ProduceAsync(cluster, Acks.Leader, "kept"));

@@ -17,7 +17,7 @@ public sealed class LastReplicaTests
         await using var cluster = await StartAsync(
             Node("broker"), Node("broker") with { DataDirectory = Path.Combine(disk.Directory, "data") }, Node("broker"),
             Node("controller"));
-        using ReplicatedTopics topics = new(cluster);
+        ReplicatedTopics topics = new(cluster);
         await topics.CreateAsync(Topic, 1, 2, 3);
         await using var load = new OrderedLoad(topics.Bootstrap, Topic);
         await load.MoreAsync(300);

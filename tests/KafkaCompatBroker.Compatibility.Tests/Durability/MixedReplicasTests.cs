@@ -15,6 +15,7 @@ public sealed class MixedReplicasTests
         await KafkaTools.RunAsync(
             "kafka-topics", "--bootstrap-server", cluster.Bootstrap(1), "--create", "--topic", "t", "--replica-assignment",
             "1:3:2,2:1:3,3:2:1");
+        await cluster.UntilKnownAsync("t");
         await ProduceAsync(cluster, records: 300);
         await ReplicaLogs.EqualAsync(cluster, "t", partitions: 3, records: 300);
 

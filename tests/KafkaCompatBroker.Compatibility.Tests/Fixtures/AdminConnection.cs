@@ -21,6 +21,10 @@ internal sealed class AdminConnection : IDisposable
 
     private AdminConnection(TestClient client) => _client = client;
 
+    /// <summary>Connects to a broker that runs.</summary>
+    public static async Task<AdminConnection> OpenAsync((string Host, int Port) address) =>
+        new(await TestClient.ConnectAsync(address.Port, address.Host));
+
     /// <summary>Connects; null when the broker does not accept, or does not within two seconds.</summary>
     public static async Task<AdminConnection?> TryOpenAsync(string host, int port)
     {
@@ -99,6 +103,19 @@ internal sealed class AdminConnection : IDisposable
             return ErrorCode.None;
         });
         return brokers;
+    }
+
+    /// <summary>The partitions of a topic as this broker sees them; none when it does not know the topic or does not answer.</summary>
+    public async Task<MetadataResponse.MetadataResponsePartition[]> PartitionsAsync(string topic)
+    {
+        MetadataResponse.MetadataResponsePartition[] partitions = [];
+        await TryAsync(async () =>
+        {
+            partitions = (await _client.CallAsync<MetadataRequest, MetadataResponse>(
+                new() { Topics = [new() { Name = topic }], AllowAutoTopicCreation = false }, 12)).Topics.Single().Partitions;
+            return ErrorCode.None;
+        });
+        return partitions;
     }
 
     /// <summary>All topics as this broker sees them; null when it does not answer.</summary>

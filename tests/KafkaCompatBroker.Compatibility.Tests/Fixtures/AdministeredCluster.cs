@@ -10,8 +10,9 @@ public sealed class AdministeredCluster : IAsyncLifetime
     public async Task InitializeAsync()
     {
         if (Requirements.NoJavaCompiler is not null) return;
-        Nodes = await DynamicCluster.StartAsync();
-        Tools = ToolSession.Start();
+        // No node fails here: one that stands still on a busy machine shall cause no election.
+        Nodes = await DynamicCluster.StartAsync(property: "controller.quorum.fetch.timeout.ms=20000");
+        Tools = ToolSession.Start(Nodes);
     }
 
     public async Task DisposeAsync()

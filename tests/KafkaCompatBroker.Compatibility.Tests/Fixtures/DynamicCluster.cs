@@ -14,7 +14,7 @@ internal sealed class DynamicCluster : IAsyncDisposable
     private readonly int[] _controllerPorts = [.. Enumerable.Range(0, NodesMax).Select(static _ => Ports.Next())];
     private readonly Dictionary<int, BrokerProcess> _running = [];
 
-    public static async Task<DynamicCluster> StartAsync(bool staticVoters = false, params string[] formatOptions)
+    public static async Task<DynamicCluster> StartAsync(bool staticVoters = false, string property = "", params string[] formatOptions)
     {
         DynamicCluster cluster = new();
         try
@@ -24,8 +24,9 @@ internal sealed class DynamicCluster : IAsyncDisposable
             for (int id = 1; id <= Founders; id++)
             {
                 await (staticVoters
-                    ? cluster.FormatAsync(id, $"controller.quorum.voters={string.Join(',', voters)}", formatOptions)
-                    : cluster.FormatAsync(id, cluster.BootstrapControllers, ["--initial-controllers", recorded, .. formatOptions]));
+                    ? cluster.FormatAsync(id, $"controller.quorum.voters={string.Join(',', voters)}\n{property}", formatOptions)
+                    : cluster.FormatAsync(
+                        id, $"{cluster.BootstrapControllers}\n{property}", ["--initial-controllers", recorded, .. formatOptions]));
             }
 
             await Task.WhenAll(Enumerable.Range(1, Founders).Select(cluster.StartAsync));
@@ -63,6 +64,9 @@ internal sealed class DynamicCluster : IAsyncDisposable
 
     public Task<BrokerProcess> LaunchAsync(int id) =>
         BrokerProcess.StartAsync(BrokerNode.Script("kafka-server-start.sh"), [PropertiesFile(id)]);
+
+    /// <summary>Waits until all nodes that run know of every change that was answered.</summary>
+    public Task UntilAgreedAsync() => MetadataSpread.UntilEverywhereAsync([.. _running.Keys.Select(id => _ports[id - 1])]);
 
     public async Task StopAsync(int id)
     {

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
@@ -31,7 +33,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     private readonly NodePlan[] _plans;
     private readonly int[] _ports;
     private readonly int[] _controllerPorts;
-    private readonly Dictionary<int, BrokerProcess> _running = [];
+    private readonly ConcurrentDictionary<int, BrokerProcess> _running = [];
 
     private NodeCluster(NodePlan[] plans)
     {
@@ -77,6 +79,10 @@ internal sealed partial class NodeCluster : IAsyncDisposable
 
     public BrokerProcess Node(int id) => _running[id];
 
+    /// <summary>The nodes that run and serve clients.</summary>
+    public IEnumerable<int> RunningBrokers =>
+        _running.Keys.Where(id => _plans[id - 1].Roles.Contains("broker", StringComparison.Ordinal)).Order();
+
     /// <summary>The end of what the running nodes have logged.</summary>
     public string LastWords =>
         string.Join('\n', _running.Select(static node => $"-- node {node.Key}\n{string.Join('\n', node.Value.Output.TakeLast(20))}"));
@@ -97,19 +103,22 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     public async Task KillAsync(int id)
     {
         await _running[id].DisposeAsync();
-        _running.Remove(id);
+        _running.TryRemove(id, out _);
     }
 
     public async Task StopAsync(int id)
     {
         await _running[id].StopAsync();
-        _running.Remove(id);
+        _running.TryRemove(id, out _);
     }
 
     /// <summary>The active controller, as a broker says.</summary>
     public async Task<int> LeaderAsync(int broker)
     {
-        var status = await KafkaTools.RunAsync("kafka-metadata-quorum", "--bootstrap-server", Bootstrap(broker), "describe", "--status");
+        CommandResult status = null!;
+        // The tool fails during an election.
+        await UntilPassesAsync(async () =>
+            status = await KafkaTools.RunAsync("kafka-metadata-quorum", "--bootstrap-server", Bootstrap(broker), "describe", "--status"));
         return int.Parse(LeaderLine().Match(status.Output).Groups[1].Value, CultureInfo.InvariantCulture);
     }
 
@@ -140,7 +149,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
                 using var connection = await AdminConnection.TryOpenAsync(host, port);
                 return connection is not null
                     && await connection.CreateAsync(
-                        $"{topic}-{attempt++}", new TopicState(1, "1000")) == KafkaCompatBroker.Protocol.Messages.ErrorCode.None;
+                        $"{topic}-{attempt++}", new TopicState(1, "1000")) == ErrorCode.None;
             },
             $"broker {broker} does not get {topic} created");
     }
@@ -158,14 +167,40 @@ internal sealed partial class NodeCluster : IAsyncDisposable
             $"broker {broker} does not see {string.Join(", ", brokers)} serve");
     }
 
-    /// <summary>Creates a topic by way of one broker.</summary>
-    public Task CreateTopicAsync(string topic, int partitions, int broker) => KafkaTools.RunAsync(
-        "kafka-topics", "--bootstrap-server", Bootstrap(broker), "--create", "--topic", topic, "--partitions", $"{partitions}",
-        "--replication-factor", "1");
+    /// <summary>Creates a topic by way of one broker, and waits until all know it.</summary>
+    public async Task CreateTopicAsync(string topic, int partitions, int broker)
+    {
+        await KafkaTools.RunAsync(
+            "kafka-topics", "--bootstrap-server", Bootstrap(broker), "--create", "--topic", topic, "--partitions", $"{partitions}",
+            "--replication-factor", "1");
+        await UntilKnownAsync(topic);
+    }
+
+    /// <summary>Waits until every broker that runs knows a topic, and sees its partitions as wanted: a client may ask any.</summary>
+    public async Task UntilKnownAsync(string topic, Action<MetadataResponse.MetadataResponsePartition>? assert = null)
+    {
+        foreach (int broker in RunningBrokers)
+        {
+            await UntilPassesAsync(async () =>
+            {
+                var partitions = await PartitionsAsync(topic, broker);
+                Assert.True(partitions.Length > 0, $"broker {broker} does not know {topic}");
+                if (assert is not null) Assert.All(partitions, assert);
+            });
+        }
+    }
+
+    /// <summary>The partitions of a topic, as one broker says over the wire.</summary>
+    public async Task<MetadataResponse.MetadataResponsePartition[]> PartitionsAsync(string topic, int broker)
+    {
+        using var connection = await AdminConnection.OpenAsync(Address(broker));
+        return await connection.PartitionsAsync(topic);
+    }
 
     /// <summary>Writes records by way of one broker and finds them by way of another.</summary>
     public async Task UseTopicAsync(string topic, int writer, int reader)
     {
+        await UntilKnownAsync(topic, static partition => Assert.True(partition.LeaderId > 0));
         await KafkaTools.RunWithInputAsync(
             "kafka-console-producer", string.Concat(Enumerable.Range(0, 20).Select(static n => $"value {n}\n")),
             "--bootstrap-server", Bootstrap(writer), "--topic", topic, "--batch-size", "1");
@@ -177,6 +212,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     /// <summary>The brokers that lead a topic's partitions, as one broker says.</summary>
     public async Task<IReadOnlyList<int>> LeadersAsync(string topic, int broker)
     {
+        await UntilKnownAsync(topic, static partition => Assert.True(partition.LeaderId > 0));
         var described = await KafkaTools.RunAsync("kafka-topics", "--bootstrap-server", Bootstrap(broker), "--describe", "--topic", topic);
         return [.. PartitionLeader().Matches(described.Output)
             .Select(static match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture))];

@@ -32,6 +32,7 @@ internal sealed class ToolSession : IAsyncDisposable
     private static readonly ConcurrentStack<ToolSession> Idle = new();
 
     private readonly Process _process;
+    private DynamicCluster? _cluster;
 
     private ToolSession(string release, params string[] options)
     {
@@ -49,7 +50,8 @@ internal sealed class ToolSession : IAsyncDisposable
     }
 
     /// <summary>A session of the newest release, which knows every feature level. Errors are part of what its tools print.</summary>
-    public static ToolSession Start() => new("4.4");
+    /// <param name="cluster">Each tool starts when all its nodes know what the tools before have changed.</param>
+    public static ToolSession Start(DynamicCluster cluster) => new("4.4") { _cluster = cluster };
 
     public static bool CanRun(string tool) => Classes.ContainsKey(tool);
 
@@ -75,6 +77,7 @@ internal sealed class ToolSession : IAsyncDisposable
 
     public async Task<CommandResult> TryAsync(string tool, params string[] arguments)
     {
+        if (_cluster is not null) await _cluster.UntilAgreedAsync();
         using var limit = new CancellationTokenSource(Limit);
         var command = $"{tool} {string.Join(' ', arguments)}";
         try

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
@@ -29,7 +30,14 @@ public sealed class ToolCluster : IAsyncLifetime
     /// <summary>A command line with this cluster's address.</summary>
     public string Line(string line) => $"{line} --bootstrap-server {Servers}";
 
-    public Task<string> RunAsync(string line, string input = "") => ToolRun.OutputAsync(Line(line), input);
+    /// <summary>Runs a command; all brokers that run know what it has changed when the task completes.</summary>
+    public async Task<string> RunAsync(string line, string input = "")
+    {
+        string output = await ToolRun.OutputAsync(Line(line), input);
+        await MetadataSpread.UntilEverywhereAsync(
+            [Nodes.ControllerPort, .. Nodes.Brokers.Where(static one => !one.Server.IsStopped).Select(static one => one.Port)]);
+        return output;
+    }
 
     /// <summary>Waits until a command prints something: a broker learns of a change a moment after it is made.</summary>
     public Task<string> UntilShownAsync(string line, string text) =>

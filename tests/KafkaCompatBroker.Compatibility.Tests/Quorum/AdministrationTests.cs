@@ -83,9 +83,12 @@ public sealed class AdministrationTests(AdministeredCluster cluster)
         var brokers = (await RunAsync("kafka-cluster", ["list-endpoints", .. ByBroker, "--include-fenced-brokers"])).Output;
         foreach (int id in (int[])[1, 2, 3])
             Assert.Matches($@"\n{id}\s+localhost\s+{cluster.Nodes.Bootstrap(id)[10..]}\s+rack-{id % 2}\s+unfenced\s+broker", brokers);
-        var controllers = (await RunAsync("kafka-cluster", ["list-endpoints", .. ByController])).Output;
-        foreach (int id in (int[])[1, 2, 3])
-            Assert.Matches($@"\n{id}\s+localhost\s+{cluster.Nodes.Controller(id)[10..]}\s+null\s+controller", controllers);
+        await UntilPassesAsync(async () =>
+        {
+            var controllers = (await RunAsync("kafka-cluster", ["list-endpoints", .. ByController])).Output;
+            foreach (int id in (int[])[1, 2, 3])
+                Assert.Matches($@"\n{id}\s+localhost\s+{cluster.Nodes.Controller(id)[10..]}\s+null\s+controller", controllers);
+        });
         Assert.Contains(
             "Broker ID 77 is not currently registered", await FailAsync("kafka-cluster", ["unregister", .. ByBroker, "--id", "77"]),
             StringComparison.Ordinal);
@@ -160,11 +163,9 @@ public sealed class AdministrationTests(AdministeredCluster cluster)
             (await RunAsync("kafka-reassign-partitions", [.. ByBroker, "--execute", "--reassignment-json-file", plan])).Output,
             StringComparison.Ordinal);
         string[] verify = [.. ByBroker, "--verify", "--preserve-throttles", "--reassignment-json-file", plan];
-        // Between the end of the move and the news of it at every broker the tool sees neither the one nor the other.
-        var verified = "";
-        for (var looks = 0; looks < 100 && !verified.Contains("moved-0 is completed.", StringComparison.Ordinal); looks++)
-            verified = (await RunAsync("kafka-reassign-partitions", verify)).Output;
-        Assert.Contains("Reassignment of partition moved-0 is completed.", verified, StringComparison.Ordinal);
+        await UntilPassesAsync(async () => Assert.Contains(
+            "Reassignment of partition moved-0 is completed.", (await RunAsync("kafka-reassign-partitions", verify)).Output,
+            StringComparison.Ordinal));
         Assert.Equal(["3"], await ReplicasAsync("moved"));
         Assert.Contains(
             "None of the specified partition reassignments are active.",

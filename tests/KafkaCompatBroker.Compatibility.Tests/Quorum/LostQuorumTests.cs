@@ -14,9 +14,8 @@ public sealed class LostQuorumTests
         var plan = NodeCluster.Ours() with { Properties = ["broker.session.timeout.ms=2000", "broker.heartbeat.interval.ms=300"] };
         await using var cluster = await NodeCluster.StartAsync(plan, plan, plan);
         await ConfluentClients.CreateTopicAsync(cluster.Bootstrap(1), Topic, partitions: 3);
-        using var admin = ConfluentClients.Admin(cluster.Bootstrap(1));
-        var partition = admin.GetMetadata(
-            Topic, TimeSpan.FromSeconds(30)).Topics.Single().Partitions.Single(static one => one.Leader == 1).PartitionId;
+        await cluster.UntilKnownAsync(Topic);
+        var partition = (await cluster.PartitionsAsync(Topic, 1)).Single(static one => one.LeaderId == 1).PartitionIndex;
         using var producer = ConfluentClients.Producer(cluster.Bootstrap(1));
         await ProduceAsync(producer, partition, "before");
 
@@ -29,9 +28,8 @@ public sealed class LostQuorumTests
             await Task.Delay(3_500);
         }
         await ProduceAsync(producer, partition, "without anybody for long");
-        var (host, port) = cluster.Address(1);
-        using (var connection = await AdminConnection.TryOpenAsync(host, port))
-            Assert.NotEqual(Protocol.Messages.ErrorCode.None, await connection!.CreateAsync("refused", new TopicState(1, "1000")));
+        using (var connection = await AdminConnection.OpenAsync(cluster.Address(1)))
+            Assert.NotEqual(Protocol.Messages.ErrorCode.None, await connection.CreateAsync("refused", new TopicState(1, "1000")));
 
         await Task.WhenAll(cluster.StartAsync(2), cluster.StartAsync(3));
         await cluster.CreateAsync(1, "again");

@@ -9,7 +9,7 @@ public sealed class VoterToolTests
     public async Task Voters_are_added_and_removed_and_replace_themselves_after_the_loss_of_their_disk()
     {
         await using var cluster = await DynamicCluster.StartAsync();
-        await using var tools = ToolSession.Start();
+        await using var tools = ToolSession.Start(cluster);
         await cluster.FormatLateNodeAsync(4);
         await cluster.StartAsync(4);
         Assert.Contains("Observer", (await ReplicaAsync(cluster, tools, 4)).Single(), StringComparison.Ordinal);
@@ -24,8 +24,7 @@ public sealed class VoterToolTests
             await tools.FailAsync("kafka-metadata-quorum", Remove(cluster, first, DynamicCluster.DirectoryId(9))),
             StringComparison.Ordinal);
         await tools.RunAsync("kafka-metadata-quorum", Remove(cluster, first, DynamicCluster.DirectoryId(first)));
-        var second = await LeaderAsync(cluster, tools);
-        Assert.NotEqual(first, second);
+        var second = await UntilAsync(() => LeaderAsync(cluster, tools), next => next != first);
         await UntilAsync(async () =>
             await ReplicaAsync(cluster, tools, first) is [var only] && only.Contains("Observer", StringComparison.Ordinal));
         await tools.RunAsync(
@@ -55,8 +54,8 @@ public sealed class VoterToolTests
     [ToolSessionFact]
     public async Task A_cluster_of_an_older_release_is_upgraded_to_recorded_voters()
     {
-        await using var cluster = await DynamicCluster.StartAsync(staticVoters: true, "--release-version", "4.0");
-        await using var tools = ToolSession.Start();
+        await using var cluster = await DynamicCluster.StartAsync(staticVoters: true, formatOptions: ["--release-version", "4.0"]);
+        await using var tools = ToolSession.Start(cluster);
         string[] features = ["--bootstrap-server", cluster.Bootstrap(2)];
         Assert.Matches(
             @"kraft\.version\s.*FinalizedVersionLevel: 0\s", (await tools.RunAsync("kafka-features", [.. features, "describe"])).Output);
@@ -65,8 +64,8 @@ public sealed class VoterToolTests
             await tools.FailAsync("kafka-metadata-quorum", Remove(cluster, 1, DynamicCluster.DirectoryId(1))), StringComparison.Ordinal);
         await UntilAsync(async () =>
             (await tools.TryAsync("kafka-features", [.. features, "upgrade", "--feature", "kraft.version=1"])).ExitCode == 0);
-        Assert.Matches(
-            @"kraft\.version\s.*FinalizedVersionLevel: 1\s", (await tools.RunAsync("kafka-features", [.. features, "describe"])).Output);
+        await UntilPassesAsync(async () => Assert.Matches(
+            @"kraft\.version\s.*FinalizedVersionLevel: 1\s", (await tools.RunAsync("kafka-features", [.. features, "describe"])).Output));
 
         await tools.RunAsync("kafka-features", [.. features, "upgrade", "--feature", "metadata.version=29"]);
         await tools.RunAsync("kafka-features", [.. features, "downgrade", "--feature", "metadata.version=27"]);
@@ -77,7 +76,7 @@ public sealed class VoterToolTests
 
         var leader = await LeaderAsync(cluster, tools);
         await tools.RunAsync("kafka-metadata-quorum", Remove(cluster, leader, await DirectoryIdAsync(cluster, leader)));
-        Assert.NotEqual(leader, await LeaderAsync(cluster, tools));
+        await UntilAsync(() => LeaderAsync(cluster, tools), next => next != leader);
         await cluster.StopAsync(leader);
         await cluster.StartAsync(leader);
         await UntilAsync(async () =>
@@ -94,16 +93,19 @@ public sealed class VoterToolTests
 
     private static async Task<int> LeaderAsync(DynamicCluster cluster, ToolSession tools)
     {
-        var replicas = await tools.RunAsync(
-            "kafka-metadata-quorum", "--bootstrap-server", cluster.Bootstrap(3), "describe", "--replication");
+        var replicas = await ReplicationAsync(cluster, tools);
         return replicas.Lines.Single(static line => line.Contains("Leader  ", StringComparison.Ordinal))[0] - '0';
     }
+
+    // The tool fails while there is no leader.
+    private static Task<CommandResult> ReplicationAsync(DynamicCluster cluster, ToolSession tools) => UntilAsync(
+        () => tools.TryAsync("kafka-metadata-quorum", "--bootstrap-server", cluster.Bootstrap(3), "describe", "--replication"),
+        static result => result.ExitCode == 0);
 
     /// <summary>The lines about a node, one for each of its directories.</summary>
     private static async Task<string[]> ReplicaAsync(DynamicCluster cluster, ToolSession tools, int id)
     {
-        var replicas = await tools.RunAsync(
-            "kafka-metadata-quorum", "--bootstrap-server", cluster.Bootstrap(3), "describe", "--replication");
+        var replicas = await ReplicationAsync(cluster, tools);
         return [.. replicas.Lines.Where(line => line.StartsWith($"{id} ", StringComparison.Ordinal))];
     }
 }

@@ -34,10 +34,12 @@ public sealed class ThrottledReassignmentTests : IDisposable
         await cluster.SeesAsync(1, 1, 2);
         await KafkaTools.RunAsync(
             "kafka-topics", "--bootstrap-server", cluster.Bootstrap(1), "--create", "--topic", "t", "--replica-assignment", "1");
+        await cluster.UntilKnownAsync("t");
         await FillAsync(cluster);
         _scratch.Write("move.json", """{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}""");
 
         await ReassignAsync(cluster, "--execute", "--throttle", "1");
+        await MetadataSpread.UntilEverywhereAsync([.. cluster.Addresses.Select(static address => address.Port)]);
         foreach (var throttle in Throttles) Assert.Contains(throttle, await ConfigsAsync(cluster), StringComparison.Ordinal);
         Assert.Contains("still in progress", await ReassignAsync(cluster, "--verify"), StringComparison.Ordinal);
         Assert.InRange(ReplicaLogs.Of(cluster, 2, "t-0").Length, 0, Records * RecordBytes / 2);
@@ -47,6 +49,7 @@ public sealed class ThrottledReassignmentTests : IDisposable
             async () =>
                 (await ReassignAsync(cluster, "--verify")).Contains("is completed", StringComparison.Ordinal), "the replica does not move");
         Assert.InRange(ReplicaLogs.Of(cluster, 2, "t-0").Length, Records * RecordBytes, int.MaxValue);
+        await MetadataSpread.UntilEverywhereAsync([.. cluster.Addresses.Select(static address => address.Port)]);
         Assert.DoesNotContain("throttled", await ConfigsAsync(cluster), StringComparison.Ordinal);
     }
 
