@@ -16,7 +16,8 @@ public sealed class ConfluentGroupTests(RunningBroker broker) : IClassFixture<Ru
         var topic = await FilledTopicAsync("share", records: 60);
         await using var first = Member(topic, protocol);
         await first.UntilOwnsAsync(Partitions);
-        await using (var second = Member(topic, protocol))
+        var second = Member(topic, protocol);
+        await using (second)
         {
             await second.UntilOwnsAsync(Partitions / 2);
             await first.UntilOwnsAsync(Partitions / 2);
@@ -24,9 +25,8 @@ public sealed class ConfluentGroupTests(RunningBroker broker) : IClassFixture<Ru
         }
 
         await first.UntilOwnsAsync(Partitions);
-        await first.UntilReadAsync(60);
-        var values = first.Records.Select(record => record.Message.Value).ToArray();
-        Assert.Equal(60, values.Distinct().Count());
+        // What the second has read and committed meanwhile, the first does not get.
+        await UntilAsync(() => first.Records.Concat(second.Records).DistinctBy(record => record.Message.Value).Count() == 60);
     }
 
     [Theory]

@@ -28,7 +28,8 @@ public sealed class CoordinatorFailoverTests
         await copy.Copying;
 
         Assert.Equal(Enumerable.Range(0, Records), copy.ReadCommitted().Order());
-        await member.UntilReadAsync(Records);
+        // A member that has lost its coordinator may read some records again.
+        await UntilAsync(() => member.Records.DistinctBy(static record => record.Message.Value).Count() >= Records);
         await member.StopReadingAsync();
         Assert.Equal(Records, member.Records.Select(static record => record.Message.Value).Distinct().Count());
     }
@@ -41,15 +42,15 @@ public sealed class CoordinatorFailoverTests
         await topics.CreateAsync("t", partitions: 1);
         TopicPartition partition = new("t", 0);
         using var committer = ConfluentClients.Consumer(topics.Bootstrap);
-        for (var offset = 1; offset <= 100; offset++) committer.Commit([new TopicPartitionOffset(partition, offset)]);
+        for (var offset = 1; offset <= 100; offset++) await committer.CommitAsync(new(partition, offset));
         await topics.UntilInSyncAsync("__consumer_offsets", 1, 2, 3);
 
         await cluster.KillAsync(await topics.LeaderAsync("__consumer_offsets"));
 
         using var reader = ConfluentClients.Consumer(topics.Bootstrap);
-        Assert.Equal(100, reader.Committed([partition], TimeSpan.FromSeconds(60)).Single().Offset.Value);
-        committer.Commit([new TopicPartitionOffset(partition, 101)]);
-        Assert.Equal(101, reader.Committed([partition], TimeSpan.FromSeconds(60)).Single().Offset.Value);
+        Assert.Equal(100, (await reader.CommittedAsync(partition)).Value);
+        await committer.CommitAsync(new(partition, 101));
+        Assert.Equal(101, (await reader.CommittedAsync(partition)).Value);
     }
 
     private static async Task KillLeaderAsync(NodeCluster cluster, ReplicatedTopics topics, string topic)

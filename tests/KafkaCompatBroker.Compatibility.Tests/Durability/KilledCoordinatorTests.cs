@@ -26,7 +26,7 @@ public sealed class KilledCoordinatorTests
             }
 
             using var consumer = Committer(node.Bootstrap);
-            Assert.Equal(committed, Read(consumer));
+            Assert.Equal(committed, await ReadAsync(consumer));
             for (var i = 0; i < CommitsPerRound; i++)
             {
                 long next = committed + 1;
@@ -39,7 +39,7 @@ public sealed class KilledCoordinatorTests
 
         await using var last = await node.StartAsync();
         using var reader = Committer(node.Bootstrap);
-        Assert.Equal(committed, Read(reader));
+        Assert.Equal(committed, await ReadAsync(reader));
         await last.StopAsync();
     }
 
@@ -59,14 +59,16 @@ public sealed class KilledCoordinatorTests
         await ProduceAsync(node.Bootstrap, 10);
         await member.UntilReadAsync(20);
         await member.UntilOwnsAsync(2);
+        // Before the broker goes, or it would wait a whole session for somebody to take leave of.
+        await member.DisposeAsync();
     }
 
     private static IConsumer<string, string> Committer(string bootstrap) =>
         ConfluentClients.Consumer(bootstrap, config => config.GroupId = Group);
 
-    private static long Read(IConsumer<string, string> consumer)
+    private static async Task<long> ReadAsync(IConsumer<string, string> consumer)
     {
-        var offset = consumer.Committed([new TopicPartition(Topic, 0)], TimeSpan.FromSeconds(30)).Single().Offset;
+        var offset = await consumer.CommittedAsync(new TopicPartition(Topic, 0));
         return offset == Offset.Unset ? -1 : offset.Value;
     }
 

@@ -48,6 +48,18 @@ internal static class ConfluentClients
         return records;
     }
 
+    /// <summary>Commits, and again while the coordinator loads or moves: librdkafka gives that up after two retries.</summary>
+    public static Task CommitAsync(this IConsumer<string, string> consumer, TopicPartitionOffset offset) =>
+        WhenCoordinatedAsync(() => consumer.Commit([offset]));
+
+    /// <summary>The committed offset, asked for with the same patience.</summary>
+    public static async Task<Offset> CommittedAsync(this IConsumer<string, string> consumer, TopicPartition partition)
+    {
+        var offset = Offset.Unset;
+        await WhenCoordinatedAsync(() => offset = consumer.Committed([partition], Limit).Single().Offset);
+        return offset;
+    }
+
     public static IConsumer<string, string> Consumer(string bootstrap, Action<ConsumerConfig>? configure = null)
     {
         var config = new ConsumerConfig
@@ -61,4 +73,20 @@ internal static class ConfluentClients
         configure?.Invoke(config);
         return new ConsumerBuilder<string, string>(config).SetLogHandler((_, _) => { }).Build();
     }
+
+    private static Task WhenCoordinatedAsync(Action call) => UntilAsync(
+        () =>
+        {
+            try
+            {
+                call();
+                return true;
+            }
+            catch (KafkaException passing) when (passing.Error.Code is ErrorCode.GroupLoadInProgress or ErrorCode.NotCoordinatorForGroup
+                or ErrorCode.GroupCoordinatorNotAvailable or ErrorCode.Local_WaitCoord or ErrorCode.Local_Transport)
+            {
+                return false;
+            }
+        },
+        "no coordinator serves the group");
 }

@@ -49,15 +49,19 @@ internal sealed class ExactCopy(string bootstrap, int records)
         });
         consumer.Assign([new TopicPartitionOffset(Target, 0, 0), new TopicPartitionOffset(Target, 1, 0)]);
         List<int> values = [];
-        for (var ends = 0; ends < 2;)
+        HashSet<Partition> atEnd = [];
+        // Markers follow the answer to a commit: until they are written, a partition ends before the last transaction.
+        while (atEnd.Count < 2 || values.Count < records)
         {
             var record = consumer.Consume(Limit);
+            Assert.True(record is not null, $"{values.Count} of {records} records are committed");
             if (record.IsPartitionEOF)
             {
-                ends++;
+                atEnd.Add(record.Partition);
             }
             else
             {
+                atEnd.Remove(record.Partition);
                 values.Add(int.Parse(record.Message.Value, CultureInfo.InvariantCulture));
             }
         }

@@ -11,6 +11,7 @@ internal sealed class GroupMember : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly IConsumer<string, string> _consumer;
     private readonly Task _reading;
+    private bool _isDisposed;
 
     public GroupMember(string bootstrap, string group, string topic, GroupProtocol protocol, Action<ConsumerConfig>? configure = null)
     {
@@ -52,6 +53,8 @@ internal sealed class GroupMember : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        if (_isDisposed) return;
+        _isDisposed = true;
         await StopReadingAsync();
         _consumer.Close();
         _consumer.Dispose();

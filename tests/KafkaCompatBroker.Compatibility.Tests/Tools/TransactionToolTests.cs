@@ -17,10 +17,7 @@ public sealed class TransactionToolTests(RunningBroker broker) : IClassFixture<R
             "--transactional-id", topic, "--transaction-duration-ms", "20", "--bootstrap-server", broker.Bootstrap);
         Assert.Contains("5000 records sent", result.Lines[^1], StringComparison.Ordinal);
 
-        var listed = await TransactionsAsync("list");
-        Assert.Contains(
-            listed.Lines, line => line.StartsWith(topic, StringComparison.Ordinal)
-            && line.Contains("CompleteCommit", StringComparison.Ordinal));
+        await UntilListedAsync(broker.Bootstrap, topic, "CompleteCommit");
     }
 
     [KafkaToolsFact]
@@ -69,6 +66,7 @@ public sealed class TransactionToolTests(RunningBroker broker) : IClassFixture<R
             }
 
             producer.Dispose();
+            await UntilListedAsync(node.Bootstrap, "dumped", "CompleteAbort");
             await process.StopAsync();
         }
 
@@ -85,6 +83,11 @@ public sealed class TransactionToolTests(RunningBroker broker) : IClassFixture<R
         var aborted = await KafkaTools.RunAsync("kafka-dump-log", "--files", Segment(node, "data-0", "txnindex"));
         Assert.Contains("firstOffset: 2 lastOffset: 3", aborted.Output, StringComparison.Ordinal);
     }
+
+    // A transaction is complete a moment after its producer has the answer.
+    private static Task UntilListedAsync(string bootstrap, string id, string state) => UntilPassesAsync(async () => Assert.Contains(
+        (await KafkaTools.RunAsync("kafka-transactions", "--bootstrap-server", bootstrap, "list")).Lines,
+        line => line.StartsWith(id, StringComparison.Ordinal) && line.Contains(state, StringComparison.Ordinal)));
 
     private static string Segment(BrokerNode node, string partition, string suffix) =>
         Path.Combine(node.DataDirectory, partition, $"00000000000000000000.{suffix}");

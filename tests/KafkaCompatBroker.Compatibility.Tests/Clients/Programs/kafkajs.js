@@ -20,6 +20,14 @@ async function send(topic, messages, options) {
   return answers
 }
 
+async function untilCommitted(groupId, offsets) {
+  const committed = async () => (await admin.fetchOffsets({ groupId, topics: [name] }))[0].partitions.map(p => p.offset)
+  for (const end = Date.now() + 60000; Date.now() < end && `${await committed()}` !== `${offsets}`;) {
+    await new Promise(r => setTimeout(r, 50))
+  }
+  assert.deepStrictEqual(await committed(), offsets)
+}
+
 // Runs a consumer until `done(messages)`; leaves the group before it returns what was read.
 async function consume(groupId, topic, done, { before, each } = {}) {
   const consumer = consumerOf(groupId)
@@ -78,10 +86,9 @@ const scenarios = {
     const { groups: [described] } = await admin.describeGroups([name])
     assert.strictEqual(described.state, 'Stable')
     assert.strictEqual(described.members.length, 2)
+    // A commit that the rebalance refused is made up for by who reads those records again.
+    await untilCommitted(name, ['10', '10', '10', '10'])
     for (const consumer of joined) await consumer.disconnect()
-
-    const [{ partitions }] = await admin.fetchOffsets({ groupId: name, topics: [name] })
-    assert.deepStrictEqual(partitions.map(p => p.offset), ['10', '10', '10', '10'])
     await admin.setOffsets({ groupId: name, topic: name, partitions: [{ partition: 2, offset: '7', metadata: 'note' }] })
     const again = await consume(name, name, all => all.length === 3)
     assert.deepStrictEqual(again.map(m => `${m.partition}:${m.offset}`), ['2:7', '2:8', '2:9'])
@@ -132,6 +139,8 @@ const scenarios = {
     await producer.disconnect()
 
     assert.deepStrictEqual((await consume(`${output}-group`, output, all => all.length === 1)).map(m => m.value), ['kept'])
+    // The marker of the offsets may be later than that of the records.
+    await untilCommitted(consumerGroupId, ['4'])
     const rest = await consume(consumerGroupId, name, all => all.length === 2)
     assert.deepStrictEqual(rest.map(m => m.value), ['v4', 'v5'])
   },
