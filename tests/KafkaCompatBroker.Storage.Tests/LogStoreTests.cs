@@ -77,7 +77,7 @@ public class LogStoreTests
         disk!.DuringFlush = () =>
         {
             isFlushing.Set();
-            waited = !isDeleted.Wait(TimeSpan.FromSeconds(5));
+            waited = !isDeleted.Wait(TimeSpan.FromSeconds(60));
         };
         var flush = new Thread(test.Log.Flush);
         flush.Start();

@@ -12,6 +12,8 @@ const { chromium } = require('playwright-core');
 
 const executable = path.resolve(process.env.BROKER_HOME, 'kafka-broker');
 const deadlineMs = 60_000;
+// By itself KafkaJS gives a connection one second, and a coordinator that loads about ten.
+const patience = { connectionTimeout: 30_000, retry: { retries: 30, maxRetryTime: 2000 } };
 const cleanUps = [];
 const complaints = [];
 
@@ -47,7 +49,7 @@ async function startBroker([port, controllerPort, httpPort], properties = {}) {
     return {
         url,
         stop,
-        client: options => new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING, ...options }),
+        client: options => new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING, ...patience, ...options }),
         tool: (...words) => execFileSync(executable, [...words, '--bootstrap-server', `127.0.0.1:${port}`]),
     };
 }

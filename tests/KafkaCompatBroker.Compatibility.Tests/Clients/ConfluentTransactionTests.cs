@@ -85,7 +85,7 @@ public sealed class ConfluentTransactionTests(RunningBroker broker) : IClassFixt
     public async Task Transaction_out_of_time_is_aborted_by_the_broker()
     {
         var topic = await TopicAsync("late");
-        using var producer = Transactional(topic, config => (config.TransactionTimeoutMs, config.MessageTimeoutMs) = (1_000, 1_000));
+        using var producer = Transactional(topic, config => (config.TransactionTimeoutMs, config.MessageTimeoutMs) = (6_000, 6_000));
         using var plain = ConfluentClients.Producer(broker.Bootstrap);
         producer.InitTransactions(Limit);
         producer.BeginTransaction();

@@ -51,5 +51,5 @@ public sealed class KcatTests(RunningBroker broker) : IClassFixture<RunningBroke
         KcatAsync(null, "-G", topic, "-c", $"{records}", "-q", "-X", "auto.offset.reset=earliest", topic);
 
     private async Task<CommandResult> KcatAsync(string? input, params string[] arguments) =>
-        (await CommandResult.RunAsync("kcat", ["-b", broker.Bootstrap, .. arguments], input)).Succeeded();
+        (await CommandResult.RunAsync("kcat", ["-b", broker.Bootstrap, "-m", "60", .. arguments], input)).Succeeded();
 }

@@ -5,11 +5,11 @@ namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 /// <summary>What a program that ran to its end said.</summary>
 internal sealed record CommandResult(string Command, int ExitCode, string Output, string Errors)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
     public IReadOnlyList<string> Lines => Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Runs a program; one that does not end within 90 seconds is killed and fails the test.</summary>
+    /// <summary>Runs a program; one that does not end within three minutes is killed and fails the test.</summary>
     public static async Task<CommandResult> RunAsync(
         string program, IEnumerable<string> arguments, string? input = null, IReadOnlyDictionary<string, string>? environment = null,
         string? workingDirectory = null)

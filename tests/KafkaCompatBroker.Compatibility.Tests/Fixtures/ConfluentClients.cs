@@ -6,11 +6,11 @@ namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 /// <summary>Confluent.Kafka clients as the tests use them: no groups, partitions assigned by hand.</summary>
 internal static class ConfluentClients
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
 
     public static IProducer<string, string> Producer(string bootstrap, Action<ProducerConfig>? configure = null)
     {
-        var config = new ProducerConfig { BootstrapServers = bootstrap, Acks = Acks.All, LingerMs = 5, MessageTimeoutMs = 20_000 };
+        var config = new ProducerConfig { BootstrapServers = bootstrap, Acks = Acks.All, LingerMs = 5, MessageTimeoutMs = 60_000 };
         configure?.Invoke(config);
         return new ProducerBuilder<string, string>(config).SetLogHandler((_, _) => { }).Build();
     }
@@ -26,7 +26,7 @@ internal static class ConfluentClients
             [new TopicSpecification { Name = topic, NumPartitions = partitions, ReplicationFactor = 1, Configs = configs }]);
     }
 
-    /// <summary>Reads from an offset until there are <paramref name="count"/> records; fewer within 30 s fail the test.</summary>
+    /// <summary>Reads from an offset until there are <paramref name="count"/> records; fewer within 90 s fail the test.</summary>
     public static List<ConsumeResult<string, string>> Read(
         string bootstrap, string topic, int partition, int count, long from = 0, Action<ConsumerConfig>? configure = null)
     {

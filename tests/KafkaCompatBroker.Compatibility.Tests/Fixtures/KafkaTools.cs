@@ -8,6 +8,9 @@ internal static class KafkaTools
 
     public static async Task<CommandResult> RunWithInputAsync(string tool, string? input, params string[] arguments)
     {
+        // By itself it drops records, and still ends with 0, when a broker takes 1.5 s for an answer four times.
+        if (tool == "kafka-console-producer")
+            arguments = [.. arguments, "--request-timeout-ms", "30000", "--message-send-max-retries", "1000"];
         var script = Path.Combine(Requirements.KafkaHome!, "bin", tool + ".sh");
         return (await (tool == "kafka-console-producer" ? Jvm.ArchivingAsync(Run) : Run(Jvm.Options))).Succeeded();
 

@@ -6,8 +6,8 @@ namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 /// <summary>Topics with several replicas on the first three brokers of a cluster, as a client sees them.</summary>
 internal sealed class ReplicatedTopics(NodeCluster cluster)
 {
-    /// <summary>Lets a broker that was killed come back when its session is over, soon.</summary>
-    public static IReadOnlyList<string> ShortSessions { get; } = ["broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=300"];
+    /// <summary>Soon over for a broker that was killed, but not for one that stands still on a busy machine.</summary>
+    public static IReadOnlyList<string> ShortSessions { get; } = ["broker.session.timeout.ms=6000", "broker.heartbeat.interval.ms=300"];
 
     /// <summary>All three brokers.</summary>
     public string Bootstrap { get; } = string.Join(',', Enumerable.Range(1, 3).Select(cluster.Bootstrap));

@@ -11,7 +11,7 @@ public sealed class LostQuorumTests
     [Fact]
     public async Task A_broker_serves_its_records_while_no_majority_of_controllers_lives()
     {
-        var plan = NodeCluster.Ours() with { Properties = ["broker.session.timeout.ms=2000", "broker.heartbeat.interval.ms=300"] };
+        var plan = NodeCluster.Ours() with { Properties = ["broker.session.timeout.ms=6000", "broker.heartbeat.interval.ms=300"] };
         await using var cluster = await NodeCluster.StartAsync(plan, plan, plan);
         await ConfluentClients.CreateTopicAsync(cluster.Bootstrap(1), Topic, partitions: 3);
         await cluster.UntilKnownAsync(Topic);

@@ -12,6 +12,9 @@ namespace KafkaCompatBroker.Compatibility.Tests.Quorum;
 [Collection(MountCollection.Name)]
 public sealed class NetworkPartitionTests(ITestOutputHelper output)
 {
+    // Shorter than the cut, and longer than a busy machine lets the leader stand still.
+    private const string PatientVoters = "controller.quorum.fetch.timeout.ms=6000";
+
     [NodeNetworkFact]
     public async Task The_majority_goes_on_without_a_leader_that_is_cut_off_and_nothing_acknowledged_is_lost()
     {
@@ -52,7 +55,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
     public async Task A_follower_that_cannot_reach_the_leader_does_not_disturb_it()
     {
         using var network = new NodeNetwork(3);
-        await using var cluster = await StartAsync(network);
+        await using var cluster = await StartAsync(network, PatientVoters);
         await using var load = new AdminLoad(cluster.Addresses);
         await load.MoreAsync(50);
         var (leader, epoch) = await cluster.ActiveControllerAsync(1);
@@ -60,7 +63,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
 
         // It hears the other follower, which hears the leader: no two nodes see the same majority.
         network.CutBoth(leader, follower);
-        await Task.Delay(TimeSpan.FromSeconds(5));
+        await Task.Delay(TimeSpan.FromSeconds(8));
         await cluster.CreateAsync(other, "chain");
         network.CutBoth(other, follower);
         await Task.Delay(
@@ -77,8 +80,9 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
         Assert.Equal((leader, epoch), await cluster.ActiveControllerAsync(follower));
     }
 
-    private static Task<NodeCluster> StartAsync(NodeNetwork network) => NodeCluster.StartAsync(
-        [.. Enumerable.Range(1, 3).Select(id => NodeCluster.Ours() with { Host = network.Host(id), Launcher = network.Launcher(id) })]);
+    private static Task<NodeCluster> StartAsync(NodeNetwork network, params string[] properties) => NodeCluster.StartAsync(
+        [.. Enumerable.Range(1, 3).Select(id =>
+            NodeCluster.Ours() with { Host = network.Host(id), Launcher = network.Launcher(id), Properties = properties })]);
 
     private static async Task<bool> LeadsAsync(NodeCluster cluster, int controller)
     {

@@ -9,15 +9,17 @@ from kafka.errors import TopicAlreadyExistsError
 
 bootstrap, scenario, name = sys.argv[1:]
 LIMIT_S = 60
+# By itself a client gives a broker two seconds to say what it is.
+CONNECTION = {'bootstrap_servers': bootstrap, 'api_version_auto_timeout_ms': 30000}
 
 
 def consumer(*topics, **options):
     options = {'auto_offset_reset': 'earliest', 'consumer_timeout_ms': 20000, 'heartbeat_interval_ms': 500, **options}
-    return KafkaConsumer(*topics, bootstrap_servers=bootstrap, **options)
+    return KafkaConsumer(*topics, **CONNECTION, **options)
 
 
 def send(topic, values, **options):
-    producer = KafkaProducer(bootstrap_servers=bootstrap, acks='all', **options)
+    producer = KafkaProducer(**CONNECTION, acks='all', **options)
     answers = [producer.send(topic, value=value, key=b'key', headers=[('header', b'\x00\xff')], partition=0) for value in values]
     producer.flush(LIMIT_S)
     offsets = [answer.get(LIMIT_S).offset for answer in answers]
@@ -65,7 +67,7 @@ def group():
     assert second.end_offsets([partition]) == {partition: 10}
     assert second.offsets_for_times({partition: 0})[partition].offset == 0
     assert second.offsets_for_times({partition: int(time.time() * 1000) + 60000})[partition] is None
-    admin = KafkaAdminClient(bootstrap_servers=bootstrap)
+    admin = KafkaAdminClient(**CONNECTION)
     described = admin.describe_consumer_groups([name])[0]
     assert (described.state, len(described.members)) == ('Stable', 1)
     second.close()
@@ -78,7 +80,7 @@ def group():
 
 
 def administration():
-    admin = KafkaAdminClient(bootstrap_servers=bootstrap)
+    admin = KafkaAdminClient(**CONNECTION)
     admin.create_topics([NewTopic(name, 2, 1, topic_configs={'retention.ms': '600000'})])
     try:
         admin.create_topics([NewTopic(name, 2, 1)])

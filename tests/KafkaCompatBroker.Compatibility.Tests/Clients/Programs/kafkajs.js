@@ -4,7 +4,9 @@ const assert = require('assert')
 const { Kafka, CompressionTypes, ConfigResourceTypes, logLevel } = require('kafkajs')
 
 const [bootstrap, scenario, name] = process.argv.slice(2)
-const kafka = new Kafka({ clientId: 'compatibility', brokers: [bootstrap], logLevel: logLevel.NOTHING })
+// By itself KafkaJS gives a connection one second, and a coordinator that loads about ten.
+const patience = { connectionTimeout: 30_000, retry: { retries: 30, maxRetryTime: 2000 } }
+const kafka = new Kafka({ clientId: 'compatibility', brokers: [bootstrap], logLevel: logLevel.NOTHING, ...patience })
 const admin = kafka.admin()
 
 // KafkaJS waits up to 5 s for records and beats every 3 s; the scenarios need neither.
