@@ -12,7 +12,7 @@ public sealed partial class PowerCutDisk : IDisposable
     private const uint Shutdown = 0x8004587D;
     private const uint NoLogFlush = 2;
 
-    private readonly string _image;
+    private string _image;
 
     public PowerCutDisk()
     {
@@ -42,12 +42,13 @@ public sealed partial class PowerCutDisk : IDisposable
     /// <summary>Brings the disk back after whoever used it is gone.</summary>
     public void Restore()
     {
-        // Another program that this process starts just now may hold its files for a moment.
-        for (int tries = 0; Run("umount", Directory) != 0; tries++)
-        {
-            if (tries == 100) throw new IOException("The file system is in use.");
-            Thread.Sleep(20);
-        }
+        // As a copy: a process that was started meanwhile may hold the files, or the mount in a namespace of its own, and while it does
+        // the same image would come back without power.
+        Run("umount", "-l", Directory);
+        string dead = _image;
+        _image = Path.GetTempFileName();
+        File.Copy(dead, _image, overwrite: true);
+        File.Delete(dead);
 
         if (Run("mount", "-o", "loop", _image, Directory) != 0) throw new IOException("The file system does not come back.");
     }

@@ -65,5 +65,6 @@ internal sealed class BrokerNode : IDisposable
         "share.coordinator.state.topic.replication.factor=1",
         "share.coordinator.state.topic.min.isr=1",
         "group.initial.rebalance.delay.ms=0",
+        "http.listener=",
     ];
 }

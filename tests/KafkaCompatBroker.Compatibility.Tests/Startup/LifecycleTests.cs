@@ -58,7 +58,8 @@ public sealed class LifecycleTests
     [BrokerExecutableFact]
     public async Task A_signal_ends_a_node_that_waits_for_a_quorum()
     {
-        using var node = new BrokerNode(["controller.quorum.voters=1@localhost:23001,2@localhost:1,3@localhost:2"], staticVoters: true);
+        var voters = string.Join(',', Enumerable.Range(1, 3).Select(static id => $"{id}@localhost:{Ports.Next()}"));
+        using var node = new BrokerNode([$"controller.quorum.voters={voters}"], staticVoters: true);
         (await CommandResult.RunAsync(
             BrokerNode.Script("kafka-storage.sh"), ["format", "-t", BrokerNode.ClusterId, "-c", node.PropertiesFile])).Succeeded();
         await using var broker = await BrokerProcess.StartAsync(
@@ -71,7 +72,9 @@ public sealed class LifecycleTests
     [BrokerExecutableFact]
     public async Task The_daemon_starts_in_the_background_and_the_stop_script_finds_it_by_node()
     {
-        using var node = new BrokerNode(["node.id=41"]);
+        // The script looks at all processes; a port is a number that no other run on this machine has.
+        var id = Ports.Next();
+        using var node = new BrokerNode([$"node.id={id}"]);
         await node.FormatAsync();
         using var logs = new ScratchDirectory();
         var start = await CommandResult.RunAsync(
@@ -80,9 +83,9 @@ public sealed class LifecycleTests
         start.Succeeded();
         await WaitForLineAsync(logs["kafkaServer.out"], "Kafka Server started");
 
-        var other = await CommandResult.RunAsync(BrokerNode.Script("kafka-server-stop.sh"), ["--node-id=42"]);
+        var other = await CommandResult.RunAsync(BrokerNode.Script("kafka-server-stop.sh"), [$"--node-id={Ports.Next()}"]);
         Assert.Equal((1, "No kafka server to stop\n"), (other.ExitCode, other.Output));
-        (await CommandResult.RunAsync(BrokerNode.Script("kafka-server-stop.sh"), ["--node-id", "41"])).Succeeded();
+        (await CommandResult.RunAsync(BrokerNode.Script("kafka-server-stop.sh"), ["--node-id", $"{id}"])).Succeeded();
         await WaitForLineAsync(logs["kafkaServer.out"], "Kafka Server stopped");
     }
 
