@@ -20,6 +20,7 @@ public sealed class BackPressureTests
             options);
         using RawClient client = server.Connect(receiveBufferBytes: 64 * 1024);
         for (int i = 0; i < 500; i++) client.SendFrame(1);
+        await UntilAsync(() => Volatile.Read(ref handled) >= 4);
         int settled = await Settled(() => Volatile.Read(ref handled));
         Assert.InRange(settled, 4, 40);
 
@@ -40,6 +41,7 @@ public sealed class BackPressureTests
             new NetworkOptions { RequestsInFlightMax = 8 });
         using RawClient client = server.Connect();
         for (int i = 0; i < 20; i++) client.SendFrame((byte)i);
+        await UntilAsync(() => slots.Count >= 8);
         Assert.Equal(8, await Settled(() => slots.Count));
         for (int i = 0; i < 20; i++)
         {
@@ -211,8 +213,8 @@ public sealed class BackPressureTests
         await UntilAsync(
             () =>
             {
-                // Slow enough that whoever gets memory has time to take it on a busy machine.
-                time.Advance(50);
+                // The clock stops with the first close: who gets the memory has waited as long, and needs a moment to take it.
+                time.Advance(server.Network.ConnectionCount == 2 ? 50 : 0);
                 return server.Network.ConnectionCount == 1 && server.Network.ReceiveMemoryUsedBytes == Large;
             },
             "one has the memory of both");

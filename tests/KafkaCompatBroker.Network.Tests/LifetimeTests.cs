@@ -138,15 +138,16 @@ public sealed class LifetimeTests
         using RawClient first = server.Connect();
         first.SendFrame(1);
         Assert.Equal([1], first.ReadFrame());
+        await UntilAsync(() => server.Handler.Opened.Single().UnsentBytes == 0, "the answer is booked as sent");
         time.Advance(1_000);
         using RawClient second = server.Connect();
         second.SendFrame(2);
         Assert.Equal([2], second.ReadFrame());
         time.Advance(1_000);
 
-        using RawClient controller = Connect(server, new ListenerOptions { Name = "C", Port = 0, IsOfController = true });
+        using RawClient controller = Connect(server, new() { Name = "C", Host = "127.0.0.1", Port = 0, IsOfController = true });
         Assert.Equal(3, server.Network.ConnectionCount);
-        using RawClient broker = Connect(server, new ListenerOptions { Name = "B", Port = 0, IsProtected = true });
+        using RawClient broker = Connect(server, new() { Name = "B", Host = "127.0.0.1", Port = 0, IsProtected = true });
         time.Advance(1_000);
 
         // Of the clients, the one that was quiet the longest makes room.
@@ -171,6 +172,14 @@ public sealed class LifetimeTests
         await UntilAsync(() => server.Log.Lines.Any(line => line.Text.Contains("CreationRate")), "the second waits");
         Assert.Equal(1, server.Network.ConnectionCount);
         time.Advance(1_000);
+        await UntilAsync(
+            () =>
+            {
+                // The listener says that it waits before it does, so it may have missed a tick.
+                time.Advance(0);
+                return server.Network.ConnectionCount == 2;
+            },
+            "the second is admitted");
         Assert.Equal([2], second.ReadFrame());
     }
 

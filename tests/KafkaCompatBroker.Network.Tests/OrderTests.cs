@@ -50,8 +50,9 @@ public sealed class OrderTests
                 parked = connection.OpenSlot();
                 return true;
             }
+            bool isAlone = connection.OpenRequests == 0;
             Interlocked.Increment(ref offered);
-            return connection.OpenRequests == 0 && TestServer.Echo(connection, frame);
+            return isAlone && TestServer.Echo(connection, frame);
         });
         using RawClient client = server.Connect();
         client.Send([.. RawClient.Frame([1]), .. RawClient.Frame([2]), .. RawClient.Frame([3])]);
