@@ -46,12 +46,8 @@ public class RecordBatchValidatorTests
         var rules = new ValidationRules();
         long AllocatedBy(ReadOnlyMemory<byte> bytes)
         {
-            RecordBatchValidator.Validate(bytes, rules, NowMs);
-            long before = GC.GetAllocatedBytesForCurrentThread();
-            var result = RecordBatchValidator.Validate(bytes, rules, NowMs);
-            long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-            Assert.Null(result.Rejection);
-            return allocated;
+            Assert.Null(RecordBatchValidator.Validate(bytes, rules, NowMs).Rejection);
+            return Allocations.FewestOf(() => RecordBatchValidator.Validate(bytes, rules, NowMs));
         }
 
         long ofFew = AllocatedBy(few), ofMany = AllocatedBy(many);

@@ -48,17 +48,8 @@ public class RecordReaderTests
     public void Iterating_plain_records_allocates_nothing()
     {
         var bytes = Batch(CompressionType.None, 2_000);
-        long fewest = long.MaxValue;
-        // Not in each run: the runtime allocates on whichever thread meets code that it has just compiled anew.
-        for (int run = 0; run < 10; run++)
-        {
-            long before = GC.GetAllocatedBytesForCurrentThread();
-            int count = Iterate(bytes);
-            fewest = Math.Min(fewest, GC.GetAllocatedBytesForCurrentThread() - before);
-            Assert.Equal(2_000, count);
-        }
-
-        Assert.Equal(0, fewest);
+        Assert.Equal(2_000, Iterate(bytes));
+        Assert.Equal(0, Allocations.FewestOf(() => Iterate(bytes)));
     }
 
     [Theory]
@@ -70,14 +61,8 @@ public class RecordReaderTests
     {
         var few = Batch(codec, 10);
         var many = Batch(codec, 10_000);
-        Iterate(few);
-        Iterate(many);
-        long start = GC.GetAllocatedBytesForCurrentThread();
-        Iterate(few);
-        long middle = GC.GetAllocatedBytesForCurrentThread();
         Assert.Equal(10_000, Iterate(many));
-        long end = GC.GetAllocatedBytesForCurrentThread();
-        Assert.InRange(end - middle, 0, middle - start + 4_096);
+        Assert.InRange(Allocations.FewestOf(() => Iterate(many)), 0, Allocations.FewestOf(() => Iterate(few)) + 4_096);
     }
 
     [Theory]
