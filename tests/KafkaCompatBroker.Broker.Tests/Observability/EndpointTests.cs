@@ -13,12 +13,7 @@ public sealed class EndpointTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _broker = await TestBroker.StartAsync(new Dictionary<string, string>
-        {
-            ["http.listener"] = "127.0.0.1:0",
-            ["offsets.topic.num.partitions"] = "2",
-            ["offsets.topic.replication.factor"] = "1",
-        });
+        _broker = await TestBroker.StartAsync(WatchedNode.Properties());
         _http.BaseAddress = new Uri($"http://{_broker.Server.HttpEndpoint}");
     }
 
@@ -45,24 +40,24 @@ public sealed class EndpointTests : IAsyncLifetime
             },
             12);
 
-        Dictionary<string, double> series = await _broker.ScrapeAsync();
-        const string Traffic = "kafka_server_brokertopicmetrics_";
-        Assert.Equal(3, series[Traffic + """messagesin_total{topic="orders"}"""]);
-        Assert.Equal(3, series[Traffic + "messagesin_total"]);
-        Assert.Equal(records.Length, series[Traffic + """bytesin_total{topic="orders"}"""]);
-        Assert.Equal(records.Length, series[Traffic + """bytesout_total{topic="orders"}"""]);
-        Assert.Equal(1, series[Traffic + """totalproducerequests_total{topic="orders"}"""]);
-        Assert.Equal(1, series[Traffic + """totalfetchrequests_total{topic="orders"}"""]);
-        Assert.Equal(3, series["""kafka_topic_partition_current_offset{topic="orders",partition="0"}"""]);
-        Assert.Equal(0, series["""kafka_topic_partition_current_offset{topic="orders",partition="1"}"""]);
-        Assert.Equal(2, series["""kafka_topic_partitions{topic="orders"}"""]);
-        Assert.Equal(2, series["kafka_server_replicamanager_leadercount"]);
-        Assert.Equal(0, series["kafka_server_replicamanager_underreplicatedpartitions"]);
-        Assert.Equal(1, series["kafka_controller_kafkacontroller_activecontrollercount"]);
-        Assert.Equal(3, series["kafka_server_kafkaserver_brokerstate"]);
-        await UntilAsync(
-            () => _broker.ScrapeAsync(),
-            static all => all["""kafka_server_socket_server_metrics_connection_count{listener="PLAINTEXT"}"""] == 1);
+        await _broker.UntilShownAsync(series =>
+        {
+            const string Traffic = "kafka_server_brokertopicmetrics_";
+            Assert.Equal(3, series[Traffic + """messagesin_total{topic="orders"}"""]);
+            Assert.Equal(3, series[Traffic + "messagesin_total"]);
+            Assert.Equal(records.Length, series[Traffic + """bytesin_total{topic="orders"}"""]);
+            Assert.Equal(records.Length, series[Traffic + """bytesout_total{topic="orders"}"""]);
+            Assert.Equal(1, series[Traffic + """totalproducerequests_total{topic="orders"}"""]);
+            Assert.Equal(1, series[Traffic + """totalfetchrequests_total{topic="orders"}"""]);
+            Assert.Equal(3, series["""kafka_topic_partition_current_offset{topic="orders",partition="0"}"""]);
+            Assert.Equal(0, series["""kafka_topic_partition_current_offset{topic="orders",partition="1"}"""]);
+            Assert.Equal(2, series["""kafka_topic_partitions{topic="orders"}"""]);
+            Assert.Equal(2, series["kafka_server_replicamanager_leadercount"]);
+            Assert.Equal(0, series["kafka_server_replicamanager_underreplicatedpartitions"]);
+            Assert.Equal(1, series["kafka_controller_kafkacontroller_activecontrollercount"]);
+            Assert.Equal(3, series["kafka_server_kafkaserver_brokerstate"]);
+            Assert.Equal(1, series["""kafka_server_socket_server_metrics_connection_count{listener="PLAINTEXT"}"""]);
+        });
     }
 
     [Fact]
@@ -72,33 +67,38 @@ public sealed class EndpointTests : IAsyncLifetime
         using TestClient client = await _broker.ConnectAsync();
         await _broker.AppendAsync("orders", Batches.Of("a"));
         await _broker.AppendAsync("missing", Batches.Of("a"));
-        await client.CallAsync<FetchRequest, FetchResponse>(
-            new()
-            {
-                ReplicaId = -1,
-                MaxWaitMs = 30,
-                MinBytes = 1,
-                Topics = [new() { Topic = "orders", Partitions = [new() { FetchOffset = 1, PartitionMaxBytes = 1 }] }],
-            },
-            12);
+        FetchRequest inVain = new()
+        {
+            ReplicaId = -1,
+            MaxWaitMs = 30,
+            MinBytes = 1,
+            Topics = [new() { Topic = "orders", Partitions = [new() { FetchOffset = 1, PartitionMaxBytes = 1 }] }],
+        };
+        await client.CallAsync<FetchRequest, FetchResponse>(inVain, 12);
 
-        Dictionary<string, double> series = await UntilAsync(
-            () => _broker.ScrapeAsync(), static all => all["""kafka_request_duration_seconds_count{request="FetchConsumer"}"""] == 1);
         const string Requests = "kafka_network_requestmetrics_";
-        Assert.Equal(2, series[Requests + """requests_total{request="Produce",version="9"}"""]);
-        Assert.Equal(1, series[Requests + """errors_total{request="Produce",error="NONE"}"""]);
-        Assert.Equal(1, series[Requests + """errors_total{request="Produce",error="UNKNOWN_TOPIC_OR_PARTITION"}"""]);
-        Assert.Equal(1, series[Requests + """requests_total{request="FetchConsumer",version="12"}"""]);
-        Assert.Equal(1, series[Requests + """requests_total{request="Fetch",version="12"}"""]);
-        Assert.Equal(0, series[Requests + """requests_total{request="FetchFollower",version="18"}"""]);
-        Assert.InRange(series[Requests + """localtimems{request="Produce",quantile="0.99"}"""], 0.001, double.MaxValue);
-        // It waited for records that did not come.
-        Assert.InRange(series[Requests + """remotetimems{request="Fetch",quantile="0.50"}"""], 20, double.MaxValue);
-        Assert.InRange(
-            series[Requests + """totaltimems{request="Fetch",quantile="0.50"}"""],
-            series[Requests + """remotetimems{request="Fetch",quantile="0.50"}"""], double.MaxValue);
-        const string Opened = """kafka_server_socket_server_metrics_connection_creation_total{listener="PLAINTEXT"}""";
-        Assert.InRange(series[Opened], 1, double.MaxValue);
+        await _broker.UntilShownAsync(static series =>
+        {
+            Assert.Equal(1, series["""kafka_request_duration_seconds_count{request="FetchConsumer"}"""]);
+            Assert.Equal(2, series[Requests + """requests_total{request="Produce",version="9"}"""]);
+            Assert.Equal(1, series[Requests + """errors_total{request="Produce",error="NONE"}"""]);
+            Assert.Equal(1, series[Requests + """errors_total{request="Produce",error="UNKNOWN_TOPIC_OR_PARTITION"}"""]);
+            Assert.Equal(1, series[Requests + """requests_total{request="FetchConsumer",version="12"}"""]);
+            Assert.Equal(1, series[Requests + """requests_total{request="Fetch",version="12"}"""]);
+            Assert.Equal(0, series[Requests + """requests_total{request="FetchFollower",version="18"}"""]);
+            Assert.NotEqual(0, series[Requests + """localtimems{request="Produce",quantile="0.99"}"""]);
+            Assert.NotEqual(0, series["""kafka_server_socket_server_metrics_connection_creation_total{listener="PLAINTEXT"}"""]);
+        });
+
+        // The wait for records is remote time, unless the handler's thread stood still through it.
+        await UntilPassesAsync(async () =>
+        {
+            await client.CallAsync<FetchRequest, FetchResponse>(inVain, 12);
+            Dictionary<string, double> series = await _broker.ScrapeAsync();
+            Assert.InRange(
+                series[Requests + """remotetimems{request="Fetch",quantile="0.50"}"""], 20,
+                series[Requests + """totaltimems{request="Fetch",quantile="0.50"}"""]);
+        });
     }
 
     [Fact]
@@ -109,9 +109,11 @@ public sealed class EndpointTests : IAsyncLifetime
         await _broker.AppendAsync("gone", Batches.Of("a", "b"));
         await client.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TopicNames = ["gone"], TimeoutMs = 10_000 }, 5);
 
-        Dictionary<string, double> series = await _broker.ScrapeAsync();
-        Assert.Equal(2, series["kafka_server_brokertopicmetrics_messagesin_total"]);
-        Assert.DoesNotContain(series.Keys, static name => name.Contains("gone", StringComparison.Ordinal));
+        await _broker.UntilShownAsync(series =>
+        {
+            Assert.Equal(2, series["kafka_server_brokertopicmetrics_messagesin_total"]);
+            Assert.DoesNotContain(series.Keys, static name => name.Contains("gone", StringComparison.Ordinal));
+        });
     }
 
     [Fact]
@@ -122,19 +124,21 @@ public sealed class EndpointTests : IAsyncLifetime
         await _broker.AppendAsync("orders", Batches.Of("a", "b", "c"));
         await _broker.CommitAsync(Group, 1, 0);
 
-        Dictionary<string, double> series = await _broker.ScrapeAsync();
-        const string Labels = "{consumergroup=\"g\\\"\\\\\\n<b>\",topic=\"orders\"";
-        Assert.Equal(2, series[$"kafka_consumergroup_lag{Labels},partition=\"0\"}}"]);
-        Assert.Equal(0, series[$"kafka_consumergroup_lag{Labels},partition=\"1\"}}"]);
-        Assert.Equal(2, series[$"kafka_consumergroup_lag_sum{Labels}}}"]);
-        Assert.Equal(1, series[$"kafka_consumergroup_current_offset{Labels},partition=\"0\"}}"]);
-        Assert.DoesNotContain($"kafka_consumergroup_lag{Labels},partition=\"2\"}}", series.Keys);
-        Assert.InRange(
-            series[$"kafka_consumer_lag_millis{Labels},partition=\"0\"}}"], 1,
-            DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Batches.TimestampMs);
-        Assert.Equal(0, series[$"kafka_consumer_lag_millis{Labels},partition=\"1\"}}"]);
-        Assert.Equal(1, series["kafka_coordinator_group_groupmetadatamanager_numgroupsempty"]);
-        Assert.Equal(1, series["kafka_brokers"]);
+        await _broker.UntilShownAsync(series =>
+        {
+            const string Labels = "{consumergroup=\"g\\\"\\\\\\n<b>\",topic=\"orders\"";
+            Assert.Equal(2, series[$"kafka_consumergroup_lag{Labels},partition=\"0\"}}"]);
+            Assert.Equal(0, series[$"kafka_consumergroup_lag{Labels},partition=\"1\"}}"]);
+            Assert.Equal(2, series[$"kafka_consumergroup_lag_sum{Labels}}}"]);
+            Assert.Equal(1, series[$"kafka_consumergroup_current_offset{Labels},partition=\"0\"}}"]);
+            Assert.DoesNotContain($"kafka_consumergroup_lag{Labels},partition=\"2\"}}", series.Keys);
+            Assert.InRange(
+                series[$"kafka_consumer_lag_millis{Labels},partition=\"0\"}}"], 1,
+                DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Batches.TimestampMs);
+            Assert.Equal(0, series[$"kafka_consumer_lag_millis{Labels},partition=\"1\"}}"]);
+            Assert.Equal(1, series["kafka_coordinator_group_groupmetadatamanager_numgroupsempty"]);
+            Assert.Equal(1, series["kafka_brokers"]);
+        });
     }
 
     [Fact]

@@ -12,14 +12,7 @@ public sealed class EventLogTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _broker = await TestBroker.StartAsync(
-            new Dictionary<string, string>
-            {
-                ["offsets.topic.num.partitions"] = "1",
-                ["offsets.topic.replication.factor"] = "1",
-                ["group.initial.rebalance.delay.ms"] = "0",
-            },
-            _log);
+        _broker = await TestBroker.StartAsync(WatchedNode.Properties("group.initial.rebalance.delay.ms=0"), _log);
         _client = await _broker.ConnectAsync();
     }
 
@@ -86,13 +79,9 @@ public sealed class EventLogTests : IAsyncLifetime
             Reason = "somebody pulled the plug",
             Protocols = [new() { Name = "range" }],
         };
-        JoinGroupResponse joined;
-        do
-        {
-            await _client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = ["g"] }, 6);
-            joined = await _client.CallAsync<JoinGroupRequest, JoinGroupResponse>(join, 9);
-        }
-        while (joined.ErrorCode is ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress);
+        await _broker.CreateTopicAsync("orders");
+        await _broker.CommitAsync("other", 0);
+        JoinGroupResponse joined = await _client.CallAsync<JoinGroupRequest, JoinGroupResponse>(join, 9);
 
         Assert.Equal(ErrorCode.None, joined.ErrorCode);
         string began = await _log.FindAsync("Preparing to rebalance group g with old generation 0");

@@ -45,11 +45,13 @@ public sealed class SeriesTests
         await node.AppendAsync("packed", Batches.Of(new string('x', 500), "b"));
         await node.AppendAsync("packed", large);
 
-        Dictionary<string, double> series = await node.ScrapeAsync();
-        Assert.Equal(2, series[Traffic + "producemessageconversions_total"]);
-        Assert.Equal(large.Length, series[Traffic + """bytesrejected_total{topic="packed"}"""]);
-        Assert.Equal(
-            series["""kafka_log_log_size{topic="packed",partition="0"}"""], series[Traffic + """bytesin_total{topic="packed"}"""]);
+        await node.UntilShownAsync(series =>
+        {
+            Assert.Equal(2, series[Traffic + "producemessageconversions_total"]);
+            Assert.Equal(large.Length, series[Traffic + """bytesrejected_total{topic="packed"}"""]);
+            Assert.Equal(
+                series["""kafka_log_log_size{topic="packed",partition="0"}"""], series[Traffic + """bytesin_total{topic="packed"}"""]);
+        });
     }
 
     [Fact]
@@ -155,6 +157,7 @@ public sealed class SeriesTests
         await using TestBroker node = await WatchedNode.StartAsync();
         await node.AppendAsync("orders", Batches.Of("a", "b"));
 
+        await node.UntilShownAsync(static series => Assert.Equal(1, series["""kafka_request_duration_seconds_count{request="Produce"}"""]));
         Assert.Equal(2, (int)JsonNode.Parse(await node.AskAsync($"/jolokia/read/{MessagesIn}/Count"))!["value"]!);
         JsonArray answers = JsonNode.Parse(await node.AskAsync("/jolokia/", $$"""
             [{"type":"read","mbean":"{{MessagesIn}},topic=*","attribute":["Count"]},

@@ -45,6 +45,13 @@ internal static class WatchedNode
             static line => double.Parse(line[(line.LastIndexOf(' ') + 1)..], CultureInfo.InvariantCulture));
     }
 
+    /// <summary>
+    /// Scrapes until a page passes. A request is counted after its answer has left, and a page is no snapshot: one series may have
+    /// what another lacks.
+    /// </summary>
+    public static Task UntilShownAsync(this TestBroker node, Action<Dictionary<string, double>> assert, string path = "/metrics") =>
+        UntilPassesAsync(async () => assert(await node.ScrapeAsync(path)));
+
     public static async Task AppendAsync(this TestBroker node, string topic, byte[] records, int partition = 0)
     {
         using TestClient client = await node.ConnectAsync();
