@@ -45,7 +45,7 @@ internal sealed class Leader : Role
         {
             var deadline = Math.Min(_parked.DeadlineMs, Changes.DeadlineMs);
             if (!IsAlone) deadline = Math.Min(deadline, _checkQuorumMs);
-            if (Unaware().Any()) deadline = Math.Min(deadline, _announceMs);
+            if (_announceMs < deadline && Replicas.Voters.Any(voter => !voter.KnowsLeader)) deadline = _announceMs;
             return deadline;
         }
     }
