@@ -20,7 +20,7 @@ internal sealed class ClusterNetwork(ClusterHistory history, SimulatedRandom ran
         where TAnswer : class
     {
         TaskCompletionSource<TAnswer?> answered = new();
-        client.After(server is { IsAlive: true } ? TimeoutMs : 10, () => answered.TrySetResult(null));
+        history.Timeline.Add(client, server is { IsAlive: true } ? TimeoutMs : 10, () => answered.TrySetResult(null), answered.Task);
         if (server is null) return answered.Task;
         Send(client, server, Serve);
         if (history.IsFaulty && random.Chance(history.Swarm.Duplication)) Send(client, server, Serve);

@@ -8,7 +8,7 @@ internal sealed class Timeline
 {
     private const int EventsMax = 300_000;
 
-    private readonly PriorityQueue<(Actor Actor, Action Work), long> _due = new();
+    private readonly PriorityQueue<Due, long> _due = new();
     private uint _added;
 
     public long NowMs { get; private set; }
@@ -20,15 +20,15 @@ internal sealed class Timeline
     /// <summary>The first thing that went wrong.</summary>
     public Exception? Failure { get; set; }
 
-    public void Add(Actor actor, long delayMs, Action work) =>
-        _due.Enqueue((actor, work), ((NowMs + Math.Max(0, delayMs)) << 32) | _added++);
+    public void Add(Actor actor, long delayMs, Action work, Task? unless = null) =>
+        _due.Enqueue(new(actor, work, unless), ((NowMs + Math.Max(0, delayMs)) << 32) | _added++);
 
     public void RunWhile(Actor director)
     {
-        while (director.IsAlive && Failure is null && _due.TryDequeue(out (Actor Actor, Action Work) next, out long place))
+        while (director.IsAlive && Failure is null && _due.TryDequeue(out Due? next, out long place))
         {
             NowMs = place >> 32;
-            if (!next.Actor.IsAlive) continue;
+            if (!next.Actor.IsAlive || next.Unless is { IsCompleted: true }) continue;
             if (next.Actor.PausedUntilMs > NowMs) Add(next.Actor, next.Actor.PausedUntilMs - NowMs, next.Work);
             else Run(next.Actor, next.Work);
         }
@@ -48,4 +48,7 @@ internal sealed class Timeline
             actor.Fail(failure);
         }
     }
+
+    /// <summary>Work of an actor; a time-out is void once what it guards has completed.</summary>
+    private sealed record Due(Actor Actor, Action Work, Task? Unless);
 }
