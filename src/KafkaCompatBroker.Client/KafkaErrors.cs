@@ -57,7 +57,4 @@ public static class KafkaErrors
         ErrorCode.InvalidTopicException => $"Invalid topics: [{topic.Name}]",
         _ => null,
     });
-
-    /// <summary>What the client says of an error for which the server sent no text.</summary>
-    public static string Text(ErrorCode code) => code.Text();
 }

@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Client;
 
 /// <summary>A server refused a request, or a part of it.</summary>
 public sealed class ServerErrorException(ErrorCode code, string? message = null)
-    : Exception(string.IsNullOrEmpty(message) || message == code.Message() ? KafkaErrors.Text(code) : message)
+    : Exception(string.IsNullOrEmpty(message) || message == code.Message() ? code.Text() : message)
 {
     public ErrorCode Code { get; } = code;
 

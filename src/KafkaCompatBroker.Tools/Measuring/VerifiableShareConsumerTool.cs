@@ -72,7 +72,7 @@ internal static class VerifiableShareConsumerTool
         var byError = taken.ToLookup(one => errors.GetValueOrDefault(one.Partition.Partition));
         foreach (var records in byError)
         {
-            string? error = records.Key == ErrorCode.None ? null : KafkaErrors.Text(records.Key);
+            string? error = records.Key == ErrorCode.None ? null : records.Key.Text();
             IEnumerable<string> counts = records.CountBy(one => one.Verdict).Select(one => $"\"{one.Key}\":{one.Value}".ToUpperInvariant());
             string[] verdicts = pattern is null || error is not null ? [] : [$"\"ackTypeCounts\":{{{string.Join(',', counts)}}}"];
             context.Event("offsets_acknowledged", [Summary([.. records]), EventLines.Outcome(error), .. verdicts]);

@@ -133,7 +133,7 @@ internal sealed class ClusterMoves(ClusterClient client)
                     if (one.ErrorCode is ErrorCode.ReplicaNotAvailable or ErrorCode.UnknownTopicOrPartition) continue;
                     ReplicaPlace place = new(new TopicPartition(topic.TopicName, one.PartitionIndex), broker.Key);
                     if (one.ErrorCode != ErrorCode.None)
-                        throw new ToolFailure($"Failed to alter dir for {place}") { Detail = KafkaErrors.Text(one.ErrorCode) };
+                        throw new ToolFailure($"Failed to alter dir for {place}") { Detail = one.ErrorCode.Text() };
                     begun.Add(place);
                 }
             }

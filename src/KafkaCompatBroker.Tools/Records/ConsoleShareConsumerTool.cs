@@ -44,7 +44,7 @@ internal static class ConsoleShareConsumerTool
             // Nothing is accepted before it is written.
             printer.Flush();
             foreach ((int partition, ErrorCode error) in printer.IsOutputOpen ? reader.Acknowledge() : [])
-                context.Log("WARN", $"Records of {topic}-{partition} may be delivered again: {KafkaErrors.Text(error)}");
+                context.Log("WARN", $"Records of {topic}-{partition} may be delivered again: {error.Text()}");
             return count;
         }
 

@@ -31,7 +31,7 @@ internal static class HangingTransactions
                 .Where(partition => broker is null || partition.ReplicaNodes.Contains(broker.Value))
                 .Select(partition => new TopicPartition(one.Name!, partition.PartitionIndex)))];
         if (given.Value("topic") is { } name && client.Partitions([name]).Count == 0)
-            throw new ToolFailure($"Failed to describe topic {name}: {KafkaErrors.Text(ErrorCode.UnknownTopicOrPartition)}");
+            throw new ToolFailure($"Failed to describe topic {name}: {ErrorCode.UnknownTopicOrPartition.Text()}");
         long now = context.NowMs;
         List<(TopicPartition Partition, Producer Producer)> open =
         [
