@@ -17,8 +17,9 @@ namespace KafkaCompatBroker.Broker.Controller;
 public sealed class BrokerWatch(
     int nodeId, ControllerShell controller, MetadataPublisher publisher, QuorumEndpoints endpoints, TimeProvider time, ILogger logger)
 {
-    // A process that ends closes its sockets one by one, and a new leader takes a moment to be active: about a second in all.
+    // A process that ends closes its sockets one by one: about a second of knocking.
     private const int KnocksMax = 9;
+    private const int FirstKnocksMax = 3;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(4);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
 
@@ -88,11 +89,20 @@ public sealed class BrokerWatch(
             foreach (IPEndPoint port in await Knocking.PortsAsync(listener.Host, listener.Port).ConfigureAwait(false))
             {
                 bool isOwn = own.Any(one => IsSameHost(one.Address, port.Address));
-                if (isOwn && await Knocking.AtAsync(port).ConfigureAwait(false) == KnockAnswer.Open) open.Add(port);
+                if (isOwn && await IsOpenAsync(port).ConfigureAwait(false)) open.Add(port);
             }
         }
 
         return open;
+    }
+
+    // One lost packet must not leave a whole run of the broker unwatched.
+    private static async Task<bool> IsOpenAsync(IPEndPoint port)
+    {
+        KnockAnswer answer = KnockAnswer.Silent;
+        for (int knock = 0; knock < FirstKnocksMax && answer == KnockAnswer.Silent; knock++)
+            answer = await Knocking.AtAsync(port).ConfigureAwait(false);
+        return answer == KnockAnswer.Open;
     }
 
     private static bool IsSameHost(IPAddress one, IPAddress other) =>
@@ -113,6 +123,11 @@ public sealed class BrokerWatch(
     private async Task SuspectAsync(Watched watched)
     {
         List<IPEndPoint> ports = await watched.Ports.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+
+        // A new leader is active only when it has applied all of the log, however long that takes.
+        while (!controller.IsActive && endpoints.LeaderId == nodeId && IsSuspect(watched))
+            await Task.Delay(FirstPause, time).ConfigureAwait(false);
+
         RetryPause pause = new(FirstPause, LongestPause);
         for (int knock = 0; knock < KnocksMax && IsSuspect(watched); knock++)
         {
