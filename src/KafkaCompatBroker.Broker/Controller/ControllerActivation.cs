@@ -13,8 +13,10 @@ internal sealed class ControllerActivation(
     public void LeadershipChanged(Leadership leadership)
     {
         controller?.Deactivate();
-        endpoints.LeaderIs(leadership.LeaderId);
         if (controller is not null && leadership.LeaderId == nodeId) _ = ActivateAsync(controller, leadership.Epoch);
+
+        // Last, so that the calls which this wakes wait behind the activation and are not refused.
+        endpoints.LeaderIs(leadership.LeaderId);
     }
 
     private async Task ActivateAsync(ControllerShell leading, int epoch)

@@ -38,11 +38,11 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
             TimeSpan left = timeout - time.GetElapsedTime(startedTicks);
             if (left <= TimeSpan.Zero)
                 throw new TimeoutException(last?.Message ?? $"{TRequest.ApiKey}: the active controller is not known", last);
+            Task change = endpoints.LeaderChange;
             try
             {
                 if (here is not null && endpoints.LeaderId == nodeId)
                     return await here().WaitAsync(token).ConfigureAwait(false);
-                Task change = endpoints.LeaderChange;
                 if (Connection() is { } connection)
                 {
                     TResponse answer = await UnlessDeposedAsync(connection.CallAsync<TRequest, TResponse>(request(), left), change, token)
@@ -55,7 +55,8 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
                 last = cause;
             }
 
-            await Task.Delay(RetryPause, time, token).ConfigureAwait(false);
+            await change.WaitAsync(RetryPause, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            token.ThrowIfCancellationRequested();
         }
     }
 
