@@ -17,6 +17,9 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
     private const int IdleBytesMax = 2 * 1024 * 1024;
     private const int SmallHeapBytes = 4 * 1024 * 1024;
 
+    // The heap of an application that embeds a node is that application's business.
+    private static readonly bool OwnsProcess = AppContext.TryGetSwitch("KafkaCompatBroker.OwnsProcess", out bool owns) && owns;
+
     private long _allocatedBytes;
 
     /// <summary>The answer that can be given at once; null for the pages of <see cref="MakeAsync"/>.</summary>
@@ -58,7 +61,7 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
     // Scrapes alone would slowly fill the collector's youngest generation, which is larger than the rest of an idle node.
     private void CollectIfIdle()
     {
-        if (GC.GetTotalAllocatedBytes() - Volatile.Read(ref _allocatedBytes) >= IdleBytesMax)
+        if (!OwnsProcess || GC.GetTotalAllocatedBytes() - Volatile.Read(ref _allocatedBytes) >= IdleBytesMax)
             return;
 
         // A heap so small is gone through in a moment, and only then does the collector give back what it has used.
