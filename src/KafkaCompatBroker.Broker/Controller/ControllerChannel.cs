@@ -1,3 +1,4 @@
+using System.Net;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Messages;
@@ -45,8 +46,8 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
                     return await here().WaitAsync(token).ConfigureAwait(false);
                 if (Connection() is { } connection)
                 {
-                    TResponse answer = await UnlessDeposedAsync(connection.CallAsync<TRequest, TResponse>(request(), left), change, token)
-                        .ConfigureAwait(false);
+                    Task<TResponse> asking = connection.CallAsync<TRequest, TResponse>(request(), left);
+                    TResponse answer = await UnlessDeposedAsync(asking, connection.Address, change, token).ConfigureAwait(false);
                     if (errorOf(answer) != ErrorCode.NotController) return answer;
                 }
             }
@@ -70,10 +71,16 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
     private async Task<bool> IsDownAsync(int id) => id != nodeId && endpoints.Find(id) is { } voter
         && await Knocking.AllRefuseAsync(await Knocking.PortsAsync(voter.Host, voter.Port).ConfigureAwait(false)).ConfigureAwait(false);
 
-    // A controller that is cut off would keep the caller for the whole time, while another already answers.
-    private async Task<T> UnlessDeposedAsync<T>(Task<T> answer, Task change, CancellationToken token)
+    // A controller that is cut off would keep the caller for the whole time, while another already answers. One that is only out of
+    // sight is waited for: it may have carried the request out, and would refuse the repetition.
+    private async Task<T> UnlessDeposedAsync<T>(Task<T> answer, DnsEndPoint asked, Task change, CancellationToken token)
     {
-        await Task.WhenAny(answer, change).WaitAsync(token).ConfigureAwait(false);
+        while (await Task.WhenAny(answer, change).WaitAsync(token).ConfigureAwait(false) != answer)
+        {
+            change = endpoints.LeaderChange;
+            if (endpoints.LeaderId >= 0 && !asked.Equals(endpoints.Leader)) break;
+        }
+
         if (!answer.IsCompleted) await Task.WhenAny(answer, Task.Delay(LastWords, time, token)).ConfigureAwait(false);
         return answer.IsCompleted
             ? await answer.ConfigureAwait(false) : throw new IOException("The controller that was asked does not lead any more.");

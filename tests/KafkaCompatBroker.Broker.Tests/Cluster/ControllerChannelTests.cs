@@ -1,6 +1,9 @@
+using System.Net;
+using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 
@@ -20,6 +23,48 @@ public sealed class ControllerChannelTests
         endpoints.LeaderIs(1);
 
         Assert.Same(answer, await call.WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
+    public async Task A_request_is_not_repeated_to_a_controller_that_was_only_out_of_sight()
+    {
+        using TcpListener slow = new(IPAddress.Loopback, 0);
+        QuorumEndpoints endpoints = LedBy(2, slow);
+        using ControllerChannel channel = new(endpoints, nodeId: 1, "test", TimeProvider.System);
+        int sent = 0;
+        Task call = channel.CallAsync<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(
+            () => new() { BrokerEpoch = ++sent }, null, static one => one.ErrorCode, TimeSpan.FromSeconds(1), CancellationToken.None);
+
+        endpoints.LeaderIs(-1);
+        endpoints.LeaderIs(2);
+
+        await Assert.ThrowsAsync<TimeoutException>(() => call);
+        Assert.Equal(1, sent);
+    }
+
+    [Fact]
+    public async Task A_request_goes_to_the_successor_of_a_silent_controller()
+    {
+        using TcpListener silent = new(IPAddress.Loopback, 0);
+        await using TestBroker successor = await TestBroker.StartAsync();
+        QuorumEndpoints endpoints = LedBy(2, silent);
+        endpoints.Learn(1, "127.0.0.1", successor.Server.Endpoints["CONTROLLER"].Port);
+        using ControllerChannel channel = new(endpoints, nodeId: 3, "test", TimeProvider.System);
+        Task<BrokerHeartbeatResponse> call = channel.CallAsync<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(
+            static () => new() { BrokerId = 3 }, null, static one => one.ErrorCode, TimeSpan.FromMinutes(1), CancellationToken.None);
+
+        endpoints.LeaderIs(-1);
+        endpoints.LeaderIs(1);
+
+        Assert.Equal(ErrorCode.StaleBrokerEpoch, (await call).ErrorCode);
+    }
+
+    private static QuorumEndpoints LedBy(int id, TcpListener controller)
+    {
+        controller.Start();
+        QuorumEndpoints endpoints = new(MetadataLogOptions.VotersOf([$"{id}@{controller.LocalEndpoint}"]), [], "CONTROLLER");
+        endpoints.LeaderIs(id);
+        return endpoints;
     }
 
     private sealed class EndlessPauses : TimeProvider
