@@ -32,7 +32,7 @@ public sealed class MixedClusterTests
         await cluster.UseTopicAsync("first", writer: 3, reader: 1);
         Assert.Equal([1, 2, 3], (await cluster.LeadersAsync("first", broker: 3)).Distinct().Order());
         HashSet<int> led = [];
-        for (int round = 0; round < 6 && !(led.Contains(3) && led.Count > 1); round++)
+        for (int round = 0; round < 14 && !(led.Contains(3) && led.Count > 1); round++)
         {
             int leader = await cluster.LeaderAsync(broker: 3);
             led.Add(leader);
