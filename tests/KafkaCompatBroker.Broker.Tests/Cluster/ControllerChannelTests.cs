@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Broker.Tests.Metadata;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 
@@ -13,7 +14,7 @@ public sealed class ControllerChannelTests
     public async Task A_call_that_waits_for_a_leader_goes_on_when_one_is_elected()
     {
         QuorumEndpoints endpoints = new(MetadataLogOptions.VotersOf([]), [], "CONTROLLER");
-        using ControllerChannel channel = new(endpoints, nodeId: 1, "test", new EndlessPauses());
+        using ControllerChannel channel = new(endpoints, nodeId: 1, "test", new StandingTime());
         BrokerHeartbeatResponse answer = new();
         Task<BrokerHeartbeatResponse> call = channel.CallAsync(
             static () => new BrokerHeartbeatRequest(), () => Task.FromResult(answer), static one => one.ErrorCode, TimeSpan.FromHours(1),
@@ -65,11 +66,5 @@ public sealed class ControllerChannelTests
         QuorumEndpoints endpoints = new(MetadataLogOptions.VotersOf([$"{id}@{controller.LocalEndpoint}"]), [], "CONTROLLER");
         endpoints.LeaderIs(id);
         return endpoints;
-    }
-
-    private sealed class EndlessPauses : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
     }
 }
