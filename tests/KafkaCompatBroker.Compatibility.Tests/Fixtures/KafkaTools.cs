@@ -6,6 +6,13 @@ internal static class KafkaTools
     public static Task<CommandResult> RunAsync(string tool, params string[] arguments) =>
         ToolSession.CanRun(tool) ? ToolSession.RunInAnyAsync(tool, arguments) : RunWithInputAsync(tool, null, arguments);
 
+    /// <summary>
+    /// Has the metadata shell read a file. Again when it prints nothing, as it may on a busy machine; and in a JVM of its own, since now
+    /// and then it does not end another time.
+    /// </summary>
+    public static Task<CommandResult> MetadataShellAsync(string file, params string[] command) =>
+        UntilAsync(() => RunAsync("kafka-metadata-shell", ["--snapshot", file, .. command]), static result => result.Lines.Count > 0);
+
     public static async Task<CommandResult> RunWithInputAsync(string tool, string? input, params string[] arguments)
     {
         // By itself it drops records, and still ends with 0, when a broker takes 1.5 s for an answer four times.

@@ -99,20 +99,15 @@ public sealed class ConfigToolTests(AdministeredCluster cluster)
     {
         // The shell locks the directory of what it reads, and a node that runs holds that lock.
         var log = cluster.Nodes.Write("00000000000000000000.log", "");
-        var shown = "";
-        for (var until = DateTime.UtcNow.AddSeconds(60); DateTime.UtcNow < until && !shown.Contains("shown", StringComparison.Ordinal);)
-        {
-            File.Copy(Path.Combine(cluster.Nodes.DataDirectory(1), "__cluster_metadata-0", Path.GetFileName(log)), log, overwrite: true);
-            shown = await ShellAsync(log, "ls", "/image/topics/byName");
-        }
+        await cluster.Nodes.UntilAgreedAsync();
+        File.Copy(Path.Combine(cluster.Nodes.DataDirectory(1), "__cluster_metadata-0", Path.GetFileName(log)), log, overwrite: true);
 
         Assert.Contains("replicas=[3, 2]", await ShellAsync(log, "cat", "/image/topics/byName/shown/0"), StringComparison.Ordinal);
         Assert.Contains("alice", await ShellAsync(log, "ls", "/image/scram/SCRAM-SHA-256"), StringComparison.Ordinal);
     }
 
-    // In a JVM of its own: now and then the shell does not end another time.
     private static async Task<string> ShellAsync(string file, params string[] command) =>
-        (await KafkaTools.RunAsync("kafka-metadata-shell", ["--snapshot", file, .. command])).Output;
+        (await KafkaTools.MetadataShellAsync(file, command)).Output;
 
     private Task AlterAsync(string configs, params string[] entity) =>
         RunAsync("kafka-configs", [.. ByBroker, "--alter", "--add-config", configs, .. entity]);
