@@ -48,6 +48,7 @@ public sealed class FileTests(ToolCluster cluster) : IDisposable
         await cluster.RunAsync($"configs --alter --topic {topic} --add-config-file {Write("topic.properties", "retention.ms\t= 77000")}");
         await cluster.UntilShownAsync($"topics --describe --topic {topic}", "retention.ms=77000");
         await cluster.UntilShownAsync($"topics --describe --topic {topic}", "Replicas: 1,2");
+        await cluster.UntilShownAsync("reassign-partitions --list", "No partition reassignments found.");
 
         string Write(string name, string line)
         {
