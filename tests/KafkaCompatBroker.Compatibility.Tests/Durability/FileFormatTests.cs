@@ -31,8 +31,7 @@ public sealed class FileFormatTests
         var decoded = await KafkaTools.RunAsync("kafka-dump-log", "--cluster-metadata-decoder", "--files", string.Join(',', metadata));
         Assert.Contains(
             $"\"type\":\"TOPIC_RECORD\",\"version\":0,\"data\":{{\"name\":\"{Topic}\"", decoded.Output, StringComparison.Ordinal);
-        var shell = await KafkaTools.MetadataShellAsync(metadata[0], "ls", "/image/topics/byName");
-        Assert.Contains(Topic, shell.Lines);
+        await KafkaTools.UntilShellShowsAsync(Topic, metadata[0], "ls", "/image/topics/byName");
     }
 
     [KafkaToolsFact]

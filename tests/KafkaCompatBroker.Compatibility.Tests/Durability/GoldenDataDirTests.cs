@@ -31,8 +31,7 @@ public sealed class GoldenDataDirTests
     {
         var snapshot = new DirectoryInfo(directory).GetFiles("*.checkpoint").OrderByDescending(static file => file.Name).First();
         Assert.True(snapshot.LastWriteTimeUtc > writtenAfter, "the broker has written no snapshot of its own");
-        var shell = await KafkaTools.MetadataShellAsync(snapshot.FullName, "cat", "/image/topics/byName/codec-lz4/name");
-        Assert.Contains("codec-lz4", shell.Output, StringComparison.Ordinal);
+        await KafkaTools.UntilShellShowsAsync("codec-lz4", snapshot.FullName, "cat", "/image/topics/byName/codec-lz4/name");
     }
 
     private static async Task ShareGroupIsDeletedAsync(string bootstrap)

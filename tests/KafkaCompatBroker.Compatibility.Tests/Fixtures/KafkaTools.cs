@@ -7,11 +7,13 @@ internal static class KafkaTools
         ToolSession.CanRun(tool) ? ToolSession.RunInAnyAsync(tool, arguments) : RunWithInputAsync(tool, null, arguments);
 
     /// <summary>
-    /// Has the metadata shell read a file. Again when it prints nothing, as it may on a busy machine; and in a JVM of its own, since now
-    /// and then it does not end another time.
+    /// Has the metadata shell read a file until it shows a text: on a busy machine it may answer from a part of the file. In a JVM of its
+    /// own, since now and then it does not end another time.
     /// </summary>
-    public static Task<CommandResult> MetadataShellAsync(string file, params string[] command) =>
-        UntilAsync(() => RunAsync("kafka-metadata-shell", ["--snapshot", file, .. command]), static result => result.Lines.Count > 0);
+    public static Task UntilShellShowsAsync(string text, string file, params string[] command) => UntilAsync(
+        () => RunAsync("kafka-metadata-shell", ["--snapshot", file, .. command]),
+        result => result.Output.Contains(text, StringComparison.Ordinal)
+            && !result.Output.Contains("no such file", StringComparison.OrdinalIgnoreCase));
 
     public static async Task<CommandResult> RunWithInputAsync(string tool, string? input, params string[] arguments)
     {

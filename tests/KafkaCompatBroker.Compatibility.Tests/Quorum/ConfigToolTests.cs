@@ -102,12 +102,9 @@ public sealed class ConfigToolTests(AdministeredCluster cluster)
         await cluster.Nodes.UntilAgreedAsync();
         File.Copy(Path.Combine(cluster.Nodes.DataDirectory(1), "__cluster_metadata-0", Path.GetFileName(log)), log, overwrite: true);
 
-        Assert.Contains("replicas=[3, 2]", await ShellAsync(log, "cat", "/image/topics/byName/shown/0"), StringComparison.Ordinal);
-        Assert.Contains("alice", await ShellAsync(log, "ls", "/image/scram/SCRAM-SHA-256"), StringComparison.Ordinal);
+        await KafkaTools.UntilShellShowsAsync("replicas=[3, 2]", log, "cat", "/image/topics/byName/shown/0");
+        await KafkaTools.UntilShellShowsAsync("alice", log, "ls", "/image/scram/SCRAM-SHA-256");
     }
-
-    private static async Task<string> ShellAsync(string file, params string[] command) =>
-        (await KafkaTools.MetadataShellAsync(file, command)).Output;
 
     private Task AlterAsync(string configs, params string[] entity) =>
         RunAsync("kafka-configs", [.. ByBroker, "--alter", "--add-config", configs, .. entity]);
