@@ -31,7 +31,8 @@ public sealed class FileFormatTests
         var decoded = await KafkaTools.RunAsync("kafka-dump-log", "--cluster-metadata-decoder", "--files", string.Join(',', metadata));
         Assert.Contains(
             $"\"type\":\"TOPIC_RECORD\",\"version\":0,\"data\":{{\"name\":\"{Topic}\"", decoded.Output, StringComparison.Ordinal);
-        await KafkaTools.UntilShellShowsAsync(Topic, metadata[0], "ls", "/image/topics/byName");
+        var shell = await KafkaTools.UntilShellShowsAsync(Topic, metadata[0], "ls", "/image/topics/byName");
+        Assert.Contains(Topic, shell.Lines);
     }
 
     [KafkaToolsFact]

@@ -10,7 +10,7 @@ internal static class KafkaTools
     /// Has the metadata shell read a file until it shows a text: on a busy machine it may answer from a part of the file. In a JVM of its
     /// own, since now and then it does not end another time.
     /// </summary>
-    public static Task UntilShellShowsAsync(string text, string file, params string[] command) => UntilAsync(
+    public static Task<CommandResult> UntilShellShowsAsync(string text, string file, params string[] command) => UntilAsync(
         () => RunAsync("kafka-metadata-shell", ["--snapshot", file, .. command]),
         result => result.Output.Contains(text, StringComparison.Ordinal)
             && !result.Output.Contains("no such file", StringComparison.OrdinalIgnoreCase));
