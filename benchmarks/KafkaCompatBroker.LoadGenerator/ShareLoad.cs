@@ -20,7 +20,7 @@ internal static class ShareLoad
         byte[] buffer = new byte[2 * options.MaxBytes];
         WireClient[] clients = Connect(options);
         (string Group, Uuid Topic)[] groups = [.. clients.Select(client => ShareMember.NewGroup(client, options, 0))];
-        double before = IdleLoad.ResidentKib(pid);
+        double before = ProcessMemory.DataKib(pid);
         long records = 0;
         foreach ((WireClient client, (string group, Uuid topic)) in clients.Zip(groups))
         {
@@ -29,8 +29,8 @@ internal static class ShareLoad
         }
 
         LoadResult result = new() { Records = records };
-        result.Extra["residentKib"] = IdleLoad.ResidentKib(pid);
-        result.Extra["kibPerMillionRecords"] = (result.Extra["residentKib"] - before) * 1e6 / records;
+        result.Extra["residentKib"] = ProcessMemory.ResidentKib(pid);
+        result.Extra["kibPerMillionRecords"] = (ProcessMemory.DataKib(pid) - before) * 1e6 / records;
         foreach (WireClient client in clients) client.Dispose();
         return result;
     }

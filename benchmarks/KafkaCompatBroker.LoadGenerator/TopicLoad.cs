@@ -20,7 +20,7 @@ internal static class TopicLoad
         var latency = new LatencyHistogram();
         (long created, long requests, long failed) = (0, 0, 0);
         string firstError = "";
-        double residentKib = options.BrokerPid is { } pid ? IdleLoad.ResidentKib(pid) : 0;
+        double kibBefore = options.BrokerPid is { } pid ? ProcessMemory.DataKib(pid) : 0;
         double cpuMs = options.BrokerPid is { } before ? ProcessCpu.Ms(before) : 0;
         long start = Stopwatch.GetTimestamp();
         for (int at = options.FirstTopic; at < options.FirstTopic + options.Topics && !Ends(); at += options.PerRequest)
@@ -68,8 +68,8 @@ internal static class TopicLoad
         result.Extra["topicsPerSecond"] = created / seconds;
         if (options.BrokerPid is { } again)
         {
-            result.Extra["residentKib"] = IdleLoad.ResidentKib(again);
-            result.Extra["kibPerPartition"] = (IdleLoad.ResidentKib(again) - residentKib) / Math.Max(1, created * options.Partitions);
+            result.Extra["residentKib"] = ProcessMemory.ResidentKib(again);
+            result.Extra["kibPerPartition"] = (ProcessMemory.DataKib(again) - kibBefore) / Math.Max(1, created * options.Partitions);
         }
 
         return result;
@@ -102,7 +102,7 @@ internal static class TopicLoad
                     var result = new LoadResult { Seconds = Stopwatch.GetElapsedTime(start).TotalSeconds, Requests = 1, Records = led };
                     result.Extra["loadedMs"] = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
                     result.Extra["answerMs"] = answerMs;
-                    if (options.BrokerPid is { } pid) result.Extra["residentKib"] = IdleLoad.ResidentKib(pid);
+                    if (options.BrokerPid is { } pid) result.Extra["residentKib"] = ProcessMemory.ResidentKib(pid);
                     return result;
                 }
             }
