@@ -6,6 +6,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Host.Export;
+using KafkaCompatBroker.Host.Idle;
 using KafkaCompatBroker.Host.Logging;
 using Microsoft.Extensions.Logging;
 
@@ -51,6 +52,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
             HostLog.Started(logger, config.NodeId);
             var notice = new ServiceNotice(environment["NOTIFY_SOCKET"] as string, logger);
             notice.Ready();
+            using var idle = IdleMemory.Watch(time);
             await Task.WhenAny(signals.First, server.Failure);
             if (server.Failure.IsCompleted)
             {

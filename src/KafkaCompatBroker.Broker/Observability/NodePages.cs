@@ -15,7 +15,6 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
     private const string ClientsPath = "/metrics/clients";
     private const int PartitionsNamedMax = 10;
     private const int IdleBytesMax = 2 * 1024 * 1024;
-    private const int SmallHeapBytes = 4 * 1024 * 1024;
 
     // The heap of an application that embeds a node is that application's business.
     private static readonly bool OwnsProcess = AppContext.TryGetSwitch("KafkaCompatBroker.OwnsProcess", out bool owns) && owns;
@@ -52,23 +51,10 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
 
     private async Task<HttpAnswer> WriteAsync(HttpRequest request, MetricNaming naming, Func<MetricsWriter, Task> write)
     {
-        CollectIfIdle();
+        if (OwnsProcess && GC.GetTotalAllocatedBytes() - Volatile.Read(ref _allocatedBytes) < IdleBytesMax) IdleHeap.Collect();
         HttpAnswer page = await MetricsText.AnswerAsync(request, metrics.Config, naming, write).ConfigureAwait(false);
         Volatile.Write(ref _allocatedBytes, GC.GetTotalAllocatedBytes());
         return page;
-    }
-
-    // Scrapes alone would slowly fill the collector's youngest generation, which is larger than the rest of an idle node.
-    private void CollectIfIdle()
-    {
-        if (!OwnsProcess || GC.GetTotalAllocatedBytes() - Volatile.Read(ref _allocatedBytes) >= IdleBytesMax)
-            return;
-
-        // A heap so small is gone through in a moment, and only then does the collector give back what it has used.
-        if (Math.Max(GC.GetTotalMemory(forceFullCollection: false), GC.GetGCMemoryInfo().HeapSizeBytes) < SmallHeapBytes)
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        else
-            GC.Collect(1);
     }
 
     private async Task<HttpAnswer> MayStopAsync(bool acceptsUnavoidable)

@@ -1,0 +1,23 @@
+namespace KafkaCompatBroker.Host.Idle;
+
+/// <summary>Decides when memory is given back: never under load, where the pause would be felt, and not for a trifle.</summary>
+/// <param name="cpuBefore">What the process has used when the first interval begins.</param>
+internal sealed class IdleWatch(TimeSpan cpuBefore)
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    // By CPU, because a node can move gigabytes and hardly allocate.
+    private const double IdleShareOfCore = 0.02;
+    private const int GarbageBytes = 1024 * 1024;
+
+    private long _collectedBytes;
+
+    /// <summary>Asked once an interval, with the totals of the process.</summary>
+    public bool IsDue(TimeSpan cpu, long allocatedBytes)
+    {
+        var isDue = cpu - cpuBefore < Interval * IdleShareOfCore && allocatedBytes - _collectedBytes >= GarbageBytes;
+        cpuBefore = cpu;
+        if (isDue) _collectedBytes = allocatedBytes;
+        return isDue;
+    }
+}

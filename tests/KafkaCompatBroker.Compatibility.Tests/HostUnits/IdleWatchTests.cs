@@ -1,0 +1,26 @@
+using KafkaCompatBroker.Host.Idle;
+
+namespace KafkaCompatBroker.Compatibility.Tests.HostUnits;
+
+public sealed class IdleWatchTests
+{
+    private readonly IdleWatch _watch = new(TimeSpan.Zero);
+
+    [Fact]
+    public void A_busy_node_is_left_alone_until_an_interval_was_quiet()
+    {
+        Assert.False(IsDue(cpuMs: 500, allocatedKib: 5_000));
+        Assert.False(IsDue(cpuMs: 1_000, allocatedKib: 5_001));
+        Assert.True(IsDue(cpuMs: 1_010, allocatedKib: 5_002));
+    }
+
+    [Fact]
+    public void An_idle_node_collects_whenever_enough_has_gathered()
+    {
+        Assert.True(IsDue(cpuMs: 10, allocatedKib: 2_000));
+        Assert.False(IsDue(cpuMs: 20, allocatedKib: 2_600));
+        Assert.True(IsDue(cpuMs: 30, allocatedKib: 3_200));
+    }
+
+    private bool IsDue(int cpuMs, int allocatedKib) => _watch.IsDue(TimeSpan.FromMilliseconds(cpuMs), allocatedKib * 1024);
+}
