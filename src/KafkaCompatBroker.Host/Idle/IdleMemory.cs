@@ -15,7 +15,7 @@ internal static class IdleMemory
 
     private static void Shrink(IdleWatch watch)
     {
-        if (!watch.IsDue(Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes())) return;
+        if (!watch.IsDue(Environment.CpuUsage.TotalTime, GC.GetTotalAllocatedBytes(), GC.GetGCMemoryInfo().HeapSizeBytes)) return;
         IdleHeap.Collect();
         ReleaseExecutable();
     }

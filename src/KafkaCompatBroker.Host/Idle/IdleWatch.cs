@@ -8,14 +8,18 @@ internal sealed class IdleWatch(TimeSpan cpuBefore)
 
     // By CPU, because a node can move gigabytes and hardly allocate.
     private const double IdleShareOfCore = 0.02;
-    private const int GarbageBytes = 1024 * 1024;
+    private const int GarbageBytesMin = 1024 * 1024;
+
+    // In a large heap a collection takes longer, and a megabyte matters less.
+    private const double GarbageShareOfHeap = 0.25;
 
     private long _collectedBytes;
 
     /// <summary>Asked once an interval, with the totals of the process.</summary>
-    public bool IsDue(TimeSpan cpu, long allocatedBytes)
+    public bool IsDue(TimeSpan cpu, long allocatedBytes, long heapBytes)
     {
-        var isDue = cpu - cpuBefore < Interval * IdleShareOfCore && allocatedBytes - _collectedBytes >= GarbageBytes;
+        var isDue = cpu - cpuBefore < Interval * IdleShareOfCore
+            && allocatedBytes - _collectedBytes >= Math.Max(GarbageBytesMin, heapBytes * GarbageShareOfHeap);
         cpuBefore = cpu;
         if (isDue) _collectedBytes = allocatedBytes;
         return isDue;

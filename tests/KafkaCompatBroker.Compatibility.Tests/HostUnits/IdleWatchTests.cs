@@ -22,5 +22,13 @@ public sealed class IdleWatchTests
         Assert.True(IsDue(cpuMs: 30, allocatedKib: 3_200));
     }
 
-    private bool IsDue(int cpuMs, int allocatedKib) => _watch.IsDue(TimeSpan.FromMilliseconds(cpuMs), allocatedKib * 1024);
+    [Fact]
+    public void A_large_heap_waits_for_more_garbage()
+    {
+        Assert.False(IsDue(cpuMs: 10, allocatedKib: 20_000, heapKib: 100_000));
+        Assert.True(IsDue(cpuMs: 20, allocatedKib: 30_000, heapKib: 100_000));
+    }
+
+    private bool IsDue(int cpuMs, int allocatedKib, int heapKib = 2_000) =>
+        _watch.IsDue(TimeSpan.FromMilliseconds(cpuMs), allocatedKib * 1024, heapKib * 1024);
 }
