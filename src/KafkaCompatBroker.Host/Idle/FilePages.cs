@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Host.Idle;
 
-/// <summary>The pages of a file that this process has mapped read-only.</summary>
+/// <summary>The pages of a file that this process has mapped read-only, in one place.</summary>
 internal static partial class FilePages
 {
     private const int DontNeed = 4;
@@ -18,19 +18,20 @@ internal static partial class FilePages
         try
         {
             using var pagemap = File.OpenHandle("/proc/self/pagemap");
-            foreach (var mapping in File.ReadAllLines("/proc/self/maps"))
+
+            // The mappings of an executable stand together, before those of segments, which may be thousands.
+            foreach (var mapping in File.ReadLines("/proc/self/maps").SkipWhile(line => !IsOfFile(line)).TakeWhile(IsOfFile))
             {
-                if (mapping.Split(' ', 6, StringSplitOptions.TrimEntries) is [var range, "r--p" or "r-xp", _, _, _, var path]
-                    && path == file && range.Split('-') is [var start, var end])
-                {
+                if (mapping.Split(' ', 3) is [var range, "r--p" or "r-xp", _] && range.Split('-') is [var start, var end])
                     Release(pagemap, PageOf(start), PageOf(end));
-                }
             }
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {
             // They stay resident, which harms nothing.
         }
+
+        bool IsOfFile(string mapping) => mapping.Split(' ', 6, StringSplitOptions.TrimEntries)[^1] == file;
     }
 
     // Read-only is not unchanged: relocations, the runtime's stack cookie and breakpoints are private copies, and would be lost.
