@@ -24,6 +24,7 @@ internal static class IdleLoad
         foreach (WireClient client in clients) client.Dispose();
         var result = new LoadResult { Seconds = options.Seconds, BrokerCpuMs = cpu };
         result.Extra["residentKib"] = resident;
+        result.Extra["dataKib"] = after;
         result.Extra["anonymousKib"] = ProcessMemory.AnonymousKib(pid);
         result.Extra["kibPerConnection"] = options.Connections == 0 ? 0 : (after - before) / options.Connections;
         result.Extra["cpuMsPerSecond"] = cpu / options.Seconds;
