@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Storage;
@@ -15,6 +16,38 @@ public sealed class LogProducers
         lock (_log.Lock)
         {
             return [.. _log.Producers.States.Producers.Select(producer => producer.ToRecord())];
+        }
+    }
+
+    public bool Knows(long producerId)
+    {
+        lock (_log.Lock)
+        {
+            return _log.Producers.States.Knows(producerId);
+        }
+    }
+
+    /// <summary>Whether the log holds a later sequence of the same producer and epoch, so that the batch may be in the log too.</summary>
+    public bool HasLaterBatch(in BatchIdentity batch)
+    {
+        lock (_log.Lock)
+        {
+            return _log.Producers.States.HasLaterBatch(batch);
+        }
+    }
+
+    /// <summary>Searches the log for a batch. Takes no lock and may wait for the disk.</summary>
+    /// <exception cref="StorageException">The log cannot be read now; that fences nothing.</exception>
+    public WrittenBatch? FindInLog(in BatchIdentity batch)
+    {
+        try
+        {
+            return new WrittenBatchSearch(_log.Segments, batch).Find(_log.LogStartOffset, _log.LogEndOffset);
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            StorageLog.ReadFailed(_log.Environment.Logger, _log.Directory, _log.LogStartOffset, cause.Message);
+            throw cause as StorageException ?? new StorageException(_log.Environment.Store.Root, "search for a retried batch", cause);
         }
     }
 

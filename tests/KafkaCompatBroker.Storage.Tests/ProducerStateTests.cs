@@ -30,19 +30,9 @@ public class ProducerStateTests
     public void Gaps_in_sequence_are_refused_but_an_unknown_producer_may_start_anywhere()
     {
         using TestLog test = TestLog.Create();
-        test.Append(Batches.Of("there was something"));
         Assert.Equal(ErrorCode.None, test.Append(Batches.Produced(7, 0, 100)).Error);
         Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, test.Append(Batches.Produced(7, 0, 102)).Error);
         Assert.Equal(ErrorCode.None, test.Append(Batches.Produced(7, 0, 101)).Error);
-    }
-
-    [Fact]
-    public void The_first_batch_of_a_partition_is_not_overtaken()
-    {
-        using TestLog test = TestLog.Create();
-        Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, test.Append(Batches.Produced(7, 0, 2)).Error);
-        Assert.Equal(ErrorCode.None, test.Append(Batches.Produced(7, 0, 0, 2)).Error);
-        Assert.Equal(ErrorCode.None, test.Append(Batches.Produced(7, 0, 2)).Error);
     }
 
     [Fact]
@@ -59,7 +49,6 @@ public class ProducerStateTests
     public void Sequences_wrap_to_zero()
     {
         using TestLog test = TestLog.Create();
-        test.Append(Batches.Of("there was something"));
         Assert.Equal(ErrorCode.None, test.Append(Batches.Produced(7, 0, int.MaxValue - 1, 2)).Error);
         Assert.Equal(ErrorCode.None, test.Append(Batches.Produced(7, 0, 0, 3)).Error);
         Assert.True(test.Append(Batches.Produced(7, 0, int.MaxValue - 1, 2)).IsDuplicate);
@@ -69,7 +58,6 @@ public class ProducerStateTests
     public void Wrap_inside_a_batch_is_recognised_on_resend()
     {
         using TestLog test = TestLog.Create();
-        test.Append(Batches.Of("there was something"));
         test.Append(Batches.Produced(7, 0, int.MaxValue, 3));
         Assert.True(test.Append(Batches.Produced(7, 0, int.MaxValue, 3)).IsDuplicate);
         Assert.Equal(ErrorCode.None, test.Append(Batches.Produced(7, 0, 2)).Error);

@@ -14,13 +14,15 @@ namespace KafkaCompatBroker.Broker.Handlers;
 public sealed class DataHandlers(
     PartitionHost host, LogStore logs, ClusterView cluster, TimerQueue timers, TransactionVerifier verifier, FetchSessions sessions)
 {
+    private readonly DiskReadThreads _disk = new();
+
     /// <summary>The fetches that wait for records.</summary>
     public WaitingFetches WaitingFetches { get; } = new(timers);
 
     /// <summary>Registers what clients of brokers may ask.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
-        .Add(new ProduceHandler(host, timers, verifier))
-        .Add(new FetchHandler(host, sessions, WaitingFetches, cluster.BrokerValues().Int("fetch.max.bytes")) { ColdReads = new() })
+        .Add(new ProduceHandler(host, timers, verifier, _disk))
+        .Add(new FetchHandler(host, sessions, WaitingFetches, cluster.BrokerValues().Int("fetch.max.bytes")) { ColdReads = _disk })
         .Add(new ListOffsetsHandler(host))
         .Add(new OffsetForLeaderEpochHandler(host))
         .Add(new DeleteRecordsHandler(host, timers))

@@ -39,6 +39,9 @@ public sealed class ClientSession(CancellationToken closed)
     /// <summary>Completes when the last Produce that had to ask a transaction's coordinator has appended its records.</summary>
     public Task LastVerification { get; set; } = Task.CompletedTask;
 
+    /// <summary>Exists once a batch of an idempotent producer got a retriable error.</summary>
+    internal RefusedBatches? RefusedBatches { get; set; }
+
     /// <summary>The API of the requests in service, when there are any: only requests of one API overlap.</summary>
     internal ApiKey InService { get; set; }
 

@@ -34,6 +34,13 @@ public sealed class ProducerStates
 
     public IReadOnlyCollection<ProducerEntry> Producers => _producers.Values;
 
+    public bool Knows(long producerId) => _producers.ContainsKey(producerId);
+
+    /// <summary>Whether the log holds a later sequence of the same producer and epoch.</summary>
+    public bool HasLaterBatch(in BatchIdentity batch)
+        => _producers.TryGetValue(batch.ProducerId, out ProducerEntry? entry) && entry.HasBatches
+            && entry.ProducerEpoch == batch.ProducerEpoch && batch.Precedes(entry.ProducerEpoch, entry.LastSequence);
+
     public bool HasOngoingTransaction(long producerId)
         => _producers.TryGetValue(producerId, out ProducerEntry? entry) && entry.TransactionFirstOffset >= 0;
 
@@ -96,9 +103,7 @@ public sealed class ProducerStates
                 ? ProducerVerdict.StaleEpoch : ProducerVerdict.NotVerified;
         }
 
-        // Where no record ever was nothing can be forgotten: this batch has overtaken the first one, which could never follow.
-        bool isAheadOfFirst = entry is null && EndOffset == 0 && batch.BaseSequence != 0;
-        if (isFromClient && (isAheadOfFirst || IsOutOfTurn(entry, batch)))
+        if (isFromClient && IsOutOfTurn(entry, batch))
         {
             return ProducerVerdict.OutOfOrderSequence;
         }

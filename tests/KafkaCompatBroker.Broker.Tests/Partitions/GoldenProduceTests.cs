@@ -20,12 +20,6 @@ public sealed class GoldenProduceTests : OneBrokerTests
         "record-offset-delta-repeated", "record-offset-delta-gap",
     ];
 
-    /// <summary>
-    /// The first batches of a partition, but not of their producer. Kafka takes them up to 4.4, and then never those that they overtook
-    /// (KAFKA-15591).
-    /// </summary>
-    private static readonly string[] AheadOfTheFirst = ["v2-idempotent-sequence-5", "v2-sequence-wraps"];
-
     [Theory]
     [InlineData("create-time")]
     [InlineData("append-time")]
@@ -86,8 +80,6 @@ public sealed class GoldenProduceTests : OneBrokerTests
             return answer.ErrorCode == ErrorCode.None ? "accepted" : null;
         if (!expected.TryGetProperty("error", out JsonElement error) || error.GetString() == "UNKNOWN_SERVER_ERROR")
             return answer.ErrorCode is ErrorCode.InvalidRecord or ErrorCode.CorruptMessage ? null : $"{answer.ErrorCode}";
-        if (AheadOfTheFirst.Contains(line.Case()) && error.GetString() == "NONE")
-            return answer.ErrorCode == ErrorCode.OutOfOrderSequenceNumber ? null : $"{answer.ErrorCode}";
         if ((short)answer.ErrorCode != expected.GetProperty("errorCode").GetInt16())
             return $"{answer.ErrorCode} instead of {error}";
         if (expected.GetProperty("baseOffset") is { ValueKind: JsonValueKind.Number } baseOffset

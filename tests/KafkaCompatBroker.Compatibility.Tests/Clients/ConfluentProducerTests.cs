@@ -54,6 +54,24 @@ public sealed class ConfluentProducerTests(RunningBroker broker) : IClassFixture
     }
 
     [Fact]
+    public async Task An_idempotent_producer_continues_when_its_topic_is_deleted_and_created_again()
+    {
+        var topic = broker.NewTopicName("created-again");
+        await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic);
+        using var producer = ConfluentClients.Producer(broker.Bootstrap, config => config.EnableIdempotence = true);
+        await producer.ProduceAsync(topic, new Message<string, string> { Value = "before" });
+        using (var admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = broker.Bootstrap }).Build())
+        {
+            await admin.DeleteTopicsAsync([topic]);
+        }
+
+        await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic);
+        await producer.ProduceAsync(topic, new Message<string, string> { Value = "after" });
+
+        Assert.Equal("after", Assert.Single(ConfluentClients.Read(broker.Bootstrap, topic, 0, 1)).Message.Value);
+    }
+
+    [Fact]
     public async Task An_idempotent_producer_keeps_order_and_writes_each_record_once()
     {
         var topic = broker.NewTopicName("idempotent");

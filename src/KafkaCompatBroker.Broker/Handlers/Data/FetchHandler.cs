@@ -27,7 +27,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     private readonly ConcurrentDictionary<long, FollowerConnection> _followers = new();
 
     /// <summary>Who waits for the disk; null where the thread of a request may.</summary>
-    internal ColdReads? ColdReads { get; init; }
+    internal IDiskReads? ColdReads { get; init; }
 
     public bool MayOverlap => true;
 
@@ -93,7 +93,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         int waitMsMax, CancellationToken token)
     {
         follower?.Waits(operation);
-        if (operation.IsCold) await ColdReads!.RunAsync(operation.ReadFromDisk);
+        if (operation.IsCold) await ReadFromDiskAsync(operation);
         if (!operation.IsSatisfied && waitMsMax > 0) await operation.WaitAsync(waitMsMax, token);
 
         // What came to a partition that rested goes with this answer, unless that has records already.
@@ -103,9 +103,16 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
             operation.Read();
         }
 
-        if (operation.IsCold) await ColdReads!.RunAsync(operation.ReadFromDisk);
+        if (operation.IsCold) await ReadFromDiskAsync(operation);
         return Answer(context, parameters, plan, operation);
     }
+
+    private Task<bool> ReadFromDiskAsync(FetchOperation operation) =>
+        ColdReads!.RunAsync(Array.Find(operation.Reads, read => read.IsCold).Partition!.Log.LogDirectory, () =>
+        {
+            operation.ReadFromDisk();
+            return true;
+        });
 
     private FetchParameters Parameters(RequestContext context, FetchRequest request)
     {

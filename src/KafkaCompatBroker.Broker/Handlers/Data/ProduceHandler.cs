@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Timing;
@@ -18,7 +19,7 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 /// coordinator is asked first: whether it knows of the partition, from v12 on to add it (KIP-890). NOT_ENOUGH_REPLICAS, which clients try
 /// again, while it has no answer.
 /// </summary>
-public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, TransactionVerifier verifier)
+public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, TransactionVerifier verifier, IDiskReads disk)
     : IRequestHandler<ProduceRequest, ProduceResponse?>
 {
     // Tools that repair the log of a coordinator by hand say so by this name; the coordinator sees it when it loads again.
@@ -112,6 +113,11 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
     private async ValueTask<ProduceResponse?> WaitAsync(
         RequestContext context, WaitingProduce pending, int timeoutMs, ProduceResponse response, ProduceProgress progress)
     {
+        if (progress.LateRetries is { } retries)
+        {
+            foreach (LateRetry retry in retries) await retry.ResolveAsync(disk, pending);
+        }
+
         await pending.WaitAsync(timeoutMs);
         foreach (WaitingProducePart part in pending.Parts)
         {
@@ -144,15 +150,33 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
             ProduceRequest.PartitionProduceData data = topic.PartitionData[i];
             ProduceResponse.PartitionProduceResponse answer = new() { Index = data.Index, ErrorCode = refused, BaseOffset = -1 };
             answers[i] = answer;
+            ProducedPartition named = new(topic.Name, topic.TopicId, data.Index);
             if (refused == ErrorCode.None && Locate(context, topic, data, answer) is { } partition)
-                Append(context, request, data, partition, answer, ref progress);
+            {
+                if (WouldOvertake(context.Session, named, data, partition)) answer.ErrorCode = ErrorCode.NotLeaderOrFollower;
+                else Append(context, request, data, partition, answer, ref progress);
+            }
             else if (answer.ErrorCode == ErrorCode.NotLeaderOrFollower && Placement(context, topic, data.Index) is { } elsewhere)
+            {
                 TellLeader(context.ApiVersion, answer, elsewhere.Leader, elsewhere.LeaderEpoch, ref progress);
-            progress.HasError |= answer.ErrorCode != ErrorCode.None;
+            }
+
+            if (answer.ErrorCode == ErrorCode.None) continue;
+            progress.HasError = true;
+            if (answer.ErrorCode.IsRetriable() && data.Records is { } records && BatchIdentity.Of(records.Span) is { } batch)
+            {
+                (context.Session.RefusedBatches ??= new()).Add(named, batch);
+            }
         }
 
         return new() { Name = topic.Name, TopicId = topic.TopicId, PartitionResponses = answers };
     }
+
+    private static bool WouldOvertake(
+        ClientSession session, in ProducedPartition named, ProduceRequest.PartitionProduceData data, Partition partition) =>
+        session.RefusedBatches is { } refused
+        && BatchIdentity.Of(data.Records!.Value.Span) is { } batch
+        && refused.WouldOvertake(named, batch, partition.Log.Producers);
 
     /// <summary>Finds the replica for records; null with the error in the answer.</summary>
     private Partition? Locate(
@@ -216,6 +240,13 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         {
             host.AppendFailed(partition, outcome);
             Explain(context.ApiVersion, answer, outcome, view, ref progress);
+            if (outcome.Error == ErrorCode.OutOfOrderSequenceNumber
+                && LateRetry.Of(partition, view.LeaderEpoch, data.Records!.Value.Span, answer) is { } retry)
+            {
+                (progress.LateRetries ??= []).Add(retry);
+                progress.Pending ??= new(timers);
+            }
+
             return;
         }
 
@@ -274,6 +305,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
     {
         public ProduceVerification? Verification;
         public WaitingProduce? Pending;
+        public List<LateRetry>? LateRetries;
         public HashSet<int>? Leaders;
         public bool HasError;
     }

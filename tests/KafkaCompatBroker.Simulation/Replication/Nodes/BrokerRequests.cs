@@ -31,7 +31,7 @@ internal sealed class BrokerRequests(BrokerProcess broker)
         bytesMax: 8_000);
 
     // The verifier reaches coordinators by sockets: records of transactions go another way here.
-    private readonly ProduceHandler _produces = new(broker.Host, broker.Timers, verifier: null!);
+    private readonly ProduceHandler _produces = new(broker.Host, broker.Timers, verifier: null!, new InstantDiskReads());
 
     public async Task<FetchResponse?> FetchAsync(FetchRequest request, long connectionId = 0, CancellationToken closed = default)
     {

@@ -1,0 +1,50 @@
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Policies;
+
+namespace KafkaCompatBroker.Broker.Handlers.Data;
+
+/// <summary>
+/// A retry that is older than the five batches that producer state keeps. A client limits its requests in flight per connection, so it
+/// sends new batches to a new leader while it still waits for the old one. The retry succeeds, with its first offsets, only if the log
+/// holds that very batch and it is committed.
+/// </summary>
+internal sealed class LateRetry(
+    Partition partition, int leaderEpoch, BatchIdentity batch, ProduceResponse.PartitionProduceResponse response)
+{
+    /// <summary>Null unless a batch that was refused as out of order may be such a retry.</summary>
+    public static LateRetry? Of(
+        Partition partition, int leaderEpoch, ReadOnlySpan<byte> records, ProduceResponse.PartitionProduceResponse response) =>
+        leaderEpoch > 0 && BatchIdentity.Of(records) is { } batch && partition.Log.Producers.HasLaterBatch(batch)
+            ? new LateRetry(partition, leaderEpoch, batch, response)
+            : null;
+
+    /// <summary>Corrects the response if the batch is in the log, and lets <paramref name="pending"/> wait for its commit.</summary>
+    public async Task ResolveAsync(IDiskReads disk, WaitingProduce pending)
+    {
+        PartitionLog log = partition.Log;
+        WrittenBatch? found;
+        try
+        {
+            found = await disk.RunAsync(log.LogDirectory, () => log.Producers.FindInLog(batch));
+        }
+        catch (StorageException)
+        {
+            response.ErrorCode = ErrorCode.KafkaStorageError;
+            return;
+        }
+
+        if (found is { } written)
+        {
+            (response.ErrorCode, response.BaseOffset, response.LogAppendTimeMs) = (ErrorCode.None, written.BaseOffset, written.TimestampMs);
+            pending.Add(partition, leaderEpoch, written.LastOffset + 1, response);
+        }
+        else if (partition.Report().Assignment.LeaderEpoch != leaderEpoch || partition.Log != log)
+        {
+            // The log may have been truncated or closed during the search.
+            response.ErrorCode = ErrorCode.NotLeaderOrFollower;
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using System.Collections.Concurrent;
+
+namespace KafkaCompatBroker.Broker.Partitions.Fetching;
+
+/// <summary>Each log directory has its own read threads. They exist only while there are reads. Any thread.</summary>
+internal sealed class DiskReadThreads : IDiskReads
+{
+    private readonly ConcurrentDictionary<string, DirectoryThreads> _directories = new();
+
+    public Task<T> RunAsync<T>(string logDirectory, Func<T> read)
+    {
+        Task<T> task = new(read);
+        _directories.GetOrAdd(logDirectory, static _ => new DirectoryThreads()).Add(task);
+        return task;
+    }
+
+    private sealed class DirectoryThreads
+    {
+        // As many reads at once as Apache Kafka's request threads make by default.
+        private const int ThreadsMax = 8;
+        private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(5);
+
+        private readonly Queue<Task> _reads = new();
+        private int _threads;
+        private int _idleThreads;
+
+        public void Add(Task read)
+        {
+            lock (_reads)
+            {
+                _reads.Enqueue(read);
+                Monitor.Pulse(_reads);
+                if (_reads.Count > _idleThreads && _threads < ThreadsMax)
+                {
+                    new Thread(Work) { IsBackground = true, Name = "disk-reads" }.UnsafeStart();
+                    _threads++;
+                }
+            }
+        }
+
+        private void Work()
+        {
+            while (Next() is { } read) read.RunSynchronously(TaskScheduler.Default);
+        }
+
+        private Task? Next()
+        {
+            lock (_reads)
+            {
+                _idleThreads++;
+                while (_reads.Count == 0 && Monitor.Wait(_reads, IdleTime))
+                {
+                }
+
+                _idleThreads--;
+                if (!_reads.TryDequeue(out Task? read)) _threads--;
+                return read;
+            }
+        }
+    }
+}

@@ -1,0 +1,9 @@
+namespace KafkaCompatBroker.Broker.Partitions.Fetching;
+
+/// <summary>Runs reads that may wait for a disk, so that no thread that serves sockets does.</summary>
+public interface IDiskReads
+{
+    /// <param name="logDirectory">The entry of log.dirs that is read. A directory that stalls delays only its own reads.</param>
+    /// <param name="read">May block.</param>
+    Task<T> RunAsync<T>(string logDirectory, Func<T> read);
+}

@@ -1,0 +1,86 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Partitions;
+
+public sealed class IdempotentProduceTests : OneBrokerTests
+{
+    [Fact]
+    public async Task A_retry_behind_five_batches_gets_its_first_offset_after_a_change_of_leader()
+    {
+        await Broker.CreateTopicAsync("t");
+        await AppendAsync(from: 0, to: 5);
+        await RestartAsync();
+
+        // The producer snapshot holds only the last batch.
+        Assert.Equal((ErrorCode.None, 1), await ProduceAsync(1));
+        await AppendAsync(from: 5, to: 25);
+        for (int sequence = 0; sequence < 5; sequence++)
+        {
+            Assert.Equal((ErrorCode.None, sequence), await ProduceAsync(sequence));
+        }
+
+        Assert.Equal((ErrorCode.None, 25), await ProduceAsync(25));
+    }
+
+    [Fact]
+    public async Task An_old_sequence_that_is_not_in_the_log_is_not_acknowledged()
+    {
+        await Broker.CreateTopicAsync("t");
+        await AppendAsync(from: 3, to: 15);
+        await RestartAsync();
+
+        Assert.Equal((ErrorCode.OutOfOrderSequenceNumber, -1), await ProduceAsync(2));
+        Assert.Equal((ErrorCode.None, 0), await ProduceAsync(3));
+    }
+
+    [Fact]
+    public async Task Pipelined_batches_do_not_overtake_one_that_arrived_before_the_topic_existed()
+    {
+        Assert.Equal((ErrorCode.UnknownTopicOrPartition, -1), await ProduceAsync(0));
+        await Broker.CreateTopicAsync("t");
+
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(1));
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(2));
+        await AppendAsync(from: 0, to: 3);
+    }
+
+    [Fact]
+    public async Task A_producer_that_gave_up_the_refused_batch_continues_with_its_next_retry()
+    {
+        Assert.Equal((ErrorCode.UnknownTopicOrPartition, -1), await ProduceAsync(40));
+        await Broker.CreateTopicAsync("t");
+
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(41));
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(42));
+        await AppendAsync(from: 41, to: 43);
+    }
+
+    private async Task RestartAsync()
+    {
+        await Broker.RestartAsync();
+        Client.Dispose();
+        Client = await Broker.ConnectAsync();
+    }
+
+    private async Task AppendAsync(int from, int to)
+    {
+        for (int sequence = from; sequence < to; sequence++)
+        {
+            Assert.Equal(ErrorCode.None, (await ProduceAsync(sequence)).Error);
+        }
+    }
+
+    private async Task<(ErrorCode Error, long Offset)> ProduceAsync(int sequence)
+    {
+        ProduceRequest request = new()
+        {
+            Acks = -1,
+            TimeoutMs = 60_000,
+            TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Idempotent(7, 0, sequence, "a") }] }],
+        };
+        ProduceResponse response = await Client.CallAsync<ProduceRequest, ProduceResponse>(request, 9);
+        ProduceResponse.PartitionProduceResponse partition = response.Responses[0].PartitionResponses[0];
+        return (partition.ErrorCode, partition.BaseOffset);
+    }
+}

@@ -1,0 +1,9 @@
+using KafkaCompatBroker.Broker.Partitions.Fetching;
+
+namespace KafkaCompatBroker.Simulation.Replication.Nodes;
+
+/// <summary>Reads on the one thread of the simulation.</summary>
+internal sealed class InstantDiskReads : IDiskReads
+{
+    public Task<T> RunAsync<T>(string logDirectory, Func<T> read) => Task.FromResult(read());
+}
