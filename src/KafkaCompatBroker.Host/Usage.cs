@@ -10,7 +10,8 @@ internal static class Usage
           kafka-broker start [FILE] [--override property=value]... [--auto-format]
                                             the node that FILE describes, in Java properties syntax and with Apache Kafka's names;
                                             without FILE the node above. KAFKA_* variables win over FILE, --override over both.
-                                            --auto-format formats data directories that are empty.
+                                            --auto-format formats data directories that are empty. A controller whose
+                                            controller.quorum.bootstrap.servers names others also needs initial.controllers.
           kafka-broker check [FILE] [--override property=value]...
                                             reads the properties, opens key stores and users, and says what is wrong; starts nothing.
           kafka-broker storage COMMAND ...  format | info | random-uuid | version-mapping | feature-dependencies

@@ -4,6 +4,8 @@ namespace KafkaCompatBroker.Broker.Formatting;
 public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<string, string> properties)
 {
     private const string IdentityFile = "meta.properties";
+    private static readonly string[] Template = ["--initial-controllers", "ID@HOST:PORT:DIRECTORY_ID,..."];
+    private readonly InitialQuorum _quorum = new(config, properties);
     private readonly string[] _directories = [.. config.LogDirectories.Append(config.MetadataDirectory).Distinct(StringComparer.Ordinal)];
 
     /// <summary>Directories without identity. One that is a file or that cannot be entered is no news of this kind.</summary>
@@ -12,7 +14,7 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
     /// <summary>The command that formats them, as the user would type it.</summary>
     public string FormatCommand(string? propertiesFile) =>
         $"bin/kafka-storage.sh format -t {ClusterId(null)} -c "
-        + $"{propertiesFile}{string.Concat(QuorumOptions().Select(option => " " + option))}";
+        + $"{propertiesFile}{string.Concat((QuorumOptions() ?? Template).Select(option => " " + option))}";
 
     /// <summary>Formats what is empty; the cluster id is the one that other directories have, else the wish, else a random one.</summary>
     /// <param name="clusterIdWish">The id for a cluster that has none yet; null for a random one.</param>
@@ -21,24 +23,33 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
     /// <exception cref="FormatFailure">It cannot be done; the message is for the user.</exception>
     public void Format(string? clusterIdWish, TimeProvider time, string[]? quorumOptions = null)
     {
+        quorumOptions ??= QuorumOptions() ?? throw Failure(_quorum.Refusal);
+        if (_quorum.NeedsClusterId && (StoredClusterId() ?? clusterIdWish) is null)
+        {
+            throw Failure($"{InitialQuorum.Property} needs CLUSTER_ID, with the same value on every node.");
+        }
+
         var refusals = new StringWriter();
         var storage = new StorageCommand(TextWriter.Null, refusals, _ => properties, time);
         string[] arguments =
         [
-            "format", "--ignore-formatted", "--cluster-id=" + ClusterId(clusterIdWish), "--config=-", .. quorumOptions ?? QuorumOptions(),
+            "format", "--ignore-formatted", "--cluster-id=" + ClusterId(clusterIdWish), "--config=-", .. quorumOptions,
         ];
         if (storage.Run(arguments) != 0)
         {
-            throw new FormatFailure(
-                $"Cannot format {string.Join(", ", Unformatted)}: {refusals.ToString().TrimEnd().ReplaceLineEndings(" ")}");
+            throw Failure(refusals.ToString().TrimEnd().ReplaceLineEndings(" "));
         }
     }
 
-    private string ClusterId(string? wish) =>
-        _directories.Select(static directory => DirectoryState.Read(directory).Meta?.ClusterId).FirstOrDefault(static id => id is not null)
-        ?? wish ?? RandomId.Next().ToString();
+    private FormatFailure Failure(string reason) => new($"Cannot format {string.Join(", ", Unformatted)}: {reason}");
 
-    /// <summary>A controller that no list of voters names is a quorum of its own, which others may join.</summary>
-    private string[] QuorumOptions() =>
-        config.IsController && string.IsNullOrWhiteSpace(properties.GetValueOrDefault("controller.quorum.voters")) ? ["--standalone"] : [];
+    private string ClusterId(string? wish) => StoredClusterId() ?? wish ?? RandomId.Next().ToString();
+
+    private string? StoredClusterId() =>
+        _directories.Select(static directory => DirectoryState.Read(directory).Meta?.ClusterId).FirstOrDefault(static id => id is not null);
+
+    // A controller whose metadata directory is formatted has its quorum already.
+    private string[]? QuorumOptions() =>
+        config is { IsController: true, QuorumVoters.Count: 0 } && !Unformatted.Contains(config.MetadataDirectory)
+            ? ["--no-initial-controllers"] : _quorum.FormatOptions();
 }

@@ -1,5 +1,6 @@
 using System.Collections;
 using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Storage.Checkpoints;
@@ -25,10 +26,15 @@ internal static class NodeProperties
         var properties = file is not null ? JavaProperties.ReadFile(file)
             : fromEnvironment.ContainsKey("process.roles") ? new(StringComparer.Ordinal)
             : SingleNode();
+        var isSingleNode = file is null && properties.Count > 0;
         foreach (var (key, value) in fromEnvironment.Concat(overrides))
         {
             properties[key] = value;
+            isSingleNode &= key is not ("controller.quorum.bootstrap.servers" or "controller.quorum.voters");
         }
+
+        // The built-in bootstrap server means this node, also when its controller listener is moved to another port.
+        if (isSingleNode) properties.TryAdd(InitialQuorum.Property, InitialQuorum.Standalone);
 
         // Java would read its log-in modules from the file of this property.
         if (JaasFile(environment["KAFKA_OPTS"] as string) is { } logInModules)
