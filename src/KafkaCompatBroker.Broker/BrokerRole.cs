@@ -108,6 +108,7 @@ internal sealed class BrokerRole
     {
         _node.Observation.Health.State = NodeState.Recovery;
         BrokerLog.Recovering(_node.Logger, NodeId);
+        _directories.Tiered.ThrowIfAny(publisher.Image);
         _host.Load(publisher.Image);
         AreLogsOpen = true;
         BrokerRegistrationRequest registration = _lifecycle.Describe(
@@ -116,6 +117,10 @@ internal sealed class BrokerRole
         await _lifecycle.RegisterAsync(registration, registrationTimeout, token).ConfigureAwait(false);
         _directories.Logs.BeginRun(_lifecycle.BrokerEpoch);
         await publisher.AppliedAsync(_lifecycle.BrokerEpoch).WaitAsync(token).ConfigureAwait(false);
+        // A clean close would record the first local offset of a tiered log as its start.
+        AreLogsOpen = false;
+        _directories.Tiered.ThrowIfAny(publisher.Image);
+        AreLogsOpen = true;
         _host.SetAsideStrays(publisher.Image);
         LogKeeper keeper = new(_directories.Logs, _host, _node.Timers, _node.Time, _node.Logger);
         _node.Stops.Add("log keeper", _ => keeper.Stop());

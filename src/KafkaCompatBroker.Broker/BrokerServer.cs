@@ -92,7 +92,7 @@ public sealed class BrokerServer : IAsyncDisposable
         BrokerServer server = new(config, loggers, time ?? TimeProvider.System);
         try
         {
-            await server.StartAsync(token).ConfigureAwait(false);
+            await server.StartUnlessFailedAsync(token).ConfigureAwait(false);
             return server;
         }
         catch
@@ -115,6 +115,23 @@ public sealed class BrokerServer : IAsyncDisposable
         _controller!.CreateTopicsAsync(request, token);
 
     public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
+
+    /// <summary>A start waits for the metadata log, which may fail meanwhile, for example on a record of a newer release.</summary>
+    private async Task StartUnlessFailedAsync(CancellationToken token)
+    {
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(token);
+        Task starting = StartAsync(abort.Token);
+        if (await Task.WhenAny(starting, Failure).ConfigureAwait(false) == starting && !Failure.IsCompleted)
+        {
+            await starting.ConfigureAwait(false);
+            return;
+        }
+
+        await abort.CancelAsync().ConfigureAwait(false);
+        await starting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Exception cause = await Failure.ConfigureAwait(false);
+        throw new BrokerStartException(cause.Message, cause);
+    }
 
     private async Task StartAsync(CancellationToken token)
     {
@@ -161,7 +178,9 @@ public sealed class BrokerServer : IAsyncDisposable
         transport.OwnEndpoints = OwnAddress.Of(_config, Endpoints, endpoints.Find(NodeId));
         ControllerActivation activation = new(
             shell, endpoints, metadataLog.BootstrapRecords, NodeId, _loggers.CreateLogger<ControllerShell>());
-        MetadataStateMachine machine = new(shell is null ? publisher.Publish : shell.Publish, activation.LeadershipChanged);
+        MetadataStateMachine machine = new(
+            shell is null ? publisher.Publish : shell.Publish, activation.LeadershipChanged,
+            _config.Values.Boolean("unstable.feature.versions.enable"));
         await JoinAsync(metadataLog, machine, transport, token).ConfigureAwait(false);
         if (shell is not null) StartController(shell, controller, cluster, timers, transport.OwnEndpoints);
         if (_broker is not null)

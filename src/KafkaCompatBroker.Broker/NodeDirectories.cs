@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Checkpoints;
@@ -12,8 +13,9 @@ namespace KafkaCompatBroker.Broker;
 /// <param name="Data">Those of log.dirs; the metadata log may have one of its own beside them.</param>
 /// <param name="Metadata">The directory of the metadata log.</param>
 /// <param name="ClusterId">The cluster, as meta.properties has it.</param>
+/// <param name="Tiered">What they showed of tiered storage before they were opened.</param>
 internal sealed record NodeDirectories(
-    LogStore Logs, IReadOnlyList<LogDirectory> Data, LogDirectory Metadata, string ClusterId)
+    LogStore Logs, IReadOnlyList<LogDirectory> Data, LogDirectory Metadata, string ClusterId, TieredLogs Tiered)
 {
     /// <summary>Ids of the directories that work.</summary>
     public IReadOnlyList<Uuid> Ids => [.. Logs.Directories.Where(directory => !directory.IsOffline).Select(directory => directory.Id)];
@@ -35,9 +37,11 @@ internal sealed record NodeDirectories(
             ? epoch : -1;
 
     /// <summary>Opens and locks the directories.</summary>
-    /// <exception cref="BrokerStartException">One is in use, not formatted, or belongs to another node or cluster.</exception>
+    /// <exception cref="BrokerStartException">One is in use, not formatted, tiered, or belongs to another node or cluster.</exception>
     public static NodeDirectories Open(BrokerConfig config, TimeProvider time, ILoggerFactory loggers)
     {
+        TieredLogs tiered = new(config.NodeId, config.LogDirectories);
+        tiered.ThrowIfAny(MetadataImage.Empty);
         LogStore logs;
         try
         {
@@ -50,7 +54,7 @@ internal sealed record NodeDirectories(
 
         try
         {
-            return Identify(config, logs, time);
+            return Identify(config, logs, tiered, time);
         }
         catch
         {
@@ -59,7 +63,7 @@ internal sealed record NodeDirectories(
         }
     }
 
-    private static NodeDirectories Identify(BrokerConfig config, LogStore logs, TimeProvider time)
+    private static NodeDirectories Identify(BrokerConfig config, LogStore logs, TieredLogs tiered, TimeProvider time)
     {
         LogDirectory metadata = logs.Directories.First(directory => directory.Path == config.MetadataDirectory);
         if (metadata.Failure is { } failure)
@@ -98,6 +102,6 @@ internal sealed record NodeDirectories(
         }
 
         LogDirectory[] data = [.. logs.Directories.Where(directory => config.LogDirectories.Contains(directory.Path))];
-        return new(logs, data, metadata, meta.ClusterId);
+        return new(logs, data, metadata, meta.ClusterId, tiered);
     }
 }

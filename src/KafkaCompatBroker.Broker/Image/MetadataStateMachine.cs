@@ -8,14 +8,16 @@ namespace KafkaCompatBroker.Broker.Image;
 /// <summary>Builds a node's image from the quorum's log, on brokers and controllers alike. On the log's thread.</summary>
 /// <param name="publish">Takes every new image.</param>
 /// <param name="leadershipChanged">Hears who leads the quorum.</param>
-internal sealed class MetadataStateMachine(Action<MetadataImage, MetadataChanges> publish, Action<Leadership> leadershipChanged)
-    : IMetadataStateMachine
+/// <param name="allowsUnstable">unstable.feature.versions.enable</param>
+internal sealed class MetadataStateMachine(
+    Action<MetadataImage, MetadataChanges> publish, Action<Leadership> leadershipChanged, bool allowsUnstable) : IMetadataStateMachine
 {
     private MetadataImage _image = MetadataImage.Empty;
 
     public void Load(long offset, int epoch, IEnumerable<IMessage> records)
     {
         (_image, MetadataChanges changes) = SnapshotImage.Of(records, offset, epoch, _image);
+        ThrowIfNewer();
         publish(_image, changes);
     }
 
@@ -24,6 +26,7 @@ internal sealed class MetadataStateMachine(Action<MetadataImage, MetadataChanges
         var delta = new MetadataDelta(_image);
         foreach (IMessage record in records) delta.Apply(record);
         _image = delta.ToImage(offset, epoch);
+        if (delta.Changes.HasFeatureChanges) ThrowIfNewer();
         publish(_image, delta.Changes);
     }
 
@@ -33,5 +36,11 @@ internal sealed class MetadataStateMachine(Action<MetadataImage, MetadataChanges
     {
         MetadataImage image = _image;
         return ImageRecords.Of(image).Select(record => (record, RecordVersions.Of(record, image.MetadataVersion)));
+    }
+
+    // A newer level may change what records and files mean, and the next snapshot would drop what this release does not know.
+    private void ThrowIfNewer()
+    {
+        if (FeatureCatalog.FindNewer(_image.Features, allowsUnstable) is { } reason) throw new QuorumException(reason);
     }
 }

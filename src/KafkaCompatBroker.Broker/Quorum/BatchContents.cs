@@ -56,6 +56,12 @@ internal sealed record BatchContents(
                 case ControlRecordType.SnapshotFooter: footer = true; break;
             }
         }
+
+        if (kraftVersion > MetadataBatches.DynamicVotersVersion)
+        {
+            throw new WireFormatException($"The cluster has kraft.version={kraftVersion}, which is newer than this release supports.");
+        }
+
         return new BatchContents(
             batch.BaseOffset, batch.NextOffset, batch.PartitionLeaderEpoch, batch.MaxTimestamp, batch.SizeInBytes, records, kraftVersion,
             voters, header, footer);

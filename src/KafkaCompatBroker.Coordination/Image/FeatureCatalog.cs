@@ -50,6 +50,19 @@ public static class FeatureCatalog
         }
     }
 
+    /// <summary>Finds a feature that is unknown, or whose level is higher than this release supports.</summary>
+    /// <returns>Null when there is none, else one line that names it.</returns>
+    public static string? FindNewer(IReadOnlyDictionary<string, short> levels, bool allowsUnstable)
+    {
+        foreach ((string feature, short level) in levels)
+        {
+            short highest = (allowsUnstable ? SupportedWithUnstable : Supported).GetValueOrDefault(feature)?.Highest ?? 0;
+            if (level > highest) return $"The cluster has {feature}={level}, but this release supports only levels up to {highest}.";
+        }
+
+        return null;
+    }
+
     /// <summary>True when no level above <paramref name="target"/> up to <paramref name="current"/> changed the records.</summary>
     public static bool IsLosslessDowngrade(short current, short target) =>
         !RecordChanges.Any(level => level > target && level <= current);

@@ -33,7 +33,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         var controller = new MetadataController(new ControllerSettings(1, ClusterId, resolver), () => new Uuid(3, ++_ids));
         Shell = new ControllerShell(controller, this, Publisher, TimeProvider.System);
         Cluster = new ClusterView(1, ClusterId, resolver, Publisher, this);
-        _machine = new MetadataStateMachine(Shell.Publish, static _ => { });
+        _machine = new MetadataStateMachine(Shell.Publish, static _ => { }, allowsUnstable: true);
         Controller = new LocalController(Shell);
         Handlers = new AdministrationHandlers(Cluster, Controller, Loggers, new StandingTime());
     }

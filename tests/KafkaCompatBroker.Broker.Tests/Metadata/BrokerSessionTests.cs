@@ -30,7 +30,7 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
     {
         ControllerSettings settings = new(1, "c", new ConfigResolver(new Dictionary<string, string>()));
         _shell = new ControllerShell(new MetadataController(settings, static () => new Uuid(1, 1)), this, _publisher, _time);
-        _machine = new MetadataStateMachine(_shell.Publish, static _ => { });
+        _machine = new MetadataStateMachine(_shell.Publish, static _ => { }, allowsUnstable: true);
         _controller = new LocalController(_shell);
     }
 

@@ -51,7 +51,8 @@ internal sealed class BrokerProcess : Actor
         Proposer = new IsrProposer(this);
         Host = new(History.Swarm.Settings.OfBroker(Id), Logs, machine.Clock, NullLogger.Instance) { Propose = Proposer.Submit };
         Host.Load(History.Metadata.Image);
-        PreviousEpoch = new NodeDirectories(Logs, Logs.Directories, Logs.Directories[0], ClusterSettings.ClusterId).PreviousEpoch;
+        PreviousEpoch = new NodeDirectories(Logs, Logs.Directories, Logs.Directories[0], ClusterSettings.ClusterId, new TieredLogs(Id, []))
+            .PreviousEpoch;
         Coordinators = new BrokerCoordinators(this);
         Requests = new BrokerRequests(this);
     }
