@@ -65,6 +65,10 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         new("acknowledges_when_it_is_deposed", "Partitions/Partition.cs", "ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower",
             "ErrorCode.KafkaStorageError : ErrorCode.None"),
         new("ignores_the_epoch_of_a_copy", "Partitions/PartitionReader.cs", "asked.LastFetchedEpoch >= 0 &&", "false &&"),
+        new("refuses_a_retry_behind_five_batches", "Handlers/Data/LateRetry.cs", "found is { } written",
+            "found is { } written && leaderEpoch < 0"),
+        new("acknowledges_a_late_retry_without_a_search", "Handlers/Data/LateRetry.cs", "log.Producers.FindInLog(batch)",
+            "(WrittenBatch?)new WrittenBatch(batch.LastSequence, log.HighWatermark - 1, 0, -1)"),
         new("coordinates_ahead_of_the_replicas", "Coordinators/ShardWriter.cs", "EndOffset <= HighWatermark ||", "true ||"),
         new("loads_no_markers", "Coordinators/ShardLoader.cs", "ApplyControl(batch);", "{ }"),
     ]);

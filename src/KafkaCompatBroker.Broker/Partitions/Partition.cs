@@ -50,6 +50,9 @@ public sealed class Partition
     /// <summary>In which roles a throttle applies to this replica.</summary>
     public ThrottledRoles Throttled { get; set; }
 
+    /// <summary>Whether a producer ever got an error for records that this replica had appended.</summary>
+    public bool HasFailedAfterAppend { get; set; }
+
     public long HighWatermark
     {
         get

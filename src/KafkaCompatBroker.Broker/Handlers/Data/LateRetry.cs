@@ -8,16 +8,20 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
 /// A retry that is older than the five batches that producer state keeps. A client limits its requests in flight per connection, so it
-/// sends new batches to a new leader while it still waits for the old one. The retry succeeds, with its first offsets, only if the log
-/// holds that very batch and it is committed.
+/// sends new batches to a new leader while it still waits for the old one; or its batch times out while later ones succeed. The retry
+/// succeeds, with its first offsets, only if the log holds that very batch and it is committed.
 /// </summary>
 internal sealed class LateRetry(
     Partition partition, int leaderEpoch, BatchIdentity batch, ProduceResponse.PartitionProduceResponse response)
 {
-    /// <summary>Null unless a batch that was refused as out of order may be such a retry.</summary>
+    /// <summary>
+    /// Null unless a batch that was refused as out of order may be such a retry. Before the first change of leader and the first failed
+    /// commit no client can be that far behind, and the response is Kafka's.
+    /// </summary>
     public static LateRetry? Of(
         Partition partition, int leaderEpoch, ReadOnlySpan<byte> records, ProduceResponse.PartitionProduceResponse response) =>
-        leaderEpoch > 0 && BatchIdentity.Of(records) is { } batch && partition.Log.Producers.HasLaterBatch(batch)
+        (leaderEpoch > 0 || partition.HasFailedAfterAppend)
+        && BatchIdentity.Of(records) is { } batch && partition.Log.Producers.HasLaterBatch(batch)
             ? new LateRetry(partition, leaderEpoch, batch, response)
             : null;
 

@@ -121,6 +121,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         await pending.WaitAsync(timeoutMs);
         foreach (WaitingProducePart part in pending.Parts)
         {
+            if (part.Answer.ErrorCode != ErrorCode.None) part.Partition.HasFailedAfterAppend = true;
             if (part.Answer.ErrorCode == ErrorCode.NotLeaderOrFollower && part.Partition.Report().Assignment is var now
                 && now.LeaderEpoch > part.LeaderEpoch)
             {

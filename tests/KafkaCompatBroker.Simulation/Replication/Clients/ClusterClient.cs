@@ -70,7 +70,7 @@ internal abstract class ClusterClient(ClusterHistory history) : Actor(history, O
         return builder.Build();
     }
 
-    private static bool IsPassing(ErrorCode error) => TransactionSupports.IsPassing(error) || error is ErrorCode.NotLeaderOrFollower
+    protected static bool IsPassing(ErrorCode error) => TransactionSupports.IsPassing(error) || error is ErrorCode.NotLeaderOrFollower
         or ErrorCode.UnknownTopicOrPartition or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend
         or ErrorCode.RequestTimedOut or ErrorCode.KafkaStorageError;
 }
