@@ -1,83 +1,190 @@
-using System.Buffers;
+using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>Sees every whole, undamaged batch of a file in turn.</summary>
 internal delegate void BatchVisitor(in RecordBatchView batch, int position);
 
-/// <summary>Reads a segment file from front to back through a buffer.</summary>
-internal static class BatchScanner
+/// <summary>
+/// Reads a segment file from front to back, checks every batch, and finds the next intact batch behind damage. The checksum of a batch
+/// does not cover its base offset and leader epoch, so those two are checked against the neighbouring batches.
+/// </summary>
+/// <param name="read">Reads the file.</param>
+/// <param name="length">How many bytes of the file belong to the segment.</param>
+/// <param name="nextOffset">The lowest offset that the first batch may have.</param>
+/// <param name="endOffset">No batch of the segment reaches this offset.</param>
+internal sealed class BatchScanner(SegmentBytesReader read, int length, long nextOffset, long endOffset) : IDisposable
 {
-    private const int BufferBytes = 1024 * 1024;
+    // How far behind the first intact batch the true end of a damaged batch is looked for: more than the batches of any usual topic.
+    private const int BatchBytesSearched = 16 * 1024 * 1024;
+
+    private readonly ScanBuffer _bytes = new(read, length);
+    private int _epoch = -1;
+    private int _doubtfulEnd;
+
+    /// <summary>Where the next batch begins.</summary>
+    public int Position { get; set; }
+
+    /// <summary>The offset after the last intact batch, or after the last damage that was skipped.</summary>
+    public long NextOffset { get; private set; } = nextOffset;
+
+    /// <summary>From this offset on the bytes may be the remains of a crash, where a leader epoch that goes back ends the log.</summary>
+    public long FlushedEnd { get; init; } = long.MaxValue;
 
     /// <summary>
     /// Visits batches from <paramref name="position"/> on until the end of the file or the first that is incomplete, damaged, or out of
-    /// order with what is before it. Returns the position after the last good one.
+    /// order. Returns the position after the last good one.
     /// </summary>
-    public static int Scan(ISegmentFile file, int position, long nextOffset, long offsetLimit, BatchVisitor visit)
+    public static int Scan(ISegmentFile file, int position, long nextOffset, long endOffset, BatchVisitor visit)
     {
-        int length = file.FileLength;
-        byte[] buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(BufferBytes, Math.Max(length - (long)position, 1)));
-        int filled = 0;
-        int bufferPosition = position;
-        int epoch = -1;
-        try
-        {
-            while (true)
-            {
-                Span<byte> room = buffer.AsSpan(filled, Math.Min(buffer.Length - filled, length - bufferPosition - filled));
-                int read = file.ReadInto(bufferPosition + filled, room);
-                filled += read;
-                length = read < room.Length ? bufferPosition + filled : length; // It was cut or closed meanwhile.
-                int consumed = 0;
-                RecordBatchStatus status;
-                while ((status = RecordBatchView.TryRead(
-                    buffer.AsSpan(consumed, filled - consumed), out RecordBatchView batch)) == RecordBatchStatus.Ok)
-                {
-                    if (!IsGood(batch, nextOffset, offsetLimit, epoch))
-                    {
-                        return bufferPosition + consumed;
-                    }
-
-                    visit(batch, bufferPosition + consumed);
-                    nextOffset = batch.NextOffset;
-                    epoch = Math.Max(epoch, batch.PartitionLeaderEpoch);
-                    consumed += batch.SizeInBytes;
-                }
-
-                if (status == RecordBatchStatus.Corrupt || bufferPosition + filled >= length)
-                {
-                    return bufferPosition + consumed;
-                }
-
-                buffer.AsSpan(consumed, filled - consumed).CopyTo(buffer);
-                filled -= consumed;
-                bufferPosition += consumed;
-                buffer = consumed == 0 && filled == buffer.Length ? Grow(buffer, filled, length - bufferPosition) : buffer;
-            }
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
+        using var scanner = new BatchScanner(file.ReadInto, file.FileLength, nextOffset, endOffset) { Position = position };
+        _ = scanner.TryScanToEnd(visit);
+        return scanner.Position;
     }
 
-    private static bool IsGood(in RecordBatchView batch, long nextOffset, long offsetLimit, int epoch)
-        => batch.BaseOffset >= nextOffset
-            && batch.LastOffset >= batch.BaseOffset
-            && batch.LastOffset <= offsetLimit
-            && (batch.PartitionLeaderEpoch < 0 || batch.PartitionLeaderEpoch >= epoch)
-            && batch.IsCrcValid();
-
-    // A batch that is larger than the buffer: no larger than the file, whatever its length field says.
-    private static byte[] Grow(byte[] buffer, int filled, int remaining)
+    /// <summary>Visits every intact batch up to the end, and returns the damage between them.</summary>
+    public SegmentDamage ScanPastDamage(BatchVisitor visit)
     {
-        byte[] larger = ArrayPool<byte>.Shared.Rent(
-            (int)Math.Min(Math.Max(buffer.Length * 2L, BufferBytes), Math.Max(remaining, buffer.Length + 1)));
-        buffer.AsSpan(0, filled).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(buffer);
-        return larger;
+        var ranges = new List<DamagedRange>();
+        while (!TryScanToEnd(visit))
+        {
+            ranges.Add(SkipDamage());
+        }
+
+        return ranges.Count == 0 ? SegmentDamage.None : new SegmentDamage([.. ranges]);
+    }
+
+    /// <summary>Visits intact batches; false when it stops before the end, with <see cref="Position"/> at the damage.</summary>
+    public bool TryScanToEnd(BatchVisitor visit)
+    {
+        while (Position < length)
+        {
+            _ = _bytes.At(Position, BatchHeader.BytesMax);
+            if (!TryReadIntact(Position, out RecordBatchView batch))
+            {
+                return false;
+            }
+
+            visit(batch, Position);
+            NextOffset = batch.NextOffset;
+            _epoch = batch.PartitionLeaderEpoch < 0 ? _epoch : batch.PartitionLeaderEpoch;
+            Position += batch.SizeInBytes;
+        }
+
+        return true;
+    }
+
+    /// <summary>Moves from the damage at <see cref="Position"/> to the next intact batch, or to the end when there is none.</summary>
+    public DamagedRange SkipDamage()
+    {
+        int end = _doubtfulEnd > Position ? FindIntact(_doubtfulEnd) : FindEndOfDamage();
+        long next = _bytes.TryPeek(end, out BatchHeader header, out _) ? header.BaseOffset : Math.Max(NextOffset, endOffset);
+        var range = new DamagedRange(Position, end, NextOffset, next);
+        (Position, NextOffset) = (end, next);
+        return range;
+    }
+
+    public void Dispose() => _bytes.Dispose();
+
+    // Records may contain bytes that look like a batch. So the damaged batch ends where its checksum comes out right (only its length was
+    // damaged), else where its length says, and only without either at the first bytes that are an intact batch.
+    private int FindEndOfDamage()
+    {
+        int start = Position;
+        int declared = DeclaredEnd(start);
+        int first = FindIntact(start + 1);
+        int fallback = declared > 0 && (declared == length ? first == length : IsIntactBehindDamage(declared)) ? declared : first;
+        if (_bytes.StoredChecksum(start) is not { } stored)
+        {
+            return fallback;
+        }
+
+        long searchEnd = Math.Max(fallback, (long)first + (fallback == declared ? 0 : BatchBytesSearched));
+        uint checksum = 0;
+        int summed = start + RecordBatchLayout.Attributes;
+        for (int end = first; end <= searchEnd; end = FindIntact(end + 1))
+        {
+            checksum = _bytes.AppendChecksum(checksum, summed, end);
+            summed = Math.Max(summed, end);
+            if (checksum == stored) return end;
+            if (end == length) break;
+        }
+
+        return fallback;
+    }
+
+    // Where the length field leads, whatever the rest of the header says; -1 when that is outside of the file.
+    private int DeclaredEnd(int position)
+    {
+        ReadOnlySpan<byte> head = _bytes.At(position, RecordBatchLayout.Overhead);
+        long size = head.Length < RecordBatchLayout.Overhead
+            ? -1 : BinaryPrimitives.ReadInt32BigEndian(head[RecordBatchLayout.Length..]);
+        long end = position + RecordBatchLayout.Overhead + size;
+        return size > 0 && end <= length ? (int)end : -1;
+    }
+
+    private int FindIntact(int position)
+    {
+        for (; position < length && !_bytes.At(position, BatchHeader.BytesMax).IsEmpty; position++)
+        {
+            if (IsIntactBehindDamage(position)) return position;
+        }
+
+        return length;
+    }
+
+    // The damage held at least one offset.
+    private bool IsIntactBehindDamage(int position) => TryReadIntact(position, out RecordBatchView batch) && batch.BaseOffset > NextOffset;
+
+    private bool TryReadIntact(int position, out RecordBatchView batch)
+    {
+        batch = default;
+        return _bytes.TryPeek(position, out BatchHeader header, out int epoch)
+            && AreOffsetsPossible(header, NextOffset)
+            && IsEpochInOrder(header, epoch, position + header.SizeInBytes)
+            && _bytes.TryReadIntact(position, header.SizeInBytes, out batch)
+            && !OverlapsNextBatch(header, position + header.SizeInBytes);
+    }
+
+    // A batch that follows its predecessor without a gap is right even where the next segment begins too early.
+    private bool AreOffsetsPossible(in BatchHeader header, long lowest)
+        => header.BaseOffset >= lowest
+            && header.LastOffset >= header.BaseOffset
+            && (header.LastOffset < endOffset || header.BaseOffset == lowest);
+
+    // A base offset that was damaged upwards leaves a gap before its batch, and the next batch seems to go back.
+    private bool OverlapsNextBatch(in BatchHeader header, int end)
+    {
+        long endWithoutGap = NextOffset + (header.LastOffset - header.BaseOffset) + 1;
+        if (header.BaseOffset == NextOffset || !_bytes.TryPeek(end, out BatchHeader next, out _)
+            || next.BaseOffset > header.LastOffset || next.BaseOffset < endWithoutGap)
+        {
+            return false;
+        }
+
+        // Between the gaps of a compacted log either of the two may be the damaged one.
+        bool isFirstDamage = end - header.SizeInBytes == Position;
+        _doubtfulEnd = isFirstDamage && next.BaseOffset > endWithoutGap ? end + next.SizeInBytes : _doubtfulEnd;
+        return true;
+    }
+
+    // An epoch is damaged when it alone is out of order. Several batches that agree on a lower epoch were written that way.
+    private bool IsEpochInOrder(in BatchHeader header, int epoch, int end)
+    {
+        if (epoch == _epoch || epoch == -1) return true;
+        if (epoch < -1) return false;
+
+        bool hasNext = _bytes.TryPeek(end, out BatchHeader next, out int nextEpoch) && AreOffsetsPossible(next, header.LastOffset + 1);
+        if (epoch < _epoch)
+        {
+            return header.BaseOffset < FlushedEnd && hasNext && nextEpoch < _epoch;
+        }
+
+        bool isAboveNext = hasNext && nextEpoch >= Math.Max(_epoch, 0) && nextEpoch < epoch;
+        return !isAboveNext || (_bytes.TryPeek(end + next.SizeInBytes, out _, out int thirdEpoch) && thirdEpoch >= epoch);
     }
 }

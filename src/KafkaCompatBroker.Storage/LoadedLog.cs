@@ -22,5 +22,8 @@ internal sealed record LoadedLog(
     /// <summary>Whether the checkpoint vouches for something that had to be recovered.</summary>
     public bool IsCheckpointAhead { get; init; }
 
+    /// <summary>Whether the checkpoint vouches for offsets that the log does not have.</summary>
+    public bool IsCheckpointBeyondEnd { get; init; }
+
     public required UnflushedEnds UnflushedEnds { get; init; }
 }

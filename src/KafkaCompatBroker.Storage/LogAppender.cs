@@ -123,6 +123,7 @@ internal sealed class LogAppender
 
     private Segment RollIfNeeded(int bytes, long maxTimestampMs, long firstOffset, long lastOffset, long nowMs)
     {
+        _log.Flusher.BeforeAppend();
         Segment active = _log.Segments.Active;
         SegmentIndexes indexes = active.Indexes;
         var facts = new RollFacts(

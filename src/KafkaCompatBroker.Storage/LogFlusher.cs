@@ -24,6 +24,7 @@ internal sealed class LogFlusher
     private volatile bool _isFlushing;
     private bool _retired;
     private bool _isCheckpointAhead;
+    private bool _isCheckpointBeyondEnd;
 
     public LogFlusher(LogEnvironment environment, string directory, LoadedLog loaded)
     {
@@ -35,6 +36,7 @@ internal sealed class LogFlusher
         UnflushedEnds = loaded.UnflushedEnds;
         _recoveryPoint = loaded.RecoveryPoint;
         _isCheckpointAhead = loaded.IsCheckpointAhead;
+        _isCheckpointBeyondEnd = loaded.IsCheckpointBeyondEnd;
         // What the last run did not flush has waited long enough.
         _oldestUnflushedMs = loaded.RecoveryPoint < loaded.LogEndOffset ? 0 : -1;
     }
@@ -44,8 +46,8 @@ internal sealed class LogFlusher
     public long RecoveryPoint => Volatile.Read(ref _recoveryPoint);
 
     /// <summary>
-    /// The recovery point for the checkpoint: it does not vouch for a segment whose index files are not complete, since who trusts it
-    /// would not see what was aborted there.
+    /// The recovery point for the checkpoint: it stays inside the first segment whose index files are not complete, because a start that
+    /// trusted that segment would not see what was aborted there.
     /// </summary>
     public long TrustedEnd
     {
@@ -53,9 +55,10 @@ internal sealed class LogFlusher
         {
             foreach (Segment segment in _segments.All)
             {
-                if (!segment.IndexesWritten)
+                if (!segment.HasCompleteIndexFiles)
                 {
-                    return Math.Min(RecoveryPoint, segment.BaseOffset);
+                    long flushedEnd = Math.Min(RecoveryPoint, segment.End.NextOffset);
+                    return flushedEnd > segment.BaseOffset ? flushedEnd - 1 : flushedEnd;
                 }
             }
 
@@ -72,6 +75,23 @@ internal sealed class LogFlusher
         }
     }
 
+    /// <summary>
+    /// Called under the gate and the log's lock. A power cut during a truncation may leave holes in what is being cut, and a start keeps
+    /// holes below the checkpoint as damage.
+    /// </summary>
+    public void BeforeTruncation(long offset)
+    {
+        TruncatedTo(offset);
+        try
+        {
+            BeforeAppend();
+        }
+        catch (DiskFullException)
+        {
+            // A truncation makes room, so it goes ahead; the next append writes the checkpoint.
+        }
+    }
+
     /// <summary>Called under the gate and the log's lock.</summary>
     public void TruncatedTo(long endOffset)
     {
@@ -80,20 +100,34 @@ internal sealed class LogFlusher
         if (endOffset < _recoveryPoint)
         {
             Volatile.Write(ref _recoveryPoint, endOffset);
-            _isCheckpointAhead = true;
+            (_isCheckpointAhead, _isCheckpointBeyondEnd) = (true, true);
         }
     }
 
     /// <summary>
-    /// Called under the log's lock. The checkpoint on disk may still name a recovery point above a truncation; it must not vouch for the
-    /// segment that is full now. Until there is a further segment nothing is trusted unseen, so that a truncation by itself costs no write.
+    /// Called under the log's lock. The checkpoint on disk may still name a recovery point above a truncation; it must not vouch for what
+    /// is appended now, or a start would keep the holes that a power cut leaves there.
+    /// </summary>
+    /// <exception cref="DiskFullException">The checkpoint could not be written.</exception>
+    public void BeforeAppend()
+    {
+        if (_isCheckpointBeyondEnd)
+        {
+            LowerCheckpoint();
+            _isCheckpointBeyondEnd = false;
+        }
+    }
+
+    /// <summary>
+    /// Called under the log's lock. The checkpoint on disk must not vouch for the segment that is full now, if that was truncated or
+    /// recovered and its index files are not complete yet.
     /// </summary>
     /// <exception cref="DiskFullException">The checkpoint could not be written.</exception>
     public void BeforeRoll()
     {
         if (_isCheckpointAhead)
         {
-            _environment.RecoveryPointLowered();
+            LowerCheckpoint();
             _isCheckpointAhead = false;
         }
 
@@ -191,6 +225,15 @@ internal sealed class LogFlusher
                     work();
                 }
             }));
+        }
+    }
+
+    // The metadata log is in no checkpoint, and it changes before the other logs are loaded: a write then would drop their entries.
+    private void LowerCheckpoint()
+    {
+        if (Path.GetFileName(_directory) != LogStore.MetadataPartition.ToString())
+        {
+            _environment.RecoveryPointLowered();
         }
     }
 

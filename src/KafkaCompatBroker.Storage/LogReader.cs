@@ -81,7 +81,14 @@ internal sealed class LogReader(SegmentList segments)
     {
         Segment segment = walk.Segment;
         slice = LogSlice.Empty;
-        if (!SegmentSearch.TryFindBatch(walk, offset))
+        bool isFound = SegmentSearch.TryFindBatch(walk, offset);
+        if (segment.Damage.HasOffset(Math.Max(offset, segment.BaseOffset)))
+        {
+            slice = LogSlice.Corrupt;
+            return true;
+        }
+
+        if (!isFound)
         {
             // The end may have come nearer, or the file may be gone, since it was asked for.
             bool isCorrupt = walk.NextPosition < Math.Min(end.SizeBytes, segment.SizeBytes) && !segment.IsGone;
@@ -97,6 +104,7 @@ internal sealed class LogReader(SegmentList segments)
             stop = walk.Current.LastOffset >= endOffset ? start : SegmentSearch.TryFindBatch(walk, endOffset) ? walk.Position : stop;
         }
 
+        stop = Math.Min(stop, segment.Damage.NextFrom(start));
         if (stop - start > bytesMax)
         {
             int whole = firstSize >= bytesMax ? start : isToSend

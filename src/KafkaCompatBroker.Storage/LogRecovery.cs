@@ -1,6 +1,5 @@
-using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -8,8 +7,8 @@ namespace KafkaCompatBroker.Storage;
 
 /// <summary>
 /// Brings a log up from its files. After a clean shutdown it only finds the end. Otherwise every segment that reaches above the recovery
-/// point is read in full: the log is cut at the first batch that is torn, damaged or out of order, and indexes, producer state and epochs
-/// are made anew from there.
+/// point is read in full, and indexes, producer state and epochs are made anew. Damage below the recovery point costs no other batch; above
+/// it the log is cut at the first batch that is torn, damaged or out of order, and what is cut is set aside.
 /// </summary>
 internal sealed class LogRecovery
 {
@@ -22,6 +21,7 @@ internal sealed class LogRecovery
     private readonly ProducerLog _producers;
     private readonly EpochLog _epochs;
     private readonly UnflushedEnds _unflushed;
+    private readonly SetAsideFiles _setAside;
     private IReadOnlySet<long> _indexed = new HashSet<long>();
     private ProducerStates? _statesAfterReindexed;
 
@@ -35,6 +35,7 @@ internal sealed class LogRecovery
         _producers = new ProducerLog(environment, directory);
         _epochs = new EpochLog(environment, directory);
         _unflushed = new UnflushedEnds(environment.Store, directory);
+        _setAside = new SetAsideFiles(environment, directory, nowMs);
     }
 
     public static LoadedLog Load(
@@ -71,10 +72,11 @@ internal sealed class LogRecovery
     {
         using var walk = new BatchWalk(segment, segment.SizeBytes);
         walk.At(position);
-        while (walk.MoveNext() && walk.Current.BaseOffset < endOffset)
+        while (walk.MovePastDamage() && walk.Current.BaseOffset < endOffset)
         {
             if (walk.TryReadBatch(out RecordBatchView batch)
                 && batch.HasProducerId
+                && batch.IsCrcValid()
                 && states.Apply(ProducerFacts.Of(batch, batch.BaseOffset, -1)) is { } completed)
             {
                 states.Complete(completed);
@@ -107,8 +109,9 @@ internal sealed class LogRecovery
         }
 
         int trusted = checkpoint.CleanShutdown ? LoadClean(files.BaseOffsets) : LoadTrusted(files.BaseOffsets, checkpoint.RecoveryPoint);
+        long flushedEnd = checkpoint.CleanShutdown ? long.MaxValue : checkpoint.RecoveryPoint;
         long logEndOffset = trusted == files.BaseOffsets.Length
-            ? _segments.Active.End.NextOffset : Recover(files.BaseOffsets, trusted, logStartOffset);
+            ? _segments.Active.End.NextOffset : Recover(files.BaseOffsets, trusted, logStartOffset, flushedEnd);
         if (logEndOffset < Math.Max(logStartOffset, checkpoint.HighWatermark))
         {
             _environment.Run.NoteLoss();
@@ -128,9 +131,7 @@ internal sealed class LogRecovery
         _epochs.Changed(_epochs.History.TruncateFromEnd(logEndOffset));
         _epochs.Changed(_epochs.History.TruncateFromStart(logStartOffset));
         bool clean = checkpoint.CleanShutdown && trusted == files.BaseOffsets.Length;
-        // What had to be recovered is flushed again: the checkpoint may be of a time before it was cut and written anew.
-        long recovered = trusted < files.BaseOffsets.Length ? files.BaseOffsets[trusted] : logEndOffset;
-        long recoveryPoint = clean ? logEndOffset : Math.Min(checkpoint.RecoveryPoint, Math.Min(recovered, logEndOffset));
+        long recoveryPoint = clean ? logEndOffset : Math.Min(checkpoint.RecoveryPoint, logEndOffset);
         if (_unflushed.Remove(end => end <= recoveryPoint || end > logEndOffset))
         {
             _environment.Store.SyncDirectory(_directory);
@@ -140,6 +141,7 @@ internal sealed class LogRecovery
         {
             UnflushedEnds = _unflushed,
             IsCheckpointAhead = trusted < files.BaseOffsets.Length && checkpoint.RecoveryPoint > files.BaseOffsets[trusted],
+            IsCheckpointBeyondEnd = checkpoint.RecoveryPoint > logEndOffset,
         };
     }
 
@@ -193,7 +195,7 @@ internal sealed class LogRecovery
         }
         else
         {
-            Reindex(at, nextBaseOffset, length);
+            Reindex(at, nextBaseOffset);
         }
 
         segment.File.Rest();
@@ -212,7 +214,7 @@ internal sealed class LogRecovery
     }
 
     // Where a transaction began that ends in the segment is known from what was before.
-    private void Reindex(int at, long nextBaseOffset, int length)
+    private void Reindex(int at, long nextBaseOffset)
     {
         Segment segment = _segments.All[at];
         StorageLog.IndexesDamaged(_environment.Logger, segment.PathOf(SegmentName.LogSuffix));
@@ -223,10 +225,7 @@ internal sealed class LogRecovery
             Replay(states, _segments.All[..at], states.EndOffset, segment.BaseOffset);
         }
 
-        _ = RecoverSegment(segment, states!);
-
-        // Damage below the recovery point is left for who reads there to see.
-        segment.StartLoaded(nextBaseOffset, length, segment.Indexes, segment.Transactions);
+        new SegmentRecovery(_environment, segment, states!, _epochs, _config).Reindex(nextBaseOffset);
         states!.AdvanceTo(nextBaseOffset);
         _statesAfterReindexed = states;
     }
@@ -246,8 +245,15 @@ internal sealed class LogRecovery
                 return false;
             }
 
+            // A scan that begins in the middle knows no batch before its first, so the index entry has to confirm that base offset.
+            using var walk = new BatchWalk(segment, length);
+            if (!SegmentIndexes.Confirms(walk, offsets.Last))
+            {
+                return false;
+            }
+
             position = BatchScanner.Scan(
-                segment.File, offsets.Last.Position, segment.BaseOffset, segment.BaseOffset + int.MaxValue,
+                segment.File, offsets.Last.Position, offsets.Count > 0 ? walk.Current.BaseOffset : segment.BaseOffset, segment.OffsetLimit,
                 (in RecordBatchView batch, int _) => nextOffset = batch.NextOffset);
         }
 
@@ -268,11 +274,12 @@ internal sealed class LogRecovery
         return true;
     }
 
-    private long Recover(long[] baseOffsets, int first, long logStartOffset)
+    private long Recover(long[] baseOffsets, int first, long logStartOffset, long flushedEnd)
     {
         long start = baseOffsets[first];
         _segments.Replace(_segments.All[..(first + 1)].ToArray());
         RebuildBefore(start, logStartOffset);
+        IReadOnlyList<EpochStart> checkpointedEpochs = _epochs.History.Entries;
         _epochs.Changed(_epochs.History.TruncateFromEnd(start));
         for (int at = first; at < baseOffsets.Length; at++)
         {
@@ -285,10 +292,12 @@ internal sealed class LogRecovery
             }
 
             int length = segment.File.FileLength;
-            int valid = RecoverSegment(segment, _producers.States);
-            bool isCut = valid < length && !IsUnwritten(segment.File, valid);
+            SegmentTail tail = new SegmentRecovery(_environment, segment, _producers.States, _epochs, _config)
+                .Recover(flushedEnd, checkpointedEpochs);
+            int valid = segment.SizeBytes;
+            bool isCut = tail != SegmentTail.Empty;
             bool isLast = at + 1 == baseOffsets.Length;
-            bool isTorn = isCut && isLast && IsTorn(segment.File, valid, segment.End.NextOffset);
+            bool isTorn = isLast && tail == SegmentTail.Torn;
 
             // A compacted segment may end early; one with room behind its last batch had more, unless it goes on without a gap.
             long end = segment.End.NextOffset;
@@ -309,6 +318,11 @@ internal sealed class LogRecovery
             if (!continues)
             {
                 Drop(baseOffsets[(at + 1)..]);
+            }
+
+            if (isCut && !isTorn)
+            {
+                _setAside.Copy(segment.File, valid, length, end);
             }
 
             if (valid < length)
@@ -354,53 +368,12 @@ internal sealed class LogRecovery
         _segments.Replace(recovered);
     }
 
-    private int RecoverSegment(Segment segment, ProducerStates producers)
-    {
-        var builder = new IndexBuilder(segment.BaseOffset, _config.IndexIntervalBytes);
-        var transactions = new TransactionIndex();
-        long nextOffset = segment.BaseOffset;
-        int valid = BatchScanner.Scan(
-            segment.File, 0, segment.BaseOffset, segment.BaseOffset + int.MaxValue, (in RecordBatchView batch, int position) =>
-        {
-            builder.Note(position, batch.LastOffset, batch.MaxTimestamp);
-            nextOffset = batch.NextOffset;
-            if (batch.PartitionLeaderEpoch > _epochs.History.LatestEpoch)
-            {
-                _epochs.Changed(_epochs.History.Assign(batch.PartitionLeaderEpoch, batch.BaseOffset));
-            }
-
-            if (batch.HasProducerId)
-            {
-                Track(producers, transactions, ProducerFacts.Of(batch, batch.BaseOffset, -1));
-            }
-        });
-        segment.StartLoaded(nextOffset, valid, builder.Finish(), transactions);
-        segment.IndexesWritten = false;
-        return valid;
-    }
-
-    private static void Track(ProducerStates producers, TransactionIndex transactions, in ProducerBatch batch)
-    {
-        if (producers.Apply(batch) is not { } completed)
-        {
-            return;
-        }
-
-        if (completed.IsAborted)
-        {
-            long lastStableOffset = producers.LastStableOffsetAfter(completed);
-            transactions.Append(
-                new AbortedTransaction(completed.ProducerId, completed.FirstOffset, completed.LastOffset, lastStableOffset));
-        }
-
-        producers.Complete(completed);
-    }
-
     private void Drop(long[] baseOffsets)
     {
         foreach (long baseOffset in baseOffsets.OrderDescending())
         {
             using Segment segment = OpenSegment(baseOffset);
+            _setAside.Take(segment);
             segment.MarkDeleted();
             segment.DeleteFiles();
         }
@@ -421,28 +394,5 @@ internal sealed class LogRecovery
         AddEmpty(offset);
         _producers.RemoveAll(offset);
         _epochs.Changed(_epochs.History.Clear());
-    }
-
-    // The beginning of the next batch and nothing else: the process was killed while it wrote, and nobody has heard of that batch.
-    private static bool IsTorn(ISegmentFile file, int position, long nextOffset)
-    {
-        Span<byte> header = stackalloc byte[RecordBatchLayout.Records];
-        int size = file.ReadInto(position, header);
-        if (size < RecordBatchLayout.Records)
-        {
-            return position + size == file.FileLength;
-        }
-
-        long length = BinaryPrimitives.ReadInt32BigEndian(header[RecordBatchLayout.Length..]);
-        return BinaryPrimitives.ReadInt64BigEndian(header) == nextOffset
-            && header[RecordBatchLayout.Magic] == 2
-            && position + RecordBatchLayout.Overhead + length > file.FileLength;
-    }
-
-    // Allocated but not written: what a killed broker leaves behind, and no damage.
-    private static bool IsUnwritten(ISegmentFile file, int position)
-    {
-        Span<byte> header = stackalloc byte[RecordBatchLayout.Records];
-        return !header[..file.ReadInto(position, header)].ContainsAnyExcept((byte)0);
     }
 }

@@ -27,6 +27,8 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             return;
         }
 
+        log.Flusher.BeforeTruncation(offset);
+
         // From the end backwards and durably: a crash must leave no gap, nor bring old batches back in the place of new ones.
         Drop(NewestFirst(log.Segments.RemoveAfter(offset)));
         EndAt(log.Segments.Active.Truncate(offset, nowMs).NextOffset, nowMs);

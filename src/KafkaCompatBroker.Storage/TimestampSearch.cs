@@ -77,9 +77,10 @@ internal static class TimestampSearch
         TimestampedOffset? left = null;
         using var walk = new BatchWalk(segment, segment.SizeBytes);
         bool isThere = SegmentSearch.TryFindBatch(walk, startOffset);
-        for (; isThere && walk.Current.BaseOffset < endOffset; isThere = walk.MoveNext())
+        for (; isThere && walk.Current.BaseOffset < endOffset; isThere = walk.MovePastDamage())
         {
-            if (walk.Current.MaxTimestampMs > (left?.TimestampMs ?? -1) && walk.TryReadBatch(out RecordBatchView batch))
+            if (walk.Current.MaxTimestampMs > (left?.TimestampMs ?? -1) && walk.TryReadBatch(out RecordBatchView batch)
+                && batch.IsCrcValid())
             {
                 left = LargestIn(batch, startOffset, left);
             }
@@ -107,11 +108,12 @@ internal static class TimestampSearch
     {
         using var walk = new BatchWalk(segment, segment.SizeBytes);
         walk.At(position);
-        while (walk.MoveNext() && walk.Current.BaseOffset < endOffset)
+        while (walk.MovePastDamage() && walk.Current.BaseOffset < endOffset)
         {
             if (walk.Current.MaxTimestampMs >= timestampMs
                 && walk.Current.LastOffset >= startOffset
                 && walk.TryReadBatch(out RecordBatchView batch)
+                && batch.IsCrcValid()
                 && SearchBatch(batch, timestampMs, startOffset) is { } found)
             {
                 return found;

@@ -17,7 +17,7 @@ public sealed class LogMutantTests(ITestOutputHelper output)
         new("believes_damaged_transaction_indexes", "LogRecovery.cs", "TransactionIndex.TryParse(segment.BaseOffset, nextOffset, bytes);",
             "TransactionIndex.TryParse(segment.BaseOffset, nextOffset, bytes) ?? new TransactionIndex();"),
         new("misses_no_index", "LogRecovery.cs", "if (!_indexed.Contains(segment.BaseOffset))", "if (false)"),
-        new("vouches_for_incomplete_indexes", "LogFlusher.cs", "if (!segment.IndexesWritten)\n                {",
+        new("vouches_for_incomplete_indexes", "LogFlusher.cs", "if (!segment.HasCompleteIndexFiles)\n                {",
             "if (false)\n                {"),
         new("is_stable_below_its_start", "LogState.cs", "Math.Max(unstable, LogStartOffset)", "unstable"),
         new("forgets_what_waits_for_flush_ms", "LogFlusher.cs", "offset == active.End.NextOffset ? -1 : oldestUnflushedMs;", "-1;"),

@@ -269,7 +269,7 @@ public class RecoveryTests
         File.WriteAllBytes(first, bytes);
         using TestLog reopened = TestLog.Open(home.Path, config);
         Assert.Equal(12, reopened.Log.LogEndOffset);
-        Assert.Equal(reopened.Log.ActiveSegmentBaseOffset, reopened.Log.RecoveryPoint);
+        Assert.InRange(reopened.Log.RecoveryPoint, reopened.Log.ActiveSegmentBaseOffset, 12);
     }
 
     [Fact]

@@ -20,6 +20,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     private byte[] _buffer = [];
     private int _from;
     private int _filled;
+    private bool _hasCurrent;
 
     public Segment Segment => segment;
 
@@ -43,12 +44,15 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     public BatchWalk At(int position)
     {
         NextPosition = position;
+        _hasCurrent = false;
         return this;
     }
 
-    /// <summary>False at the end of the bytes, and where no whole batch begins.</summary>
+    /// <summary>False at the end of the bytes, and where no whole batch begins. Steps over damage that is known.</summary>
     public bool MoveNext()
     {
+        NextPosition = segment.Damage.Skip(NextPosition);
+        _hasCurrent = false;
         int left = endPosition - NextPosition;
         if (left <= 0
             || !BatchHeader.TryParse(Window(NextPosition, Math.Min(left, BatchHeader.BytesMax)), out BatchHeader header)
@@ -58,9 +62,38 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         }
 
         Current = header;
+        _hasCurrent = true;
         Position = NextPosition;
         NextPosition += header.SizeInBytes;
         return true;
+    }
+
+    /// <summary>
+    /// As <see cref="MoveNext"/>, for a walk that began at a batch and may go to the end of the segment: where it meets bytes that are no
+    /// batch of this segment, the segment is searched for damage, and the walk continues behind it.
+    /// </summary>
+    public bool MovePastDamage()
+    {
+        int before = _hasCurrent ? Position : NextPosition;
+        if (MoveNext() ? Current.LastOffset < segment.End.NextOffset : IsCold || NextPosition >= Math.Min(endPosition, segment.SizeBytes))
+        {
+            return _hasCurrent;
+        }
+
+        if (!TryBlock()) return false;
+
+        // A damaged length in the batch before may have led here.
+        int stopped = _hasCurrent ? Position : NextPosition;
+        segment.FindDamage();
+        int behindDamage = segment.Damage.Skip(before);
+        return At(behindDamage > before ? behindDamage : stopped).MoveNext();
+    }
+
+    /// <summary>Asks whether the walk may read the whole segment; a hurried walk may not, and is cold from then on.</summary>
+    public bool TryBlock()
+    {
+        IsCold |= IsHurried;
+        return !IsHurried;
     }
 
     /// <summary>All of <see cref="Current"/>; false when the file was cut or closed meanwhile.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using Microsoft.Win32.SafeHandles;
 
@@ -22,6 +23,7 @@ internal sealed class Segment : IDisposable
     private ISegmentFile? _file;
     private SegmentIndexes? _indexes;
     private TransactionIndex _transactions = new();
+    private volatile SegmentDamage _damage = SegmentDamage.None;
     private long _end;
     private int _bytesSinceIndexEntry;
     private readonly SegmentTimes _times;
@@ -49,6 +51,15 @@ internal sealed class Segment : IDisposable
 
     /// <summary>Whether the index files on disk hold what memory holds.</summary>
     public bool IndexesWritten { get; set; }
+
+    /// <summary>Whether a start may trust the index files. A rebuild in memory does not change that: it finds no new transaction.</summary>
+    public bool HasCompleteIndexFiles { get; set; }
+
+    /// <summary>No batch of this segment can reach this offset, because indexes hold offsets relative to the base offset.</summary>
+    public long OffsetLimit => BaseOffset + int.MaxValue + 1;
+
+    /// <summary>The damage that has been found so far; walks step over it.</summary>
+    public SegmentDamage Damage { get => _damage; set => _damage = value; }
 
     /// <summary>Unix milliseconds of the last read or write, as far as the log was told the time.</summary>
     public long LastUsedMs { get; set; }
@@ -120,7 +131,7 @@ internal sealed class Segment : IDisposable
         }
         else
         {
-            IndexesWritten = true;
+            (IndexesWritten, HasCompleteIndexFiles) = (true, true);
         }
     }
 
@@ -137,7 +148,7 @@ internal sealed class Segment : IDisposable
         file.Write(position, head, bytes[head.Length..]);
         long lastOffset = baseOffset + batch.RecordCount - 1;
         NoteBatch(position, bytes.Length, lastOffset, batch.MaxTimestampMs);
-        IndexesWritten = false;
+        IndexesChanged();
         Publish(lastOffset + 1, position + bytes.Length);
     }
 
@@ -155,7 +166,7 @@ internal sealed class Segment : IDisposable
             NoteBatch(cursor.Position, cursor.Current.SizeInBytes, nextOffset - 1, cursor.Current.MaxTimestamp);
         }
 
-        IndexesWritten = false;
+        IndexesChanged();
         Publish(nextOffset, position + batches.Length);
     }
 
@@ -166,20 +177,29 @@ internal sealed class Segment : IDisposable
     public void AppendAborted(in AbortedTransaction transaction)
     {
         _transactions.Append(transaction);
-        IndexesWritten = false;
+        IndexesChanged();
     }
 
     /// <summary>Cuts everything from the offset on; a batch that contains it goes as a whole. Returns the new end.</summary>
     public SegmentEnd Truncate(long offset, long nowMs)
     {
+        int position;
+
+        // A search for damage must not see the file change under it.
+        lock (_gate)
+        {
+            _ = SegmentSearch.TryFindBatch(this, offset, SizeBytes, out position, out _);
+            position = Damage.SkipBackwards(position);
+            long nextOffset = position == 0 ? BaseOffset : SegmentSearch.NextOffsetAt(this, position);
+            Indexes.Truncate(nextOffset, position);
+            _transactions.Truncate(nextOffset);
+            _indexFiles.Disagree();
+            Damage = Damage.Before(position);
+            Publish(nextOffset, position);
+            File.Truncate(position);
+        }
+
         SegmentIndexes indexes = Indexes;
-        _ = SegmentSearch.TryFindBatch(this, offset, SizeBytes, out int position, out _);
-        indexes.Truncate(offset, position);
-        _transactions.Truncate(offset);
-        _indexFiles.Disagree();
-        long nextOffset = position == 0 ? BaseOffset : SegmentSearch.NextOffsetAt(this, position);
-        Publish(nextOffset, position);
-        File.Truncate(position);
         if (position == 0)
         {
             CreatedMs = nowMs;
@@ -187,7 +207,7 @@ internal sealed class Segment : IDisposable
 
         _bytesSinceIndexEntry = position - indexes.Offsets.Last.Position;
         _times.Restart(SegmentSearch.Largest(this, indexes));
-        IndexesWritten = false;
+        IndexesChanged();
         return End;
     }
 
@@ -226,7 +246,7 @@ internal sealed class Segment : IDisposable
         SegmentIndexes indexes = Indexes;
         indexes.Time.Append(Largest.TimestampMs, Largest.Offset);
         _indexFiles.Write(indexes, _transactions, durable);
-        IndexesWritten = true;
+        (IndexesWritten, HasCompleteIndexFiles) = (true, true);
     }
 
     /// <summary>Whether the index files of a segment that grows lack entries.</summary>
@@ -334,6 +354,8 @@ internal sealed class Segment : IDisposable
         _bytesSinceIndexEntry += sizeBytes;
     }
 
+    private void IndexesChanged() => (IndexesWritten, HasCompleteIndexFiles) = (false, false);
+
     private void Publish(long nextOffset, int sizeBytes) => Volatile.Write(ref _end, ((nextOffset - BaseOffset) << 32) | (uint)sizeBytes);
 
     private SegmentIndexes LoadIndexes()
@@ -352,10 +374,22 @@ internal sealed class Segment : IDisposable
                 _indexFiles.Agree(loaded, _transactions);
             }
 
-            SegmentIndexes indexes = loaded ?? SegmentIndexes.Rebuild(this, end, _indexIntervalBytes);
+            SegmentIndexes indexes = loaded ?? SegmentIndexes.Rebuild(this, _indexIntervalBytes);
             _bytesSinceIndexEntry = end.SizeBytes - indexes.Offsets.Last.Position;
             Volatile.Write(ref _indexes, indexes);
             return indexes;
+        }
+    }
+
+    /// <summary>Reads and checks every batch, and notes in <see cref="Damage"/> what is damaged.</summary>
+    public void FindDamage(BatchVisitor? visit = null)
+    {
+        lock (_gate)
+        {
+            SegmentEnd end = End;
+            using var scanner = new BatchScanner(ReadInto, end.SizeBytes, BaseOffset, end.NextOffset);
+            SegmentDamage damage = scanner.ScanPastDamage(visit ?? (static (in RecordBatchView _, int _) => { }));
+            Damage = _disposed ? SegmentDamage.None : damage;
         }
     }
 
@@ -364,7 +398,7 @@ internal sealed class Segment : IDisposable
     {
         lock (_gate)
         {
-            SegmentIndexes rebuilt = SegmentIndexes.Rebuild(this, End, _indexIntervalBytes);
+            SegmentIndexes rebuilt = SegmentIndexes.Rebuild(this, _indexIntervalBytes);
             _indexFiles.Disagree();
             Volatile.Write(ref _indexes, rebuilt);
             return rebuilt;

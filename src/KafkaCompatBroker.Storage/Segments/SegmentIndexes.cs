@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Segments;
@@ -37,16 +38,11 @@ internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time)
         return usable ? new SegmentIndexes(offsets!, time!) : null;
     }
 
-    /// <summary>Makes the indexes from the batches; the files are written when the segment is next flushed or closed.</summary>
-    public static SegmentIndexes Rebuild(Segment segment, SegmentEnd end, int intervalBytes)
+    /// <summary>Makes the indexes from the intact batches; the files are written when the segment is next flushed or closed.</summary>
+    public static SegmentIndexes Rebuild(Segment segment, int intervalBytes)
     {
         var builder = new IndexBuilder(segment.BaseOffset, intervalBytes);
-        using var walk = new BatchWalk(segment, end.SizeBytes);
-        while (walk.MoveNext())
-        {
-            builder.Note(walk.Position, walk.Current.LastOffset, walk.Current.MaxTimestampMs);
-        }
-
+        segment.FindDamage((in RecordBatchView batch, int position) => builder.Note(position, batch.LastOffset, batch.MaxTimestamp));
         segment.IndexesWritten = false;
         return builder.Finish();
     }

@@ -25,10 +25,13 @@ internal static class SegmentSearch
         IndexEntry entry = walk.Segment.Indexes.Offsets.Lookup(offset);
         if (entry.Position >= walk.NextPosition)
         {
-            walk.At(IsConfirmed(walk, entry) ? entry.Position : walk.Segment.RebuildIndexes().Offsets.Lookup(offset).Position);
+            bool isConfirmed = IsConfirmed(walk, entry);
+            if (!isConfirmed && !walk.TryBlock()) return false;
+
+            walk.At(isConfirmed ? entry.Position : walk.Segment.RebuildIndexes().Offsets.Lookup(offset).Position);
         }
 
-        while (walk.MoveNext())
+        while (walk.MovePastDamage())
         {
             if (walk.Current.LastOffset >= offset)
             {
@@ -84,7 +87,7 @@ internal static class SegmentSearch
         TimeEntry largest = indexes.Time.Last ?? new TimeEntry(-1, -1);
         using var walk = new BatchWalk(segment, segment.SizeBytes);
         walk.At(largest.Offset < 0 ? 0 : indexes.Offsets.Lookup(largest.Offset).Position);
-        while (walk.MoveNext())
+        while (walk.MovePastDamage())
         {
             if (walk.Current.MaxTimestampMs > largest.TimestampMs)
             {

@@ -1,0 +1,57 @@
+namespace KafkaCompatBroker.Storage.Damage;
+
+/// <summary>The damage that is known of one segment, in order of position. Immutable, so that readers need no lock.</summary>
+internal sealed class SegmentDamage(DamagedRange[] ranges)
+{
+    public static SegmentDamage None { get; } = new([]);
+
+    public IReadOnlyList<DamagedRange> Ranges => ranges;
+
+    public bool IsEmpty => ranges.Length == 0;
+
+    public bool HasOffset(long offset)
+    {
+        foreach (DamagedRange range in ranges)
+        {
+            if (offset >= range.FirstOffset && offset < range.NextOffset) return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>The end of the damage that covers a position; the position itself when no damage covers it.</summary>
+    public int Skip(int position)
+    {
+        foreach (DamagedRange range in ranges)
+        {
+            position = position >= range.Position && position < range.EndPosition ? range.EndPosition : position;
+        }
+
+        return position;
+    }
+
+    /// <summary>Where the first damage at or after a position begins; <see cref="int.MaxValue"/> when none follows.</summary>
+    public int NextFrom(int position)
+    {
+        foreach (DamagedRange range in ranges)
+        {
+            if (range.Position >= position) return range.Position;
+        }
+
+        return int.MaxValue;
+    }
+
+    /// <summary>The start of the damage that ends at a position; the position itself when no damage ends there.</summary>
+    public int SkipBackwards(int position)
+    {
+        for (int at = ranges.Length - 1; at >= 0; at--)
+        {
+            position = ranges[at].EndPosition == position ? ranges[at].Position : position;
+        }
+
+        return position;
+    }
+
+    /// <summary>What remains when the file is truncated at a position.</summary>
+    public SegmentDamage Before(int position) => IsEmpty ? this : new([.. ranges.Where(range => range.EndPosition <= position)]);
+}

@@ -1,0 +1,65 @@
+using System.Buffers;
+using System.Globalization;
+using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Segments;
+
+namespace KafkaCompatBroker.Storage.Damage;
+
+/// <summary>
+/// Keeps bytes that leave a log because of damage, as OFFSET.TIME.cut in the directory of the partition. Neither this broker nor Apache
+/// Kafka reads or deletes a file with that suffix.
+/// </summary>
+internal sealed class SetAsideFiles(LogEnvironment environment, string directory, long nowMs)
+{
+    public const string Suffix = ".cut";
+
+    private const int ChunkBytes = 1024 * 1024;
+
+    private IFileStore Store => environment.Store;
+
+    /// <summary>Copies a part of a segment durably. A full disk is only logged: it must not keep the log from opening.</summary>
+    public void Copy(ISegmentFile file, int position, int endPosition, long firstOffset)
+    {
+        string path = FreePath(firstOffset);
+        using IMemoryOwner<byte> chunk = MemoryPool<byte>.Shared.Rent(ChunkBytes);
+        try
+        {
+            for (long at = position; at < endPosition; at += ChunkBytes)
+            {
+                Span<byte> bytes = chunk.Memory.Span[..(int)Math.Min(ChunkBytes, endPosition - at)];
+                Store.WriteFrom(path, at - position, bytes[..file.ReadInto((int)at, bytes)]);
+            }
+
+            Store.Flush(path);
+            Store.SyncDirectory(directory);
+            DamageLog.SetAside(environment.Logger, endPosition - position, directory, firstOffset, path);
+        }
+        catch (DiskFullException)
+        {
+            Store.Delete(path);
+            DamageLog.NoRoomToSetAside(environment.Logger, endPosition - position, directory, firstOffset);
+        }
+    }
+
+    /// <summary>Renames the data file of a segment, which is closed by that; the caller syncs the directory.</summary>
+    public void Take(Segment segment)
+    {
+        int length = segment.File.FileLength;
+        segment.Dispose();
+        if (length > 0)
+        {
+            string path = FreePath(segment.BaseOffset);
+            Store.Rename(segment.PathOf(SegmentName.LogSuffix), path);
+            DamageLog.SetAside(environment.Logger, length, directory, segment.BaseOffset, path);
+        }
+    }
+
+    private string FreePath(long offset)
+    {
+        for (long timeMs = nowMs; ; timeMs++)
+        {
+            string path = Path.Combine(directory, SegmentName.Of(offset, "." + timeMs.ToString(CultureInfo.InvariantCulture) + Suffix));
+            if (!Store.FileExists(path)) return path;
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using KafkaCompatBroker.Protocol.Records;
+
+namespace KafkaCompatBroker.Storage.Segments;
+
+/// <summary>Copies bytes of a segment file; returns fewer when the file ends before.</summary>
+internal delegate int SegmentBytesReader(int position, Span<byte> destination);
+
+/// <summary>The first <paramref name="length"/> bytes of a segment file, seen through a buffer that moves from front to back.</summary>
+internal sealed class ScanBuffer(SegmentBytesReader read, int length) : IDisposable
+{
+    private const int BufferBytes = 1024 * 1024;
+
+    private byte[] _buffer = [];
+    private int _from;
+    private int _filled;
+
+    public int Length => length;
+
+    /// <summary>Some bytes, valid until the next call; fewer when the file ends before.</summary>
+    public ReadOnlySpan<byte> At(int position, int count)
+    {
+        count = Math.Min(count, length - position);
+        if (!Has(position, count))
+        {
+            int wanted = Math.Max(count, Math.Min(BufferBytes, length - position));
+            if (wanted > _buffer.Length)
+            {
+                Dispose();
+                _buffer = ArrayPool<byte>.Shared.Rent(wanted);
+            }
+
+            (_from, _filled) = (position, 0);
+            _filled = read(position, _buffer.AsSpan(0, wanted));
+        }
+
+        return _buffer.AsSpan(position - _from, Math.Min(count, _filled - (position - _from)));
+    }
+
+    /// <summary>The header at a position, without moving the buffer. False when no batch that ends within the file begins there.</summary>
+    public bool TryPeek(int position, out BatchHeader header, out int leaderEpoch)
+    {
+        int count = Math.Min(BatchHeader.BytesMax, length - position);
+        Span<byte> copy = stackalloc byte[BatchHeader.BytesMax];
+        ReadOnlySpan<byte> bytes = Has(position, count) ? _buffer.AsSpan(position - _from, count) : copy[..read(position, copy[..count])];
+        bool isBatch = BatchHeader.TryParse(bytes, out header) && header.SizeInBytes <= length - position;
+        bool hasEpoch = isBatch && bytes[RecordBatchLayout.Magic] == 2;
+        leaderEpoch = hasEpoch ? BinaryPrimitives.ReadInt32BigEndian(bytes[RecordBatchLayout.PartitionLeaderEpoch..]) : -1;
+        return isBatch;
+    }
+
+    /// <summary>The batch at a position, valid until the next call; false when its checksum is wrong.</summary>
+    public bool TryReadIntact(int position, int size, out RecordBatchView batch)
+    {
+        batch = default;
+
+        // A damaged length must not make the buffer as large as the file.
+        if (size > BufferBytes && StoredChecksum(position) is { } stored
+            && AppendChecksum(0, position + RecordBatchLayout.Attributes, position + size) != stored)
+        {
+            return false;
+        }
+
+        return RecordBatchView.TryRead(At(position, size), out batch) == RecordBatchStatus.Ok && batch.IsCrcValid();
+    }
+
+    /// <summary>The checksum in the header at a position; null when it is no header of magic 2.</summary>
+    public uint? StoredChecksum(int position)
+        => At(position, BatchHeader.BytesMax) is { Length: BatchHeader.BytesMax } header && header[RecordBatchLayout.Magic] == 2
+            ? BinaryPrimitives.ReadUInt32BigEndian(header[RecordBatchLayout.Crc..])
+            : null;
+
+    /// <summary>Continues a CRC-32C over the bytes from one position up to another.</summary>
+    public uint AppendChecksum(uint checksum, int from, int to)
+    {
+        while (from < to && At(from, Math.Min(BufferBytes, to - from)) is { IsEmpty: false } bytes)
+        {
+            checksum = Crc32C.Append(checksum, bytes);
+            from += bytes.Length;
+        }
+
+        return checksum;
+    }
+
+    public void Dispose()
+    {
+        if (_buffer.Length > 0)
+        {
+            ArrayPool<byte>.Shared.Return(_buffer);
+        }
+
+        (_buffer, _from, _filled) = ([], 0, 0);
+    }
+
+    private bool Has(int position, int count) => position >= _from && count <= _filled - (position - _from);
+}
