@@ -68,6 +68,9 @@ internal sealed class BrokerRole
             Fetchers = new ReplicaFetchers(cluster, peers, () => lifecycle.BrokerEpoch, node.Time, ofReplicas),
         };
         _assignments = new DirectoryAssignments(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
+        LeaderLookups lookups = new(host, cluster, new PeerConnections(peers, $"broker-{NodeId}-leaders", () => host.Image), node.Time);
+        host.Withdrawals.Changed += _ => lookups.Start();
+        node.Stops.Add("lookups of leaders", _ => lookups.Dispose());
         GroupCoordinator groups = new(cluster);
         _groups = groups.CreateRuntime(host, node.Timers, node.Time, node.Loggers.CreateLogger<GroupCoordinator>());
         CoordinatorSite site = new(cluster, host, node.Timers, node.Time, node.Logger);

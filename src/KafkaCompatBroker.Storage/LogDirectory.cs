@@ -65,6 +65,23 @@ public sealed class LogDirectory : IDisposable
         Meta = meta;
     }
 
+    /// <summary>Whether the volume has more free space than a few batches would take.</summary>
+    internal bool HasRoom()
+    {
+        const long EnoughBytes = 16 * 1024 * 1024;
+        const int EnoughShareOfVolume = 50;
+        try
+        {
+            DriveInfo volume = new(Path);
+            return volume.AvailableFreeSpace >= Math.Min(EnoughBytes, volume.TotalSize / EnoughShareOfVolume);
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause) || cause is ArgumentException)
+        {
+            // Only a write can tell.
+            return true;
+        }
+    }
+
     /// <exception cref="DirectoryInUseException">Another broker uses the directory.</exception>
     internal void Open()
     {

@@ -234,6 +234,9 @@ public sealed class LogStore : IDisposable
     /// <summary>The log directory that holds a log.</summary>
     public LogDirectory DirectoryOf(PartitionLog log) => Directories.First(directory => directory.Path == log.LogDirectory);
 
+    /// <summary>Whether a directory that refused a write for lack of space is worth another try. Asks the file system.</summary>
+    public bool HasRoom(LogDirectory directory) => _options.IsDiskFull?.Invoke() != true && directory.HasRoom();
+
     /// <summary>Periodic work, at most what is due at <paramref name="nowMs"/>.</summary>
     public void Tick(long nowMs) => _housekeeping.Run(nowMs);
 

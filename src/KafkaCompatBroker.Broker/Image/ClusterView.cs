@@ -12,6 +12,7 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
     private static readonly TimeSpan FailoverTime = TimeSpan.FromMilliseconds(500);
 
     private volatile CurrentValues? _values;
+    private volatile Correction? _correction;
     private volatile Task _failover = Task.CompletedTask;
     private int _turns;
 
@@ -22,7 +23,8 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
     /// <summary>This node's properties.</summary>
     public ConfigResolver Configs { get; } = configs;
 
-    public MetadataImage Image => publisher.Image;
+    public MetadataImage Image =>
+        _correction is { } correction && ReferenceEquals(correction.Published, publisher.Image) ? correction.Image : publisher.Image;
 
     /// <summary>
     /// Not completed for a moment after the connection to a leader broke, until that is fenced. Its clients ask just then where to go, and
@@ -32,6 +34,14 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
 
     /// <summary>The connection to a broker that leads partitions has broken.</summary>
     public void LostTouchWith(int brokerId, TimeProvider time) => _failover = UntilFencedAsync(brokerId, Task.Delay(FailoverTime, time));
+
+    /// <summary>Changes what handlers see until the next image is published: for a node whose metadata log cannot be written.</summary>
+    public void Correct(Func<MetadataImage, MetadataImage> change)
+    {
+        MetadataImage published = publisher.Image;
+        MetadataImage known = _correction is { } last && ReferenceEquals(last.Published, published) ? last.Image : published;
+        _correction = new Correction(published, change(known));
+    }
 
     /// <summary>The broker's values now, dynamic ones included.</summary>
     public ConfigValues BrokerValues()
@@ -92,6 +102,8 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
                 .Select(static feature => new SupportedFeature(feature.Key, feature.Value.Lowest, feature.Value.Highest)),
         ];
     }
+
+    private sealed record Correction(MetadataImage Published, MetadataImage Image);
 
     // Parsed once for each change of dynamic properties.
     private sealed record CurrentValues(object Source, ConfigValues Values);

@@ -21,6 +21,8 @@ public sealed class Partition
     private readonly DeletionWaits _deletions = new();
     private PartitionLog _log;
     private ErrorCode _abandoned;
+    private int _endedLeaderEpoch = -1;
+    private volatile bool _isWithdrawn;
 
     public Partition(TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderSite? site = null)
     {
@@ -36,6 +38,15 @@ public sealed class Partition
     public TopicPartition Name { get; }
 
     public Uuid TopicId { get; }
+
+    public TopicIdPartition Id => new(TopicId, Name.Partition);
+
+    /// <summary>Whether the replica has left the ISR because of a fault. It serves no client and does not fetch meanwhile.</summary>
+    public bool IsWithdrawn
+    {
+        get => _isWithdrawn;
+        internal set => _isWithdrawn = value;
+    }
 
     /// <summary>Where the records are; another one after the replica was moved to another directory.</summary>
     public PartitionLog Log
@@ -100,6 +111,22 @@ public sealed class Partition
         DeletionWaits.Complete(deletions, ErrorCode.NotLeaderOrFollower, -1);
     }
 
+    /// <summary>
+    /// The controller has replaced this broker as the leader of every epoch up to the given one. The metadata log will say so too, but it
+    /// may be on the disk that has failed.
+    /// </summary>
+    internal void EndLeadership(int leaderEpoch)
+    {
+        ReadyWaits ready;
+        lock (_lock)
+        {
+            _endedLeaderEpoch = Math.Max(_endedLeaderEpoch, leaderEpoch);
+            ready = HasLostLeadership ? _leader.TakeAll(ErrorCode.NotLeaderOrFollower) : default;
+        }
+
+        ready.Complete();
+    }
+
     /// <summary>Applies topic properties that changed.</summary>
     public void Configure(LogConfig config, int minInSyncReplicas)
     {
@@ -158,7 +185,7 @@ public sealed class Partition
             ErrorCode error = Refusal != ErrorCode.None ? Refusal : _leader.CheckEpoch(currentLeaderEpoch, mustLead);
             if (error == ErrorCode.None && replicaId >= 0)
                 error = _leader.CheckReplica(replicaId, currentLeaderEpoch);
-            return PartitionView.Of(_leader, error, limit, reader.Who, reader.Offset);
+            return WithoutStaleLeader(PartitionView.Of(_leader, error, limit, reader.Who, reader.Offset));
         }
     }
 
@@ -371,6 +398,7 @@ public sealed class Partition
         }
 
         ready.Complete();
+        ReportIfDiskFull(error);
         return error;
     }
 
@@ -390,7 +418,21 @@ public sealed class Partition
         DeletionWaits.Complete(deletions, result, -1);
     }
 
-    private ErrorCode Refusal => _abandoned == ErrorCode.None && Log.IsOffline ? ErrorCode.KafkaStorageError : _abandoned;
+    private bool HasLostLeadership => _leader.IsLeader && _leader.LeaderEpoch <= _endedLeaderEpoch;
+
+    private ErrorCode Refusal =>
+        _abandoned != ErrorCode.None ? _abandoned
+        : Log.IsOffline ? ErrorCode.KafkaStorageError
+        : _isWithdrawn || HasLostLeadership ? ErrorCode.NotLeaderOrFollower
+        : ErrorCode.None;
+
+    private PartitionView WithoutStaleLeader(in PartitionView view) => HasLostLeadership ? view with { Leader = -1 } : view;
+
+    // Any other failure of a write takes the directory offline.
+    private void ReportIfDiskFull(ErrorCode error)
+    {
+        if (error == ErrorCode.KafkaStorageError && !Log.IsOffline) _site.ReportFault(Id, ReplicaFaults.DiskFull);
+    }
 
     private ErrorCode LockedCheck(int leaderEpoch, short acks) =>
         Refusal != ErrorCode.None ? Refusal
@@ -407,12 +449,13 @@ public sealed class Partition
             outcome = refused == ErrorCode.None
                 ? LockedAppend(records, context with { LeaderEpoch = _leader.LeaderEpoch })
                 : new AppendOutcome(refused, null, [], -1, -1, -1, -1, IsDuplicate: false);
-            after = PartitionView.Of(_leader, refused, ReadLimit.HighWatermark);
+            after = WithoutStaleLeader(PartitionView.Of(_leader, refused, ReadLimit.HighWatermark));
             ready = _leader.TakeReady();
         }
 
         Counts.Produced(outcome, records.Length);
         ready.Complete();
+        ReportIfDiskFull(outcome.Error);
         return outcome;
     }
 

@@ -29,6 +29,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     private TopicTraffic _ofDeletedTopics;
     private volatile MetadataImage _image = MetadataImage.Empty;
     private ReplicaMoves? _moves;
+    private ReplicaWithdrawals? _withdrawals;
     private LeaderSite? _site;
 
     /// <summary>Takes proposals of the leaders here to the controller.</summary>
@@ -50,6 +51,9 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         Throttles.Moves,
         time,
         logger);
+
+    /// <summary>Replicas that give up leadership and leave the ISR while they have a fault.</summary>
+    public ReplicaWithdrawals Withdrawals => LazyInitializer.EnsureInitialized(ref _withdrawals, () => new(this, time, logger));
 
     /// <summary>Where new replicas are made.</summary>
     public DirectoryChoice Directories { get; } = new(config, logs);
@@ -358,7 +362,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         }
     }
 
-    private LeaderSite Site => _site ??= new(id => _image.IsAlive(id), Propose, LagTimeMaxMs);
+    private LeaderSite Site => _site ??= new(id => _image.IsAlive(id), Propose, LagTimeMaxMs, Withdrawals.Report);
 
     // Replicas come and go a moment before the image says so.
     private ErrorCode WhyNot(TopicImage? topic, HostedTopic? hosted, int index)

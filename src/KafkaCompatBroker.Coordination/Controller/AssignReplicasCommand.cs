@@ -58,6 +58,13 @@ internal static class AssignReplicasCommand
         if (topic.Partition(index) is not { } partition) return ErrorCode.UnknownTopicOrPartition;
         int at = Array.IndexOf(partition.Replicas, broker.Id);
         if (at < 0) return ErrorCode.NotLeaderOrFollower;
+
+        // Only our brokers send LOST, for a replica that still works after a fashion. Several may do so at once, and one has to stay.
+        if (directory == Uuid.LostDirectory && partition.Isr is [var last] && last == broker.Id)
+        {
+            return ErrorCode.EligibleLeadersNotAvailable;
+        }
+
         if (partition.Directories[at] != directory)
         {
             Uuid[] directories = [.. partition.Directories];

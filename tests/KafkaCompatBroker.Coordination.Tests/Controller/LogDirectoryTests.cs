@@ -61,6 +61,14 @@ public class LogDirectoryTests
         Assert.Equal((1, Good), (Partitions(fixture)[1].Leader, Partitions(fixture)[1].Directories[0]));
     }
 
+    [Fact]
+    public void The_last_in_sync_replica_cannot_withdraw()
+    {
+        ControllerFixture fixture = TwoDirectories();
+        Assign(fixture, Uuid.LostDirectory, 0);
+        Assert.Equal((1, Good), (Partitions(fixture)[0].Leader, Partitions(fixture)[0].Directories[0]));
+    }
+
     private static System.Collections.Immutable.ImmutableArray<PartitionImage> Partitions(ControllerFixture fixture) =>
         fixture.Image.Topic("t")!.Partitions;
 

@@ -34,6 +34,6 @@ internal static class PartitionHealth
 
         if (at >= partition.Directories.Length || broker.LogDirs.IsEmpty) return false;
         Uuid directory = partition.Directories[at];
-        return !directory.IsReserved && !broker.LogDirs.Contains(directory);
+        return directory == Uuid.LostDirectory || (!directory.IsReserved && !broker.LogDirs.Contains(directory));
     }
 }

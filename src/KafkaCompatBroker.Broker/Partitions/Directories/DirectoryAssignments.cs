@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 /// <summary>
 /// Tells the controller in which log directory a replica of this broker is wherever the metadata has it otherwise (KIP-858), so that it
 /// knows what is lost when a directory fails. Looks at replicas whose metadata changed and at those that moved; nothing is kept over a
-/// restart, which looks at all.
+/// restart, which looks at all. A replica that withdraws (<see cref="ReplicaWithdrawals"/>) is said to be in the directory LOST.
 /// </summary>
 internal sealed class DirectoryAssignments(
     PartitionHost host, LogStore logs, IActiveController controller, Func<long> brokerEpoch, TimeProvider time) : IDisposable
@@ -22,6 +22,7 @@ internal sealed class DirectoryAssignments(
     private readonly Lock _lock = new();
     private readonly HashSet<TopicIdPartition> _pending = [];
     private readonly CancellationTokenSource _stopping = new();
+    private readonly WithdrawalReviews _reviews = new(host, logs, time);
     private bool _isSending;
 
     /// <summary>
@@ -29,11 +30,22 @@ internal sealed class DirectoryAssignments(
     /// </summary>
     public void Follow(MetadataPublisher publisher)
     {
-        host.Moves.Moved = partition => Tell([new TopicIdPartition(partition.TopicId, partition.Name.Partition)]);
+        CancellationToken stopping = _stopping.Token;
+        host.Moves.Moved = partition => Tell([partition.Id]);
+        host.Withdrawals.Changed += changed =>
+        {
+            Tell(changed);
+            _reviews.Start(stopping);
+        };
+        _reviews.Start(stopping);
         publisher.Follow(
-            image => Tell(Misplaced(image, image.TopicsById.Keys)),
-            (before, after, changes) => Tell(Misplaced(
-                after, RecordVersions.KeepsDirectories(before.MetadataVersion) ? changes.ChangedTopics : after.TopicsById.Keys)));
+            image => Tell(Misplaced(image, image, image.TopicsById.Keys)),
+            (before, after, changes) =>
+            {
+                if (changes.ChangedTopics.Count > 0) host.Withdrawals.Review();
+                bool keptDirectories = RecordVersions.KeepsDirectories(before.MetadataVersion);
+                Tell(Misplaced(before, after, keptDirectories ? changes.ChangedTopics : after.TopicsById.Keys));
+            });
     }
 
     public void Dispose()
@@ -42,7 +54,7 @@ internal sealed class DirectoryAssignments(
         _stopping.Dispose();
     }
 
-    private List<TopicIdPartition> Misplaced(MetadataImage image, IEnumerable<Uuid> topics)
+    private List<TopicIdPartition> Misplaced(MetadataImage before, MetadataImage image, IEnumerable<Uuid> topics)
     {
         List<TopicIdPartition> misplaced = [];
         if (!RecordVersions.KeepsDirectories(image.MetadataVersion))
@@ -53,23 +65,33 @@ internal sealed class DirectoryAssignments(
             for (int index = 0; index < topic.Partitions.Length; index++)
             {
                 PartitionImage partition = topic.Partitions[index];
-                int at = Array.IndexOf(partition.Replicas, host.BrokerId);
-                if (at >= 0 && DirectoryOf(new(topic.Id, index)) is { } directory
-                    && (at >= partition.Directories.Length || partition.Directories[at] != directory))
-                {
-                    misplaced.Add(new(topic.Id, index));
-                }
+                if (!partition.Replicas.Contains(host.BrokerId) || DirectoryOf(new(topic.Id, index)) is not { } directory) continue;
+
+                // A fetch that was in flight may get a withdrawn replica back into the ISR. And Apache Kafka's controller elects a replica
+                // that returns only when it is told a second time.
+                bool mustRepeat = directory == Uuid.LostDirectory
+                    ? partition.Isr.Contains(host.BrokerId)
+                    : partition.Leader == PartitionImage.NoLeader
+                        && RecordedDirectory(before.Topic(topic.Id)?.Partition(index)) == Uuid.LostDirectory;
+                if (mustRepeat || RecordedDirectory(partition) != directory) misplaced.Add(new(topic.Id, index));
             }
         }
 
         return misplaced;
     }
 
-    private Uuid? DirectoryOf(TopicIdPartition id) =>
-        host.Find(id.TopicId, id.Partition, out Partition? replica) == ErrorCode.None && logs.DirectoryOf(replica!.Log).Id is var directory
-            && directory != Uuid.Zero ? directory : null;
+    private Uuid? RecordedDirectory(PartitionImage? partition) =>
+        partition is not null && Array.IndexOf(partition.Replicas, host.BrokerId) is >= 0 and var at && at < partition.Directories.Length
+            ? partition.Directories[at] : null;
 
-    private void Tell(List<TopicIdPartition> partitions)
+    private Uuid? DirectoryOf(TopicIdPartition id)
+    {
+        if (host.Withdrawals.IsWanted(id)) return Uuid.LostDirectory;
+        host.Find(id.TopicId, id.Partition, out Partition? replica);
+        return replica is not null && logs.DirectoryOf(replica.Log).Id is var directory && directory != Uuid.Zero ? directory : null;
+    }
+
+    private void Tell(IReadOnlyList<TopicIdPartition> partitions)
     {
         lock (_lock)
         {
@@ -116,6 +138,7 @@ internal sealed class DirectoryAssignments(
     /// </summary>
     private async Task<bool> SendAsync(TopicIdPartition[] batch, CancellationToken token)
     {
+        MetadataImage image = host.Image;
         AssignReplicasToDirsRequest request = new()
         {
             BrokerId = host.BrokerId,
@@ -139,7 +162,27 @@ internal sealed class DirectoryAssignments(
                 }),
             ],
         };
-        return request.Directories.Length == 0
-            || (await controller.AssignReplicasToDirsAsync(request, token).ConfigureAwait(false)).ErrorCode == ErrorCode.None;
+        if (request.Directories.Length == 0) return true;
+        AssignReplicasToDirsResponse response = await controller.AssignReplicasToDirsAsync(request, token).ConfigureAwait(false);
+        foreach (AssignReplicasToDirsResponse.DirectoryData directory in response.Directories)
+        {
+            if (directory.Id == Uuid.LostDirectory) DeliverWithdrawals(directory, image);
+        }
+
+        return response.ErrorCode == ErrorCode.None;
+    }
+
+    private void DeliverWithdrawals(AssignReplicasToDirsResponse.DirectoryData lost, MetadataImage imageAtRequest)
+    {
+        foreach (AssignReplicasToDirsResponse.TopicData topic in lost.Topics)
+        {
+            foreach (AssignReplicasToDirsResponse.PartitionData partition in topic.Partitions)
+            {
+                TopicIdPartition id = new(topic.TopicId, partition.PartitionIndex);
+                int leaderEpoch = imageAtRequest.Topic(id.TopicId)?.Partition(id.Partition)?.LeaderEpoch ?? -1;
+                if (partition.ErrorCode == ErrorCode.None) host.Withdrawals.Accepted(id, leaderEpoch);
+                else host.Withdrawals.Refused(id);
+            }
+        }
     }
 }

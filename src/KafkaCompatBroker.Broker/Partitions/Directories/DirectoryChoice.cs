@@ -43,7 +43,10 @@ public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
             return wished;
         if (usable.FirstOrDefault(directory => directory.Id == assigned) is { } placed)
             return placed;
-        if (!assigned.IsReserved && logs.Directories.FirstOrDefault(static directory => directory.IsOffline) is { } failed)
+
+        // A replica that was withdrawn when the broker stopped is in one of its directories too.
+        bool wasPlaced = !assigned.IsReserved || assigned == Uuid.LostDirectory;
+        if (wasPlaced && logs.Directories.FirstOrDefault(static directory => directory.IsOffline) is { } failed)
             throw failed.Failure!;
 
         return usable.Where(directory => !IsCordoned(image, directory)).MinBy(static directory => directory.LogCount)

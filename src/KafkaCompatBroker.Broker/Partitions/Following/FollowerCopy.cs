@@ -25,8 +25,12 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
 
     public override FollowerPosition Position => Partition.Position;
 
-    /// <summary>A copy that has all that is committed is not held back: it would leave the in-sync replicas.</summary>
-    public override bool IsHeldBack => !_hasCaughtUp && Partition.Throttled.HasFlag(ThrottledRoles.Follower) && throttle.IsExceeded;
+    /// <summary>
+    /// A withdrawn replica does not fetch, or its leader would add it to the ISR. The throttle spares a copy that has all that is
+    /// committed: it would leave the ISR.
+    /// </summary>
+    public override bool IsHeldBack =>
+        Partition.IsWithdrawn || (!_hasCaughtUp && Partition.Throttled.HasFlag(ThrottledRoles.Follower) && throttle.IsExceeded);
 
     /// <summary>Changes nothing any more from the next change on: another object may copy the same replica in the same epoch.</summary>
     public void Retire() => _isRetired = true;

@@ -1,0 +1,104 @@
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
+
+namespace KafkaCompatBroker.Broker.Partitions.Directories;
+
+/// <summary>
+/// The metadata log usually shares its disk with the replicas, so a broker that withdraws them may be unable to learn who leads them now,
+/// and would send clients back to itself. While its metadata lags behind a withdrawal, it asks the other brokers and tells clients that.
+/// </summary>
+internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, PeerConnections peers, TimeProvider time) : IDisposable
+{
+    // The response names every partition of the cluster: where that takes long, it is asked for more rarely.
+    private const int PausePerRequestTime = 5;
+
+    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private bool _isRunning;
+    private int _turn;
+
+    /// <summary>Starts the lookups unless they run; they end when the metadata shows every withdrawal.</summary>
+    public void Start()
+    {
+        lock (_lock)
+        {
+            if (_isRunning || _stopping.IsCancellationRequested) return;
+            _isRunning = true;
+            _ = RunAsync(_stopping.Token);
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock) _stopping.Cancel();
+        _stopping.Dispose();
+        peers.Dispose();
+    }
+
+    private async Task RunAsync(CancellationToken token)
+    {
+        for (TimeSpan pause = PauseMin; ;)
+        {
+            await Task.Delay(pause, time, token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+            lock (_lock)
+            {
+                _isRunning = !token.IsCancellationRequested && host.Withdrawals.IsAnyStillInSync(host.Image);
+                if (!_isRunning) return;
+            }
+
+            long startedTicks = time.GetTimestamp();
+            bool hasResponse = await TryLookUpAsync().ConfigureAwait(false);
+            TimeSpan fair = time.GetElapsedTime(startedTicks) * PausePerRequestTime;
+            pause = hasResponse && fair > PauseMin ? fair : PauseMin;
+        }
+    }
+
+    private async Task<bool> TryLookUpAsync()
+    {
+        int[] others = [.. host.Image.Brokers.Keys.Where(id => id != host.BrokerId && host.Image.IsAlive(id))];
+        if (others.Length == 0) return false;
+        try
+        {
+            MetadataResponse response = await peers.CallAsync<MetadataRequest, MetadataResponse>(
+                others[(uint)_turn++ % others.Length], new() { Topics = null, AllowAutoTopicCreation = false }, RequestTimeout)
+                .ConfigureAwait(false);
+            cluster.Correct(image => response.Topics.Aggregate(image, WithNewerLeaders));
+            return true;
+        }
+        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
+        {
+            // The next broker is asked next.
+            return false;
+        }
+    }
+
+    private MetadataImage WithNewerLeaders(MetadataImage image, MetadataResponse.MetadataResponseTopic described)
+    {
+        if (image.Topic(described.TopicId) is not { } topic) return image;
+        PartitionImage[]? partitions = null;
+        foreach (MetadataResponse.MetadataResponsePartition newer in described.Partitions)
+        {
+            if (topic.Partition(newer.PartitionIndex) is not { } known || newer.LeaderEpoch <= known.LeaderEpoch) continue;
+            if (newer.LeaderId == host.BrokerId) continue;
+            (partitions ??= [.. topic.Partitions])[newer.PartitionIndex] =
+                known with { Leader = newer.LeaderId, LeaderEpoch = newer.LeaderEpoch, Isr = newer.IsrNodes };
+            host.Withdrawals.Superseded(new TopicIdPartition(topic.Id, newer.PartitionIndex), newer.LeaderEpoch);
+        }
+
+        if (partitions is null) return image;
+        TopicImage corrected = topic with { Partitions = [.. partitions] };
+        return image with
+        {
+            TopicsById = image.TopicsById.SetItem(topic.Id, corrected),
+            TopicsByName = image.TopicsByName.SetItem(topic.Name, corrected),
+        };
+    }
+}

@@ -1,0 +1,157 @@
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Protocol.Types;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Broker.Partitions.Directories;
+
+/// <summary>
+/// The replicas of this broker that have a fault. <see cref="DirectoryAssignments"/> assigns one that should withdraw to the directory
+/// LOST (KIP-858): a controller, Apache Kafka's too, then takes it out of the ISR and elects another leader. The replica does not fetch
+/// until it is assigned to its real directory again. Any thread; no method waits for a disk, and nothing outlives the process.
+/// </summary>
+public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, ILogger logger)
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<TopicIdPartition, ReplicaWithdrawal> _replicas = [];
+
+    /// <summary>A fault was reported or the decision about these replicas changed. Raised without a lock; must not block.</summary>
+    public event Action<IReadOnlyList<TopicIdPartition>>? Changed;
+
+    /// <summary>False when <see cref="Review"/> has nothing to do.</summary>
+    public bool NeedsReview
+    {
+        get
+        {
+            lock (_lock) return _replicas.Count > 0;
+        }
+    }
+
+    private long NowMs => time.GetTimestamp() / (time.TimestampFrequency / 1000);
+
+    /// <summary>Reports a fault. The replica withdraws at once if the partition can do without it, otherwise as soon as it can.</summary>
+    public void Report(TopicIdPartition id, ReplicaFaults fault)
+    {
+        bool isChanged;
+        lock (_lock)
+        {
+            if (!_replicas.TryGetValue(id, out ReplicaWithdrawal? replica)) _replicas[id] = replica = new();
+            if (replica.Faults.HasFlag(fault)) return;
+            replica.Report(fault);
+            isChanged = Decide(host.Image, id, replica, NowMs);
+        }
+
+        Changed?.Invoke(isChanged ? [id] : []);
+    }
+
+    /// <summary>Clears a fault. The replica returns with a later <see cref="Review"/>, when it has had no fault for a while.</summary>
+    public void Clear(TopicIdPartition id, ReplicaFaults fault)
+    {
+        lock (_lock) _replicas.GetValueOrDefault(id)?.Clear(fault, NowMs);
+    }
+
+    /// <summary>The replicas that have a fault now.</summary>
+    public TopicIdPartition[] WithFault(ReplicaFaults fault)
+    {
+        lock (_lock) return [.. _replicas.Where(replica => replica.Value.Faults.HasFlag(fault)).Select(static replica => replica.Key)];
+    }
+
+    /// <summary>Whether a replica should be out of the ISR now.</summary>
+    public bool IsWanted(TopicIdPartition id)
+    {
+        lock (_lock) return _replicas.GetValueOrDefault(id) is { IsWanted: true };
+    }
+
+    /// <summary>Decides again for every replica: after a change of the metadata, and about once a second.</summary>
+    public void Review()
+    {
+        List<TopicIdPartition>? changed = null;
+        lock (_lock)
+        {
+            long nowMs = NowMs;
+            foreach ((TopicIdPartition id, ReplicaWithdrawal replica) in _replicas)
+            {
+                if (Decide(host.Image, id, replica, nowMs)) (changed ??= []).Add(id);
+                if (replica.IsOver(nowMs)) _replicas.Remove(id);
+            }
+        }
+
+        if (changed is not null) Changed?.Invoke(changed);
+    }
+
+    /// <summary>Whether an image does not show a withdrawal yet.</summary>
+    public bool IsAnyStillInSync(MetadataImage image)
+    {
+        lock (_lock)
+        {
+            return _replicas.Any(replica => replica.Value.IsWanted
+                && image.Topic(replica.Key.TopicId)?.Partition(replica.Key.Partition)?.Isr.Contains(host.BrokerId) == true);
+        }
+    }
+
+    /// <summary>Another broker says that a partition has another leader, in an epoch which the metadata here does not have yet.</summary>
+    public void Superseded(TopicIdPartition id, int leaderEpoch) => Find(id)?.EndLeadership(leaderEpoch - 1);
+
+    /// <summary>The controller has taken a replica out of the ISR.</summary>
+    /// <param name="id">The replica.</param>
+    /// <param name="leaderEpoch">The leader epoch that the partition had here when the request was sent.</param>
+    public void Accepted(TopicIdPartition id, int leaderEpoch)
+    {
+        Partition? partition = Find(id);
+        lock (_lock)
+        {
+            if (_replicas.GetValueOrDefault(id) is { IsWanted: true } replica && partition is { IsWithdrawn: false })
+            {
+                partition.IsWithdrawn = true;
+                WithdrawalLog.Withdrawn(logger, partition.Name, host.BrokerId, replica.Faults);
+            }
+        }
+
+        partition?.EndLeadership(leaderEpoch);
+    }
+
+    /// <summary>The controller keeps a replica in the ISR because no other one could lead.</summary>
+    public void Refused(TopicIdPartition id)
+    {
+        lock (_lock)
+        {
+            if (_replicas.GetValueOrDefault(id) is not { IsWanted: true } replica) return;
+            replica.Return(NowMs);
+            Returned(id, replica);
+        }
+
+        Changed?.Invoke([id]);
+    }
+
+    private bool Decide(MetadataImage image, TopicIdPartition id, ReplicaWithdrawal replica, long nowMs)
+    {
+        TopicImage? topic = image.Topic(id.TopicId);
+        if (topic?.Partition(id.Partition) is not { } placement || !placement.Replicas.Contains(host.BrokerId))
+        {
+            // The replica may be newer than the image; otherwise it was deleted or moved away.
+            if (Find(id) is null) _replicas.Remove(id);
+            return false;
+        }
+
+        if (!RecordVersions.KeepsDirectories(image.MetadataVersion)) return false;
+        int othersInSync = placement.Isr.Count(member => member != host.BrokerId);
+        int inSyncRequired = Find(id)?.Report().InSyncMin ?? 1;
+        if (!replica.Decide(othersInSync, inSyncRequired, nowMs)) return false;
+        if (!replica.IsWanted) Returned(id, replica);
+        return true;
+    }
+
+    private void Returned(TopicIdPartition id, ReplicaWithdrawal replica)
+    {
+        if (Find(id) is not { IsWithdrawn: true } partition) return;
+        partition.IsWithdrawn = false;
+        if (replica.Faults == ReplicaFaults.None) WithdrawalLog.Returns(logger, partition.Name, host.BrokerId);
+        else WithdrawalLog.ReturnsDespiteFaults(logger, partition.Name, host.BrokerId, replica.Faults);
+    }
+
+    private Partition? Find(TopicIdPartition id)
+    {
+        host.Find(id.TopicId, id.Partition, out Partition? partition);
+        return partition;
+    }
+}

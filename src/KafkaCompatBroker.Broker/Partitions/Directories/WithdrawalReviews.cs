@@ -1,0 +1,60 @@
+using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
+
+namespace KafkaCompatBroker.Broker.Partitions.Directories;
+
+/// <summary>
+/// Reviews <see cref="ReplicaWithdrawals"/> once a second while there are any, and clears the fault of replicas whose disk has room again.
+/// A healthy broker runs nothing here.
+/// </summary>
+internal sealed class WithdrawalReviews(PartitionHost host, LogStore logs, TimeProvider time)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private bool _isRunning;
+
+    /// <summary>Starts the reviews unless they run.</summary>
+    public void Start(CancellationToken token)
+    {
+        lock (_lock)
+        {
+            if (_isRunning) return;
+            _isRunning = true;
+        }
+
+        _ = RunAsync(token);
+    }
+
+    /// <summary>One review; asks the file systems for their free space.</summary>
+    public void Review()
+    {
+        Dictionary<LogDirectory, bool> hasRoom = [];
+        foreach (TopicIdPartition id in host.Withdrawals.WithFault(ReplicaFaults.DiskFull))
+        {
+            host.Find(id.TopicId, id.Partition, out Partition? partition);
+            if (partition is null) continue;
+            LogDirectory directory = logs.DirectoryOf(partition.Log);
+            if (!hasRoom.ContainsKey(directory)) hasRoom[directory] = logs.HasRoom(directory);
+            if (hasRoom[directory]) host.Withdrawals.Clear(id, ReplicaFaults.DiskFull);
+        }
+
+        host.Withdrawals.Review();
+    }
+
+    private async Task RunAsync(CancellationToken token)
+    {
+        while (true)
+        {
+            await Task.Delay(Interval, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (token.IsCancellationRequested) return;
+            Review();
+            lock (_lock)
+            {
+                _isRunning = host.Withdrawals.NeedsReview;
+                if (!_isRunning) return;
+            }
+        }
+    }
+}
