@@ -16,12 +16,14 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Broker.WebConsole;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker;
@@ -258,7 +260,7 @@ public sealed class BrokerServer : IAsyncDisposable
     }
 
     private QuorumEndpoints ConfiguredControllers() => FromOperator(() => new QuorumEndpoints(
-        MetadataLogOptions.VotersOf(_config.QuorumVoters), _config.QuorumBootstrapServers, _config.ControllerListener)
+        QuorumAddresses.ParseVoters(_config.QuorumVoters), _config.QuorumBootstrapServers, _config.ControllerListener)
     {
         Security = _protection.AtControllers(),
         Link = _config.Link,

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Formatting;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Types;

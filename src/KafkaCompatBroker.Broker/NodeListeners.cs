@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Network;

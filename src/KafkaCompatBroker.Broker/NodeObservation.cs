@@ -10,6 +10,7 @@ using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Measuring;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Network;
 using Microsoft.Extensions.Logging;

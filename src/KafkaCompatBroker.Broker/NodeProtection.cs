@@ -6,6 +6,7 @@ using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Broker.Security.OAuth;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.LogIn;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;

@@ -1,6 +1,7 @@
 using System.Collections;
 using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
 
 namespace KafkaCompatBroker.Host;

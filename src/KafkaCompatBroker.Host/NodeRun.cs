@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Host.Export;

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
-using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Host;

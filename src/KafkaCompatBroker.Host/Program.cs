@@ -1,7 +1,7 @@
 using System.Reflection;
 using KafkaCompatBroker.Broker.Formatting;
-using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Broker.Security.Kerberos;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools;

@@ -1,7 +1,7 @@
 using System.Security.Authentication;
-using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
 

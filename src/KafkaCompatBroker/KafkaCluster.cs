@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker;

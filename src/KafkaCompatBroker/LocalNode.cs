@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
+using KafkaCompatBroker.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker;

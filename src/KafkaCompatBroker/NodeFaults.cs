@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker;

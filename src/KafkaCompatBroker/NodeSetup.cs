@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker;
 

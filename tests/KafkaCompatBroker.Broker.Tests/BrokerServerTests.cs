@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;

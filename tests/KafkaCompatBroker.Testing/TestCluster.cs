@@ -1,6 +1,6 @@
 using System.Globalization;
-using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
+using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Testing;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;

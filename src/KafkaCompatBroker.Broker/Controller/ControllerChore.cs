@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Controller;

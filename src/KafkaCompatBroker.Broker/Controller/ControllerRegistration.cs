@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Image;

@@ -1,3 +1,6 @@
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Storage;
+
 namespace KafkaCompatBroker.Broker.Formatting;
 
 /// <summary>Whether a node's directories are formatted, and formatting those that are empty for whoever runs the node.</summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Formatting;
 

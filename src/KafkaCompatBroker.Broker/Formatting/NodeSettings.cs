@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Configuration;
+
 namespace KafkaCompatBroker.Broker.Formatting;
 
 /// <summary>What the storage commands take from a node's properties.</summary>

@@ -1,3 +1,6 @@
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Storage;
+
 namespace KafkaCompatBroker.Broker.Formatting;
 
 /// <summary>

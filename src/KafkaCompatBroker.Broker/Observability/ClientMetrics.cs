@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Telemetry;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -79,7 +80,7 @@ internal sealed class ClientMetrics(TimeProvider time)
         return Task.CompletedTask;
     }
 
-    private static bool IsName(string name) => name.StartsWith(Prefix, StringComparison.Ordinal) && MetricsText.IsLabelName(Plain(name));
+    private static bool IsName(string name) => name.StartsWith(Prefix, StringComparison.Ordinal) && ObservationConfig.IsLabelName(Plain(name));
 
     private static string Plain(string name) => name.Replace('.', '_').Replace('-', '_');
 
@@ -152,7 +153,7 @@ internal sealed class ClientMetrics(TimeProvider time)
             foreach ((string given, string text) in value.Labels)
             {
                 string label = Plain(given);
-                if (text.Length > 0 && MetricsText.IsLabelName(label) && !Array.Exists(Labels, known => known.Name == label))
+                if (text.Length > 0 && ObservationConfig.IsLabelName(label) && !Array.Exists(Labels, known => known.Name == label))
                     own.TryAdd(label, text);
             }
 

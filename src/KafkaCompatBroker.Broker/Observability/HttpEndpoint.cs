@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Network;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Types;

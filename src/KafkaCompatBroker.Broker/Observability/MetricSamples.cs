@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Configuration;
+
 namespace KafkaCompatBroker.Broker.Observability;
 
 /// <summary>The value of one series at one moment.</summary>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.IO.Compression;
 using System.Text;
+using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Broker.Observability;
 
@@ -26,9 +27,6 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
     private string? _begun;
 
     public bool IsCompressed => _gzip is not null;
-
-    public static bool IsLabelName(string name) =>
-        name.Length > 0 && char.IsAsciiLetter(name[0]) && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
 
     /// <summary>Makes the page that answers a request.</summary>
     public static async Task<HttpAnswer> AnswerAsync(

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using KafkaCompatBroker.Broker.Serving.Measuring;
+using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Broker.Observability;
 

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Observability;

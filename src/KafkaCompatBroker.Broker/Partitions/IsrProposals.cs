@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Controller;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;

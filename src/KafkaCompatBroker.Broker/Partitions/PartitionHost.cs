@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions.Directories;
 using KafkaCompatBroker.Broker.Partitions.Following;
 using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;

@@ -1,4 +1,4 @@
-using System.Globalization;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
@@ -65,7 +65,7 @@ public sealed record MetadataLogOptions
                 FetchBytesMax = values.Int("controller.quorum.fetch.max.bytes"),
                 JoinsByItself = values.Boolean("controller.quorum.auto.join.enable"),
             },
-            StaticVoters = VotersOf(values.List("controller.quorum.voters")),
+            StaticVoters = QuorumAddresses.ParseVoters(values.List("controller.quorum.voters")),
             Log = standard.Log with
             {
                 SegmentBytes = values.Int("metadata.log.segment.bytes"),
@@ -77,23 +77,5 @@ public sealed record MetadataLogOptions
             RetentionBytes = values.Long("metadata.max.retention.bytes"),
             RetentionMs = values.Long("metadata.max.retention.ms"),
         };
-    }
-
-    /// <summary>The voters that controller.quorum.voters lists.</summary>
-    /// <exception cref="FormatException">An entry cannot be understood.</exception>
-    public static VoterSet VotersOf(IReadOnlyList<string> texts) => new(texts.Select(ParseVoter));
-
-    private static Voter ParseVoter(string text)
-    {
-        var at = text.IndexOf('@', StringComparison.Ordinal);
-        var colon = text.LastIndexOf(':');
-        if (at <= 0 || colon <= at || !int.TryParse(text.AsSpan(0, at), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ||
-            !ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port))
-        {
-            throw new FormatException($"controller.quorum.voters: {text} is not id@host:port.");
-        }
-
-        return new Voter(
-            new ReplicaKey(id, DirectoryId.Zero), [new VoterEndpoint("CONTROLLER", text[(at + 1)..colon].Trim('[', ']'), port)], 0, 0);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Raft;
 

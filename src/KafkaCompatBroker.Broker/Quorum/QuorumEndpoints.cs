@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Security;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Raft;
 
@@ -31,7 +32,10 @@ public sealed class QuorumEndpoints
         _bootstrapServers = bootstrapServers.Count;
         Learn(voters);
         _configured.UnionWith(voters.Ids);
-        for (var index = 0; index < bootstrapServers.Count; index++) _byId[BootstrapId(index)] = Parse(bootstrapServers[index]);
+        for (var index = 0; index < bootstrapServers.Count; index++)
+        {
+            _byId[BootstrapId(index)] = QuorumAddresses.ParseBootstrapServer(bootstrapServers[index]);
+        }
     }
 
     /// <summary>How this node makes itself known to controllers.</summary>
@@ -139,13 +143,5 @@ public sealed class QuorumEndpoints
         }
 
         changed.SetResult();
-    }
-
-    private static DnsEndPoint Parse(string text)
-    {
-        var colon = text.LastIndexOf(':');
-        return colon > 0 && ushort.TryParse(text.AsSpan(colon + 1), out var port)
-            ? new DnsEndPoint(text[..colon].Trim('[', ']'), port)
-            : throw new FormatException($"controller.quorum.bootstrap.servers: {text} is not host:port.");
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;

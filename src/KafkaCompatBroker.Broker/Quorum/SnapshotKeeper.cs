@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Raft;
 using Microsoft.Extensions.Logging;
 

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Security;
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Broker.Security.Kerberos;
 using KafkaCompatBroker.Broker.Security.OAuth;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Broker.Security;

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Broker.Security;
 

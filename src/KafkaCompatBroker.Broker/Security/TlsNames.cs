@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Authentication;
+using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Broker.Security;
 

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using KafkaCompatBroker.Configuration;
 using static KafkaCompatBroker.Broker.Security.OperatorInput;
 
 namespace KafkaCompatBroker.Broker.Security;

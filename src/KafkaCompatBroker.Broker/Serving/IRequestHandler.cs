@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Serving;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Serving.Measuring;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Network;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Timing;

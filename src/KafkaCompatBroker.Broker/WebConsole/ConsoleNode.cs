@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Network;
 using Microsoft.Extensions.Logging;
 

@@ -1,9 +1,11 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Broker.WebConsole.Access;
 using KafkaCompatBroker.Broker.WebConsole.Api;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker.Broker.WebConsole;

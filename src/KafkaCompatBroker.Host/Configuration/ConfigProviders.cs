@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Text.RegularExpressions;
-using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage.Checkpoints;
 
 namespace KafkaCompatBroker.Host.Configuration;

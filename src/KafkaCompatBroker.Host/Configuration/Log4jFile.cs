@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Broker.Security;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage.Checkpoints;
 
 namespace KafkaCompatBroker.Host.Configuration;

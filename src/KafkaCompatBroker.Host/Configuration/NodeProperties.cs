@@ -1,8 +1,7 @@
 using System.Collections;
-using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Broker.Security;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage.Checkpoints;
 
 namespace KafkaCompatBroker.Host.Configuration;

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Logging;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Storage.Checkpoints;
 using Microsoft.Extensions.Logging;

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Configs;
@@ -89,7 +90,7 @@ internal static class ClientMetricsTool
 
     private static void Alter(ToolContext context, ClusterClient client, GivenOptions given)
     {
-        string name = given.Value("name") ?? Broker.RandomId.Next().ToString();
+        string name = given.Value("name") ?? RandomId.Next().ToString();
         Dictionary<string, string> added = [];
         List<string> removed = [];
         foreach ((string option, string key) in new[] { ("interval", "interval.ms"), ("metrics", "metrics"), ("match", "match") })

@@ -1,6 +1,7 @@
 using System.Globalization;
 using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Tools.Cluster;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Records;
@@ -56,7 +57,7 @@ internal static class ProducerPerfTool
         Dictionary<string, string> properties = ReadProperties(context, given);
         long? transactionMs = given.Positive("transaction-duration-ms");
         string? transactionalId = given.Value("transactional-id") ?? properties.GetValueOrDefault("transactional.id")
-            ?? (transactionMs is null ? null : $"performance-producer-{Broker.RandomId.Next()}");
+            ?? (transactionMs is null ? null : $"performance-producer-{RandomId.Next()}");
         using ClusterClient client = ClientProperties.Connect(context, properties[Servers], properties, "perf-producer-client");
         Latencies all = new(context.Out, given.Positive("reporting-interval") ?? 5_000);
         Latencies? steady = warmUp > 0 ? new Latencies(context.Out, long.MaxValue) : null;

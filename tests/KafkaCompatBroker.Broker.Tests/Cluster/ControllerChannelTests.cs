@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Tests.Metadata;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 
@@ -13,7 +14,7 @@ public sealed class ControllerChannelTests
     [Fact]
     public async Task A_call_that_waits_for_a_leader_goes_on_when_one_is_elected()
     {
-        QuorumEndpoints endpoints = new(MetadataLogOptions.VotersOf([]), [], "CONTROLLER");
+        QuorumEndpoints endpoints = new(QuorumAddresses.ParseVoters([]), [], "CONTROLLER");
         using ControllerChannel channel = new(endpoints, nodeId: 1, "test", new StandingTime());
         BrokerHeartbeatResponse answer = new();
         Task<BrokerHeartbeatResponse> call = channel.CallAsync(
@@ -63,7 +64,7 @@ public sealed class ControllerChannelTests
     private static QuorumEndpoints LedBy(int id, TcpListener controller)
     {
         controller.Start();
-        QuorumEndpoints endpoints = new(MetadataLogOptions.VotersOf([$"{id}@{controller.LocalEndpoint}"]), [], "CONTROLLER");
+        QuorumEndpoints endpoints = new(QuorumAddresses.ParseVoters([$"{id}@{controller.LocalEndpoint}"]), [], "CONTROLLER");
         endpoints.LeaderIs(id);
         return endpoints;
     }

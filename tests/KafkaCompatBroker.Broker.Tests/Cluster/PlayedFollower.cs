@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Formatting;
+using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Broker.Tests.Formatting;
 

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Membership;
 using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Controller;

@@ -1,9 +1,11 @@
 using System.Text;
 using KafkaCompatBroker.Broker.Observability;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Telemetry;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Records.Compression;
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Observability;

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using KafkaCompatBroker.Broker.Observability;
+using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Broker.Tests.Observability;
 

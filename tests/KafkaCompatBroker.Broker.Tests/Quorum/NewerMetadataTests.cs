@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Testing;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;

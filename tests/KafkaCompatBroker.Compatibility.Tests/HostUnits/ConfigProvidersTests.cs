@@ -1,6 +1,6 @@
 using System.Collections;
-using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
 
 namespace KafkaCompatBroker.Compatibility.Tests.HostUnits;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Controller;
 
 namespace KafkaCompatBroker.Simulation.Replication;

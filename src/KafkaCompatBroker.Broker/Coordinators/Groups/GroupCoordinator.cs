@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Configs;
@@ -9,6 +10,7 @@ using KafkaCompatBroker.Coordination.Groups.Share;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Groups;

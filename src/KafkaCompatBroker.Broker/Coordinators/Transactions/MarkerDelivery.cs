@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Coordination.Image;

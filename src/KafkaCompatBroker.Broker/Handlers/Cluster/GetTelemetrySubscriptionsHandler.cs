@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Telemetry;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using AlterableConfig = KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsRequest.AlterableConfig;
 

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Partitions;

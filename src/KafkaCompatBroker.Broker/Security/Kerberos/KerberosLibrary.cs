@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Broker.Security.Kerberos;
 

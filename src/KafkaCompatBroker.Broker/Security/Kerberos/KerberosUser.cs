@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Broker.Security.Kerberos;

@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Broker.Security.OAuth;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Broker.Security.OAuth;

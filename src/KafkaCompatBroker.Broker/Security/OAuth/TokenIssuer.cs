@@ -1,4 +1,5 @@
 using System.Globalization;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Broker.Security.OAuth;

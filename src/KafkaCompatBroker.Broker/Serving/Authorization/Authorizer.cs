@@ -1,4 +1,6 @@
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;

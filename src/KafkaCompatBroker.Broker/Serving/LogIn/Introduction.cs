@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Broker.Security.Kerberos;
 using KafkaCompatBroker.Broker.Security.OAuth;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;

@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Broker.Security;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Broker.Serving.LogIn;

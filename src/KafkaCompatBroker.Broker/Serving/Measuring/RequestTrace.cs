@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Protocol.Messages;
 using Microsoft.Extensions.Logging;
 

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Quotas;
 using KafkaCompatBroker.Network;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;

@@ -1,9 +1,11 @@
 using System.Net;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.LogIn;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Access;

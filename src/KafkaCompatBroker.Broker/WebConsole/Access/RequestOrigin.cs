@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Observability;
+using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Access;
 

@@ -1,6 +1,4 @@
-using KafkaCompatBroker.Protocol.Messages;
-
-namespace KafkaCompatBroker.Broker;
+namespace KafkaCompatBroker.Protocol.Messages;
 
 /// <summary>The versions of an API that a handler serves, both ends included.</summary>
 public readonly record struct ApiVersionRange(short Lowest, short Highest)

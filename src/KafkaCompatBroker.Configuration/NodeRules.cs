@@ -1,10 +1,9 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Coordination.Configs;
 
-namespace KafkaCompatBroker.Broker;
+namespace KafkaCompatBroker.Configuration;
 
 /// <summary>What roles, quorum and listeners of a node must obey together, in Apache Kafka's words.</summary>
-internal static class NodeRules
+public static class NodeRules
 {
     /// <summary>Null when the node can start.</summary>
     public static string? FindProblem(BrokerConfig node) =>
@@ -27,7 +26,8 @@ internal static class NodeRules
     {
         try
         {
-            _ = new QuorumEndpoints(MetadataLogOptions.VotersOf(node.QuorumVoters), node.QuorumBootstrapServers, node.ControllerListener);
+            _ = QuorumAddresses.ParseVoters(node.QuorumVoters);
+            foreach (string server in node.QuorumBootstrapServers) _ = QuorumAddresses.ParseBootstrapServer(server);
             return null;
         }
         catch (Exception cause) when (cause is FormatException or ArgumentException)

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Protocol.Types;
 
-namespace KafkaCompatBroker.Broker;
+namespace KafkaCompatBroker.Storage;
 
 /// <summary>
 /// New ids for clusters and directories: random (UUID version 4), never reserved, never mistaken for an option of a command.

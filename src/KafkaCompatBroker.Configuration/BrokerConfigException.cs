@@ -1,4 +1,4 @@
-namespace KafkaCompatBroker.Broker;
+namespace KafkaCompatBroker.Configuration;
 
 /// <summary>
 /// The properties describe no node that can start. The message is one line for the operator: key, value and what is allowed.

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace KafkaCompatBroker.Broker.Logging;
+namespace KafkaCompatBroker.Configuration;
 
 /// <summary>Levels as Kafka's logs and their configuration call them.</summary>
 public static class LevelNames

@@ -1,4 +1,4 @@
-namespace KafkaCompatBroker.Broker.Security;
+namespace KafkaCompatBroker.Configuration;
 
 /// <summary>The system properties that Apache Kafka's Java machine would have.</summary>
 public static class JavaOptions

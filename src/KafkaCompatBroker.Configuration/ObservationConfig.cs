@@ -2,12 +2,9 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
-using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Broker.Observability;
-using KafkaCompatBroker.Broker.WebConsole;
 using Microsoft.Extensions.Logging;
 
-namespace KafkaCompatBroker.Broker;
+namespace KafkaCompatBroker.Configuration;
 
 /// <summary>What only this broker has properties for: its HTTP endpoint, its metrics, its log.</summary>
 /// <param name="Host">Host to bind.</param>
@@ -33,19 +30,19 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     public bool IsLogJson { get; private init; }
 
     /// <summary>Labels that every series gets.</summary>
-    internal ImmutableArray<(string Name, string Value)> Labels { get; private init; } = [];
+    public ImmutableArray<(string Name, string Value)> Labels { get; private init; } = [];
 
-    internal NameFilter Topics { get; private init; } = new();
+    public NameFilter Topics { get; private init; } = new();
 
-    internal NameFilter Groups { get; private init; } = new();
+    public NameFilter Groups { get; private init; } = new();
 
     /// <summary>Whether the runtime is told under the names of a JVM, too.</summary>
-    internal bool HasJvmNames { get; private init; } = true;
+    public bool HasJvmNames { get; private init; } = true;
 
-    internal (string Logger, LogLevel Level)[] Levels { get; private init; } = [];
+    public (string Logger, LogLevel Level)[] Levels { get; private init; } = [];
 
     /// <summary>From how long on a request gets a line in the log; null for never.</summary>
-    internal TimeSpan? SlowRequest { get; private init; }
+    public TimeSpan? SlowRequest { get; private init; }
 
     /// <summary>The console, and further ways to the endpoint.</summary>
     public ConsoleConfig Console { get; private init; } = new(ConsoleMode.Auto, null, [], IsOnKafkaListeners: false, HasTls: false);
@@ -56,9 +53,13 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
             or "metrics.labels" or "metrics.jvm.names"
             or "metrics.topics.include" or "metrics.topics.exclude" or "metrics.groups.include" or "metrics.groups.exclude";
 
+    /// <summary>Whether Prometheus accepts a text as the name of a label.</summary>
+    public static bool IsLabelName(string name) =>
+        name.Length > 0 && char.IsAsciiLetter(name[0]) && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
+
     /// <summary>Reads the properties and takes them out: no tool of Apache Kafka knows them.</summary>
     /// <exception cref="BrokerConfigException">One of them is bad.</exception>
-    internal static ObservationConfig Take(Dictionary<string, string> properties)
+    public static ObservationConfig Take(Dictionary<string, string> properties)
     {
         (string host, int? port) = Read(ListenerProperty, Address, ("", null));
         ObservationConfig config = new(host, port, Read(SeriesProperty, static text => Number(text, 1), SeriesMaxDefault))
@@ -124,7 +125,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     {
         (string Name, string Value)[] labels = Pairs(text);
         HashSet<string> names = [];
-        return Array.TrueForAll(labels, label => MetricsText.IsLabelName(label.Name) && names.Add(label.Name))
+        return Array.TrueForAll(labels, label => IsLabelName(label.Name) && names.Add(label.Name))
             ? [.. labels] : throw new FormatException("each name must come once, begin with a letter and go on with letters, digits or _.");
     }
 }

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 
-namespace KafkaCompatBroker.Broker;
+namespace KafkaCompatBroker.Configuration;
 
 /// <summary>One listener: where it binds and what clients are told.</summary>
 /// <param name="Name">Listener name, in upper case.</param>

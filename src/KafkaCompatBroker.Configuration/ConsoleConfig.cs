@@ -1,4 +1,4 @@
-namespace KafkaCompatBroker.Broker.WebConsole;
+namespace KafkaCompatBroker.Configuration;
 
 /// <summary>What visitors of the console may do, besides what their ACLs say.</summary>
 public enum ConsoleMode
@@ -18,9 +18,9 @@ public enum ConsoleMode
 /// <param name="HasTls">http.ssl.enable</param>
 public sealed record ConsoleConfig(ConsoleMode Mode, string? Listener, IReadOnlyList<string> Hosts, bool IsOnKafkaListeners, bool HasTls)
 {
-    internal const string ModeProperty = "console.mode";
-    internal const string ListenerProperty = "console.listener.name";
-    internal const string HostsProperty = "console.hosts";
+    public const string ModeProperty = "console.mode";
+    public const string ListenerProperty = "console.listener.name";
+    public const string HostsProperty = "console.hosts";
     private const string SharingProperty = "http.on.kafka.listeners";
     private const string TlsProperty = "http.ssl.enable";
 

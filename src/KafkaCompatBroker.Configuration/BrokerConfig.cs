@@ -2,7 +2,7 @@ using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Storage;
 
-namespace KafkaCompatBroker.Broker;
+namespace KafkaCompatBroker.Configuration;
 
 /// <summary>The properties of one node, checked once before anything is started. Immutable.</summary>
 public sealed record BrokerConfig

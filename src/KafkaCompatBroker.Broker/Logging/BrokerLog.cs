@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;
 
-namespace KafkaCompatBroker.Broker;
+namespace KafkaCompatBroker.Broker.Logging;
 
 /// <summary>Every log event of the broker.</summary>
 internal static partial class BrokerLog
