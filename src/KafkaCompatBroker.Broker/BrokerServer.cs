@@ -23,6 +23,7 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -62,7 +63,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _loggers = new LeveledLoggers(_warnings, _loggerLevels, time);
         _logger = _loggers.CreateLogger<BrokerServer>();
         _time = time;
-        _protection = new NodeProtection(config, _publisher, time, reason => BrokerLog.ProtectionRefused(_logger, reason));
+        _protection = new NodeProtection(config, () => _publisher.Image, time, reason => BrokerLog.ProtectionRefused(_logger, reason));
         _observation = new NodeObservation(config.Observation, time, _loggers, _logger);
     }
 

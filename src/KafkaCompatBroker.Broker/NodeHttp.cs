@@ -2,12 +2,11 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Observability;
-using KafkaCompatBroker.Broker.Serving;
-using KafkaCompatBroker.Broker.Serving.LogIn;
 using KafkaCompatBroker.Broker.WebConsole;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.Listeners;
 
 namespace KafkaCompatBroker.Broker;
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Security.Listeners;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker;

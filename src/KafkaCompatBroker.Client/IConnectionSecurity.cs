@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Client;
 

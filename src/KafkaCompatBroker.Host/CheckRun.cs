@@ -1,8 +1,8 @@
 using System.Collections;
-using KafkaCompatBroker.Broker;
-using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Security.Listeners;
 
 namespace KafkaCompatBroker.Host;
 
@@ -14,7 +14,7 @@ internal static class CheckRun
     {
         BrokerConfig config = BrokerConfig.From(NodeProperties.Load(options.PropertiesFile, options.Overrides, environment));
         List<string> refused = [];
-        NodeProtection protection = new(config, new MetadataPublisher(), TimeProvider.System, refused.Add);
+        NodeProtection protection = new(config, static () => MetadataImage.Empty, TimeProvider.System, refused.Add);
         string[] problems = [.. protection.FindProblems(), .. refused];
         foreach (string problem in problems) output.WriteLine(problem);
         foreach (string open in protection.FindOpen()) output.WriteLine($"Note: whoever reaches {open} need not say who he is.");

@@ -1,7 +1,6 @@
 using System.Collections;
 using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
-using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
@@ -9,6 +8,7 @@ using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Host.Export;
 using KafkaCompatBroker.Host.Idle;
 using KafkaCompatBroker.Host.Logging;
+using KafkaCompatBroker.Security;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host;

@@ -1,8 +1,8 @@
 using System.Reflection;
 using KafkaCompatBroker.Broker.Formatting;
-using KafkaCompatBroker.Broker.Security.Kerberos;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Security.Kerberos;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools;
 

@@ -1,8 +1,8 @@
-using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Tools;
 

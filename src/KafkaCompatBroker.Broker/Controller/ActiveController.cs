@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;

@@ -1,7 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination;

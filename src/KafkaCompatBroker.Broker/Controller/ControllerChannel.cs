@@ -1,6 +1,6 @@
 using System.Net;
-using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 

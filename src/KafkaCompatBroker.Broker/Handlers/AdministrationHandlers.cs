@@ -7,6 +7,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.OAuth;
 
 namespace KafkaCompatBroker.Broker.Handlers;
 

@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Client.Peers;
 
 namespace KafkaCompatBroker.Broker.Observability;
 

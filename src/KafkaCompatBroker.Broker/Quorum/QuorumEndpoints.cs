@@ -1,8 +1,8 @@
 using System.Net;
-using KafkaCompatBroker.Broker.Security;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 

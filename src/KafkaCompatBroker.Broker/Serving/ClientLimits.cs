@@ -1,6 +1,6 @@
-
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Coordination.Quotas;
+using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Serving;
 

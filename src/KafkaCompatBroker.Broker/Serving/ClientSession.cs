@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.LogIn;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Serving;
 

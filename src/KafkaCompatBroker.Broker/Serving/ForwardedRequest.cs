@@ -1,6 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Serving;
 

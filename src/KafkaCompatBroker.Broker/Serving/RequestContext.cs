@@ -3,6 +3,8 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Listeners;
 
 namespace KafkaCompatBroker.Broker.Serving;
 

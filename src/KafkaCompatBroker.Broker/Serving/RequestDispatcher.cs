@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Security.Listeners;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Serving;

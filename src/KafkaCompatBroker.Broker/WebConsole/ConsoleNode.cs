@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using System.Net;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Observability;
-using KafkaCompatBroker.Broker.Peers;
-using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Security.Listeners;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.WebConsole;

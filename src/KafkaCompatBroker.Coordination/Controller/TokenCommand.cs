@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Quotas;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Security.OAuth;
 
 namespace KafkaCompatBroker.Tools.Logs;
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Observability;
@@ -52,7 +53,7 @@ public sealed class TroubleTests
         Assert.Contains("Failed authentication with", await _log.FindAsync("(SSL handshake failed)"), StringComparison.Ordinal);
 
         using TestClient client = await node.ConnectAsync("CLIENTS");
-        await client.LogInAsync(new Coordination.Security.PlainClient("ann", "wrong"));
+        await client.LogInAsync(new PlainClient("ann", "wrong"));
         Assert.Contains("Failed authentication with", await _log.FindAsync("on listener CLIENTS: "), StringComparison.Ordinal);
     }
 

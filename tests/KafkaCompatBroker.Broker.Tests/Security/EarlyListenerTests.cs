@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Testing;
 

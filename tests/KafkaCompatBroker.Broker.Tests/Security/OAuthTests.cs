@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;

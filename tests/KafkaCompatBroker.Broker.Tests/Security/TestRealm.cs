@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using KafkaCompatBroker.Broker.Security.Kerberos;
+using KafkaCompatBroker.Security.Kerberos;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;

@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using System.Text;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;

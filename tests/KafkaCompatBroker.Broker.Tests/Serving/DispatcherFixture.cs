@@ -8,6 +8,7 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Network.Tests;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Security.Listeners;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Tests.Serving;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using KafkaCompatBroker.Broker.Peers;
-using KafkaCompatBroker.Broker.Security;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Tests.Serving;
 

@@ -2,13 +2,14 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using KafkaCompatBroker.Broker.Observability;
-using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.LogIn;
 using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Broker.WebConsole.Access;
 using KafkaCompatBroker.Broker.WebConsole.Api;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.WebConsole;

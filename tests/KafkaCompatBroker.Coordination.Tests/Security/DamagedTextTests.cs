@@ -1,6 +1,10 @@
 using System.Buffers.Text;
 using System.Text;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Security.Kerberos;
+using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Security.Tls;
 
 namespace KafkaCompatBroker.Coordination.Tests.Security;
 

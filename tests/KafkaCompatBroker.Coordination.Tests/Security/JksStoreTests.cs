@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Security.Tls;
 
 namespace KafkaCompatBroker.Coordination.Tests.Security;
 

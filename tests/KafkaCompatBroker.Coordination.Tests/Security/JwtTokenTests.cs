@@ -1,7 +1,8 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Coordination.Tests.Security;
 

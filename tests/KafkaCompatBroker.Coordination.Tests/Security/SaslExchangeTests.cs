@@ -1,5 +1,6 @@
 using System.Text;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Coordination.Tests.Security;
 

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;

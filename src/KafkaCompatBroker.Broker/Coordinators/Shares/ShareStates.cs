@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.SharedPartitions;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.Listeners;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
 

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions.Fetching;
-using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 

@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
-using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;

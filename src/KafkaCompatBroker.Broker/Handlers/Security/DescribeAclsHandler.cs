@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security;
 using static KafkaCompatBroker.Protocol.Messages.DescribeAclsResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Types;

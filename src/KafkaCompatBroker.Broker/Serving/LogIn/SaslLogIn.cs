@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
-using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Broker.Serving.LogIn;
 

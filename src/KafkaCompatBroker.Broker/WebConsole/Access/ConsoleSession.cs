@@ -1,7 +1,7 @@
 using System.Net;
-using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Access;
 

@@ -2,9 +2,11 @@ using System.Net;
 using System.Security.Cryptography;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Observability;
-using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Access;
 

@@ -1,12 +1,15 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Broker.Peers;
-using KafkaCompatBroker.Broker.Security;
-using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.LogIn;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Security.Tls;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Access;
 

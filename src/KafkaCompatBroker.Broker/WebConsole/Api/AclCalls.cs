@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.OAuth;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Api;
 

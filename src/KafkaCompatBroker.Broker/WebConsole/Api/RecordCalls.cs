@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Security.OAuth;
 using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Api;

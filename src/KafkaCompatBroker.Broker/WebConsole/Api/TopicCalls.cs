@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Security.OAuth;
 using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Api;

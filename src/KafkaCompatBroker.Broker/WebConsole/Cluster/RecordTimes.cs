@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Records;
 

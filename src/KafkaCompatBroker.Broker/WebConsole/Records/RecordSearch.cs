@@ -1,6 +1,6 @@
 using System.Net;
-using KafkaCompatBroker.Broker.Peers;
 using KafkaCompatBroker.Broker.WebConsole.Cluster;
+using KafkaCompatBroker.Client.Peers;
 
 namespace KafkaCompatBroker.Broker.WebConsole.Records;
 

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
 

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.OAuth;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security.Rights;
 

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Security.OAuth;
 using static KafkaCompatBroker.Broker.Handlers.Security.Rights.Asking;
 using static KafkaCompatBroker.Protocol.Messages.DeleteTopicsResponse;
 using static KafkaCompatBroker.Protocol.Messages.MetadataResponse;

@@ -1,0 +1,78 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace KafkaCompatBroker.Security.Kerberos;
+
+/// <summary>One side of one conversation in Kerberos. What the library refuses is an <see cref="IOException"/>.</summary>
+internal sealed unsafe class GssContext() : SafeHandleZeroOrMinusOneIsInvalid(ownsHandle: true)
+{
+    private const uint MutualInSequenceAndSigned = 2 | 8 | 32;
+    private const byte NoLayer = 1;
+    private const int LayerMessageBytes = 4;
+
+    /// <summary>This side knows who the other is.</summary>
+    public bool IsEstablished { get; private set; }
+
+    /// <summary>A client's step; the first may wait for the KDC.</summary>
+    public byte[] Initiate(GssCredential credential, GssName server, ReadOnlySpan<byte> answer)
+    {
+        fixed (byte* start = answer)
+        {
+            uint status = NativeGss.Initiate(
+                out uint minor, credential, ref handle, server, NativeGss.Constant("gss_mech_krb5"), MutualInSequenceAndSigned, 0, 0,
+                new(answer.Length, (nint)start), 0, out NativeGss.Bytes output, 0, 0);
+            return Step(status, minor, output);
+        }
+    }
+
+    /// <summary>A server's step, which asks nobody; the client's principal comes with the last.</summary>
+    public byte[] Accept(GssCredential credential, ReadOnlySpan<byte> message, out string? principal)
+    {
+        fixed (byte* start = message)
+        {
+            uint status = NativeGss.Accept(
+                out uint minor, ref handle, credential, new(message.Length, (nint)start), 0, out GssName client, 0,
+                out NativeGss.Bytes output, 0, 0, 0);
+            using (client)
+            {
+                byte[] answer = Step(status, minor, output);
+                principal = IsEstablished ? client.Print() : null;
+                return answer;
+            }
+        }
+    }
+
+    /// <summary>Signs that Kerberos is not to protect what follows (RFC 4752): Kafka has TLS for that.</summary>
+    public byte[] SayNoLayer()
+    {
+        byte* message = stackalloc byte[LayerMessageBytes] { NoLayer, 0, 0, 0 };
+        uint status = NativeGss.Wrap(out uint minor, this, 0, 0, new(LayerMessageBytes, (nint)message), 0, out NativeGss.Bytes output);
+        return Result(status, minor, output);
+    }
+
+    /// <summary>Checks that the other side has signed the same.</summary>
+    public void HearNoLayer(ReadOnlySpan<byte> message)
+    {
+        fixed (byte* start = message)
+        {
+            uint status = NativeGss.Unwrap(out uint minor, this, new(message.Length, (nint)start), out NativeGss.Bytes output, 0, 0);
+            if (Result(status, minor, output) is not { Length: >= LayerMessageBytes } layers || (layers[0] & NoLayer) == 0)
+                throw new IOException("Kerberos: the other side insists on a security layer");
+        }
+    }
+
+    protected override bool ReleaseHandle() => NativeGss.DeleteContext(out _, ref handle, 0) == 0;
+
+    private byte[] Step(uint status, uint minor, NativeGss.Bytes output)
+    {
+        byte[] message = Result(status, minor, output);
+        IsEstablished = (status & NativeGss.ContinueNeeded) == 0;
+        return message;
+    }
+
+    private static byte[] Result(uint status, uint minor, NativeGss.Bytes output)
+    {
+        byte[] bytes = NativeGss.Take(output);
+        NativeGss.Check(status, minor);
+        return bytes;
+    }
+}

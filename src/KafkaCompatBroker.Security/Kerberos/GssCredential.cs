@@ -1,0 +1,42 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace KafkaCompatBroker.Security.Kerberos;
+
+/// <summary>The keys of a server or the tickets of a client, as the Kerberos library holds them.</summary>
+internal sealed class GssCredential() : SafeHandleZeroOrMinusOneIsInvalid(ownsHandle: true)
+{
+    private const int Initiates = 1;
+    private const int Accepts = 2;
+
+    /// <summary>How long it was still good when it was opened.</summary>
+    public TimeSpan Lifetime { get; private set; }
+
+    /// <summary>Opens a keytab. Null stands for any principal in it, and for the system's keytab.</summary>
+    /// <exception cref="IOException">It has no such key.</exception>
+    public static GssCredential OfServer(string? principal, string? keytab) => Acquire(principal, Accepts, ("keytab", keytab));
+
+    /// <summary>Opens a cache of tickets; with a keytab the library fills it, and again when half of their life is over.</summary>
+    /// <exception cref="IOException">There is no ticket, and none can be had.</exception>
+    public static GssCredential OfClient(string? principal, string? cache, string? keytab) =>
+        Acquire(principal, Initiates, ("ccache", cache), ("client_keytab", keytab));
+
+    protected override bool ReleaseHandle() => NativeGss.ReleaseCredential(out _, ref handle) == 0;
+
+    private static unsafe GssCredential Acquire(string? principal, int usage, params (string Name, string? Value)[] store)
+    {
+        using GssName name = principal is null ? new() : GssName.OfPrincipal(principal);
+        nint[] texts = [.. store.Where(static one => one.Value is not null).SelectMany(static one => new[] { one.Name, one.Value })
+            .Select(Marshal.StringToCoTaskMemUTF8)];
+        fixed (nint* pairs = texts)
+        {
+            uint status = NativeGss.AcquireCredential(
+                out uint minor, name, uint.MaxValue, NativeGss.Constant("gss_mech_set_krb5"), usage, new(texts.Length / 2, (nint)pairs),
+                out GssCredential credential, 0, out uint seconds);
+            Array.ForEach(texts, Marshal.FreeCoTaskMem);
+            NativeGss.Check(status, minor);
+            credential.Lifetime = TimeSpan.FromSeconds(seconds);
+            return credential;
+        }
+    }
+}

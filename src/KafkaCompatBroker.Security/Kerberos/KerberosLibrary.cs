@@ -1,0 +1,26 @@
+using System.Runtime.InteropServices;
+using KafkaCompatBroker.Configuration;
+
+namespace KafkaCompatBroker.Security.Kerberos;
+
+/// <summary>The system's Kerberos as a whole. It is loaded only where GSSAPI is asked for.</summary>
+public static partial class KerberosLibrary
+{
+    /// <summary>Names the file of realms in place of /etc/krb5.conf. As in Java there is one for the process.</summary>
+    public static void Configure(string file)
+    {
+        // .NET's own variables are a copy, which kinit gets and no native library sees.
+        Environment.SetEnvironmentVariable("KRB5_CONFIG", file);
+        if (OperatingSystem.IsLinux()) _ = SetVariable("KRB5_CONFIG", file, overwrites: 1);
+    }
+
+    /// <exception cref="BrokerConfigException">It is not installed.</exception>
+    internal static void Require()
+    {
+        if (!NativeLibrary.TryLoad(NativeGss.Library, out _))
+            throw new BrokerConfigException($"GSSAPI needs {NativeGss.Library}: install the package libgssapi-krb5-2 or krb5-libs.");
+    }
+
+    [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int SetVariable(string name, string value, int overwrites);
+}

@@ -1,0 +1,63 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace KafkaCompatBroker.Security.Kerberos;
+
+/// <summary>
+/// sasl.kerberos.principal.to.local.rules: what NAME[/HOST]@REALM is called in ACLs. DEFAULT gives NAME in the default realm;
+/// RULE:[PARTS:FORM](FILTER)s/OLD/NEW/g/L puts a name of so many parts into a form ($0 is the realm) and edits what passes the filter.
+/// </summary>
+public sealed partial class KerberosRules
+{
+    private readonly Func<string[], string?>[] _rules;
+
+    /// <exception cref="FormatException">A rule cannot be read.</exception>
+    public KerberosRules(IEnumerable<string> rules, string defaultRealm) => _rules =
+        [.. rules.Select(rule => rule == "DEFAULT" ? parts => parts[0] == defaultRealm ? parts[1] : null : Read(rule))];
+
+    /// <summary>The name by the first rule for a principal; null when there is none, or it leaves a host or a realm in the name.</summary>
+    public string? NameOf(string principal)
+    {
+        // A backslash hides a separator: such a name could pass for another.
+        if (principal.Contains('\\', StringComparison.Ordinal) || principal.Split('@') is not [var name, var realm]) return null;
+        string[] parts = [realm, .. name.Split('/')];
+        if (parts.Length > 3) return null;
+        try
+        {
+            string? local = _rules.Select(rule => rule(parts)).FirstOrDefault(static found => found is not null);
+            return local.AsSpan().ContainsAny('/', '@') ? null : local;
+        }
+        catch (RegexMatchTimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private static Func<string[], string?> Read(string text)
+    {
+        GroupCollection rule = Syntax().Match(text) is { Success: true } match
+            ? match.Groups : throw new FormatException($"expected DEFAULT or RULE:[PARTS:FORM](FILTER)s/OLD/NEW/, not {text}");
+        int count = Number(rule["parts"]);
+        (string form, int times, char letters) = (rule["form"].Value, rule["all"].Success ? -1 : 1, rule["case"].Value.FirstOrDefault());
+        if (Part().Matches(form).Any(part => Number(part.Groups[1]) > count))
+            throw new FormatException($"{text} uses more parts than it has");
+        Regex? filter = rule["filter"].Success ? JavaPattern.Whole(rule["filter"].Value) : null;
+        Regex? old = rule["old"].Success ? JavaPattern.Of(rule["old"].Value) : null;
+        string replacement = old is null ? "" : JavaPattern.Replacement(old, rule["new"].Value);
+        return parts =>
+        {
+            if (parts.Length != count + 1) return null;
+            string name = Part().Replace(form, part => parts[Number(part.Groups[1])]);
+            return filter?.IsMatch(name) == false ? null : JavaPattern.InCase(old?.Replace(name, replacement, times) ?? name, letters);
+        };
+    }
+
+    private static int Number(Group digit) => int.Parse(digit.ValueSpan, CultureInfo.InvariantCulture);
+
+    [GeneratedRegex(
+        @"\ARULE:\[(?<parts>[0-9]):(?<form>.*?)\](\((?<filter>.*?)\))?(s/(?<old>[^/]*)/(?<new>[^/]*)/(?<all>g)?)?/?(?<case>[LU])?\z")]
+    private static partial Regex Syntax();
+
+    [GeneratedRegex(@"\$([0-9])")]
+    private static partial Regex Part();
+}

@@ -1,0 +1,69 @@
+using KafkaCompatBroker.Security.Sasl;
+
+namespace KafkaCompatBroker.Security.Kerberos;
+
+/// <summary>GSSAPI at a listener (RFC 4752). The keytab is read for each log-in, so new keys in it count at once.</summary>
+internal sealed class KerberosService
+{
+    private const string RulesProperty = "sasl.kerberos.principal.to.local.rules";
+
+    private readonly string? _principal;
+    private readonly string? _keytab;
+    private readonly KerberosRules _rules;
+
+    /// <exception cref="BrokerConfigException">The keytab or the rules cannot be used.</exception>
+    public KerberosService(ListenerProperties properties, JaasModule module)
+    {
+        KerberosLibrary.Require();
+        _principal = module.Option("principal") is { } named and not "*" ? named : null;
+        _keytab = module.Option("keyTab");
+        _rules = OperatorInput.Read(
+            RulesProperty, () => new KerberosRules(properties.Items(RulesProperty, SaslMechanisms.Kerberos), GssName.DefaultRealm()));
+        OperatorInput.Read($"The keyTab of listener {properties.Listener}", OpenKeys).Dispose();
+    }
+
+    public ISaslExchange Begin() => new Exchange(this, new GssContext());
+
+    private GssCredential OpenKeys() => GssCredential.OfServer(_principal, _keytab);
+
+    // The context of a client that goes away halfway is left to its finalizer.
+    private sealed class Exchange(KerberosService service, GssContext context) : ISaslExchange
+    {
+        private string? _client;
+        private bool _hasOffered;
+
+        public SaslStep Take(ReadOnlySpan<byte> message)
+        {
+            try
+            {
+                return _hasOffered ? Finish(message) : SaslStep.Continue(Answer(message));
+            }
+            catch (IOException cause)
+            {
+                context.Dispose();
+                return SaslStep.Invalid(SaslMechanisms.Kerberos) with { Cause = cause.Message };
+            }
+        }
+
+        private byte[] Answer(ReadOnlySpan<byte> message)
+        {
+            if (!context.IsEstablished)
+            {
+                using GssCredential keys = service.OpenKeys();
+                byte[] answer = context.Accept(keys, message, out _client);
+                if (!context.IsEstablished) throw new IOException("Kerberos: the first message is no ticket");
+                if (answer.Length > 0) return answer;
+            }
+
+            _hasOffered = true;
+            return context.SayNoLayer();
+        }
+
+        private SaslStep Finish(ReadOnlySpan<byte> message)
+        {
+            using (context) context.HearNoLayer(message);
+            return SaslStep.Done([], new SaslIdentity(
+                service._rules.NameOf(_client!) ?? throw new IOException($"{RulesProperty} has no name for {_client}")));
+        }
+    }
+}

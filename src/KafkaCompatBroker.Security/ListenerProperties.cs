@@ -1,0 +1,99 @@
+using System.Globalization;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Security.Sasl;
+
+namespace KafkaCompatBroker.Security;
+
+/// <summary>
+/// The security properties as they hold for one listener: listener.name.L.MECHANISM.NAME before listener.name.L.NAME before NAME. Login
+/// modules may also stand in the file that Java would read (java.security.auth.login.config).
+/// </summary>
+/// <param name="listener">Its name.</param>
+/// <param name="resolver">The node's properties.</param>
+/// <param name="dynamic">Those that operators have changed since; they are stronger.</param>
+public sealed class ListenerProperties(string listener, ConfigResolver resolver, Func<DynamicBrokerConfigs>? dynamic = null)
+{
+    private const string JaasConfig = "sasl.jaas.config";
+
+    /// <summary>The name under which the host passes on Java's property.</summary>
+    public const string JaasFile = "java.security.auth.login.config";
+
+    private readonly string _prefix = $"listener.name.{listener.ToLowerInvariant()}.";
+
+    public string Listener { get; } = listener;
+
+    /// <summary>The same without what operators have changed.</summary>
+    public ListenerProperties OfFile => new(Listener, resolver);
+
+    private bool IsClient => Listener.Length == 0;
+
+    private string JaasContext => IsClient ? "KafkaClient" : "KafkaServer";
+
+    /// <summary>The properties of a client, which have the same names and no prefixes.</summary>
+    public static ListenerProperties OfClient(IReadOnlyDictionary<string, string> properties) => new("", new ConfigResolver(properties));
+
+    /// <summary>A value, or null where neither the operator nor a default gives one.</summary>
+    public string? Text(string name, string? mechanism = null)
+    {
+        string? own = mechanism is null ? null
+            : Given($"{_prefix}{mechanism.ToLowerInvariant()}.{name}") ?? Given($"{mechanism.ToLowerInvariant()}.{name}");
+        return own ?? Own(name) ?? resolver.BrokerValue(name, dynamic?.Invoke() ?? DynamicBrokerConfigs.None);
+    }
+
+    /// <summary>What the operator has set for this listener alone, or null.</summary>
+    public string? Own(string name) => Given(_prefix + name);
+
+    public IReadOnlyList<string> Items(string name, string? mechanism = null) =>
+        (Text(name, mechanism) ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    public bool IsOn(string name, string? mechanism = null) => bool.TryParse(Text(name, mechanism), out bool isOn) && isOn;
+
+    /// <summary>A Java class without its package; that it is one of Kafka's own was checked with the other properties.</summary>
+    public string? ClassName(string name, string mechanism) => Text(name, mechanism)?.Trim().Split('.')[^1];
+
+    /// <exception cref="BrokerConfigException">The value is no number.</exception>
+    public long Number(string name, string? mechanism = null) => Parse<long>(name, mechanism);
+
+    /// <inheritdoc cref="Number"/>
+    public double Fraction(string name, string mechanism) => Parse<double>(name, mechanism);
+
+    /// <summary>The name of the property that holds the login module of a mechanism.</summary>
+    public string JaasProperty(string mechanism) => IsClient ? JaasConfig : $"{_prefix}{mechanism.ToLowerInvariant()}.{JaasConfig}";
+
+    /// <summary>Says where the login module of a mechanism should be.</summary>
+    public string MissingModule(string mechanism) =>
+        $"Could not find a '{JaasContext}' entry in the JAAS configuration for {mechanism}: set {JaasProperty(mechanism)}, or {JaasFile} "
+        + "in KAFKA_OPTS.";
+
+    /// <summary>The login module of a mechanism, or null.</summary>
+    /// <param name="mechanism">Says which of several in a file.</param>
+    /// <param name="orWithOption">One of another mechanism will do, or is better than one without options, when it has this.</param>
+    /// <exception cref="BrokerConfigException">It cannot be read.</exception>
+    public JaasModule? JaasModule(string mechanism, string orWithOption = "")
+    {
+        foreach (string property in (string[])[JaasProperty(mechanism), $"{mechanism.ToLowerInvariant()}.{JaasConfig}"])
+            if (Given(property) is { } text) return OperatorInput.Read(property, () => JaasText.ReadModule(text));
+        if (resolver.StaticConfigs.GetValueOrDefault(JaasFile) is not { Length: > 0 } path) return null;
+        var contexts = OperatorInput.Read(path, () => JaasText.ReadFile(File.ReadAllText(path), JavaOptions.OfProcess));
+        string ownContext = $"{Listener.ToLowerInvariant()}.{JaasContext}";
+        JaasModule[] modules = [.. contexts[contexts.Contains(ownContext) ? ownContext : JaasContext]];
+        JaasModule? own = Array.Find(modules, one => one.ClassName.EndsWith(SaslMechanisms.ModuleOf(mechanism), StringComparison.Ordinal));
+        return own is { Options.Count: > 0 } ? own : Array.Find(modules, one => one.Options.ContainsKey(orWithOption)) ?? own;
+    }
+
+    private T Parse<T>(string name, string? mechanism)
+        where T : struct, IParsable<T> => T.TryParse(Text(name, mechanism), CultureInfo.InvariantCulture, out T number)
+            ? number : throw new BrokerConfigException($"{(IsClient ? "" : _prefix)}{name}: expected a number.");
+
+    private string? Given(string name)
+    {
+        if (dynamic?.Invoke() is { } changed
+            && (changed.OfBroker.TryGetValue(name, out string? value) || changed.OfCluster.TryGetValue(name, out value)))
+        {
+            return value;
+        }
+
+        return resolver.StaticConfigs.GetValueOrDefault(name);
+    }
+}

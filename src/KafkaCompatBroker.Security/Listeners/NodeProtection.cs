@@ -1,0 +1,133 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Security.Tls;
+
+namespace KafkaCompatBroker.Security.Listeners;
+
+/// <summary>How a node's own listeners are protected, and how it makes itself known at those of others; made from its properties.</summary>
+/// <param name="config">They.</param>
+/// <param name="image">The latest metadata image, which has the users, tokens and dynamic properties of the cluster.</param>
+/// <param name="time">Says when a log-in or a token is over.</param>
+/// <param name="refused">Told of certificates, stores and keys that are not taken.</param>
+public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> image, TimeProvider time, Action<string> refused)
+{
+    private const string BrokersLogIn = "sasl.mechanism.inter.broker.protocol";
+    private const string ControllersLogIn = "sasl.mechanism.controller.protocol";
+
+    private readonly ConcurrentDictionary<string, ListenerIdentity> _made = new(StringComparer.Ordinal);
+
+    /// <summary>How it reaches other brokers.</summary>
+    public NodeSecurity AtBrokers() => At(config.InterBrokerListener, BrokersLogIn, mayBeAlone: true);
+
+    /// <summary>How it reaches controllers.</summary>
+    public NodeSecurity AtControllers() => At(config.ControllerListener, ControllersLogIn, mayBeAlone: config.IsController);
+
+    /// <summary>What clients of a listener have to show.</summary>
+    /// <exception cref="BrokerConfigException">A store, a user or a property is missing or bad.</exception>
+    public ListenerIdentity Of(ListenerConfig listener) => _made[listener.Name] = Make(listener, PropertiesOf(listener.Name));
+
+    /// <summary>Why the listeners could not be protected with other dynamic properties; null when they could. Reads files.</summary>
+    /// <param name="changed">All dynamic properties as they would be.</param>
+    /// <param name="names">Those that an operator sets, perhaps to what they were because their files are new.</param>
+    public string? FindProblem(DynamicBrokerConfigs changed, IReadOnlyList<string> names)
+    {
+        try
+        {
+            foreach (ListenerConfig listener in config.With(changed).Listeners)
+            {
+                ListenerProperties properties = new(listener.Name, config.Resolver, () => changed);
+                if (!_made.TryGetValue(listener.Name, out ListenerIdentity? open)) _ = Make(listener, properties);
+                else if (names.Any(name => name.StartsWith($"listener.name.{listener.Name}.ssl.", StringComparison.OrdinalIgnoreCase)))
+                    open.Tls?.Stores.CheckChange(properties, listener.Name == config.InterBrokerListener);
+            }
+
+            return null;
+        }
+        catch (BrokerConfigException cause)
+        {
+            return cause.Message;
+        }
+    }
+
+    /// <summary>The listeners that whoever reaches them may use without saying who he is, beyond this machine.</summary>
+    public IReadOnlyList<string> FindOpen() =>
+    [
+        .. config.Listeners.Where(listener => !IsLoopback(listener.Host) && !AsksForProof(listener))
+            .Select(static one => $"{one.Name}://{one.Host}:{one.Port}"),
+    ];
+
+    /// <summary>Opens everything that a start would open, and says in words what is wrong.</summary>
+    public IReadOnlyList<string> FindProblems()
+    {
+        List<string> problems = [];
+        foreach (ListenerConfig listener in config.Listeners)
+        {
+            Try(() => Of(listener).Sasl?.Opened.Wait());
+            if (!listener.HasTls) continue;
+            Try(() => problems.AddRange(ProblemsOf(listener, new TlsStores(PropertiesOf(listener.Name), refused).Now().Own)));
+        }
+
+        if (config.IsBroker) Try(() => AtBrokers());
+        Try(() => AtControllers());
+        return [.. problems.Distinct(StringComparer.Ordinal)];
+
+        void Try(Action open)
+        {
+            try
+            {
+                open();
+            }
+            catch (BrokerConfigException cause)
+            {
+                problems.Add(cause.Message);
+            }
+        }
+    }
+
+    private ListenerIdentity Make(ListenerConfig listener, ListenerProperties properties) =>
+        new(listener.Name, listener.IsController ? ApiListeners.Controller : ApiListeners.Broker, listener.SecurityProtocol)
+        {
+            Sasl = listener.HasSasl ? new SaslListener(properties, image, time, refused) : null,
+            Tls = listener.HasTls ? new TlsListener(properties, listener.HasSasl, refused) : null,
+            FindProtectionProblem = FindProblem,
+        };
+
+    private IEnumerable<string> ProblemsOf(ListenerConfig listener, OwnCertificate? own)
+    {
+        if (own?.Certificate is not { } certificate) yield break;
+        DateTime now = time.GetUtcNow().UtcDateTime;
+        if (certificate.NotAfter.ToUniversalTime() < now)
+            yield return $"{listener.Name}: the certificate of {certificate.Subject} has expired on {certificate.NotAfter:yyyy-MM-dd}.";
+        if (certificate.NotBefore.ToUniversalTime() > now)
+            yield return $"{listener.Name}: {certificate.Subject} has a certificate that begins on {certificate.NotBefore:yyyy-MM-dd}.";
+        string host = listener.Advertise(listener.Port).Host;
+        if (!certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: true))
+            yield return $"{listener.Name}: clients are told {host}, which is no name in the certificate of {certificate.Subject}.";
+    }
+
+    private NodeSecurity At(string listener, string mechanismProperty, bool mayBeAlone) => NodeSecurity.From(
+        PropertiesOf(listener), config.SecurityProtocolOf(listener), config.Values.Text(mechanismProperty) ?? "", time, refused,
+        mayBeAlone);
+
+    private ListenerProperties PropertiesOf(string listener) =>
+        new(listener, config.Resolver, () => image().DynamicConfigsOf(config.NodeId));
+
+    private bool AsksForProof(ListenerConfig listener)
+    {
+        ListenerProperties properties = PropertiesOf(listener.Name);
+        return listener.HasSasl
+            ? !properties.Items("sasl.enabled.mechanisms").Contains(SaslMechanisms.OAuth) || TokenIssuer.AsksForSignatures(properties)
+            : listener.HasTls && "required".Equals(properties.Text("ssl.client.auth")?.Trim(), StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static bool IsLoopback(string host) =>
+        host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+            || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
+}

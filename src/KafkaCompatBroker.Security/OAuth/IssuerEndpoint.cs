@@ -1,0 +1,87 @@
+using System.Net;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Security.Tls;
+
+namespace KafkaCompatBroker.Security.OAuth;
+
+/// <summary>Where an issuer has its keys or its tokens: a file, or HTTP with the options ssl.* of the login module.</summary>
+internal sealed class IssuerEndpoint
+{
+    // Keys and tokens have a few thousand.
+    private const int AnswerBytesMax = 1024 * 1024;
+    private const int DefaultTimeoutMs = 10_000;
+
+    private readonly Uri _address;
+    private readonly TlsClient _tls;
+    private readonly TimeSpan _connectTime;
+    private readonly TimeSpan _readTime;
+
+    /// <exception cref="BrokerConfigException">The property holds no address.</exception>
+    public IssuerEndpoint(ListenerProperties properties, string property, JaasModule? module, Action<string> refused)
+    {
+        string text = properties.Text(property, SaslMechanisms.OAuth)?.Trim() ?? "";
+        // Java writes file:/path, which is no address to .NET.
+        if (text.StartsWith("file:/", StringComparison.Ordinal)) text = "file:///" + text["file:".Length..].TrimStart('/');
+        _address = Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https" or "file"
+            ? address : throw new BrokerConfigException($"{property}: expected a URL that begins with https:, http: or file:.");
+        Name = $"{property}={_address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)}";
+        _tls = new TlsClient(ListenerProperties.OfClient(module?.Options ?? new Dictionary<string, string>()), refused);
+        _connectTime = TimeOf("sasl.login.connect.timeout.ms");
+        _readTime = TimeOf("sasl.login.read.timeout.ms");
+
+        TimeSpan TimeOf(string name) => TimeSpan.FromMilliseconds(
+            properties.Text(name, SaslMechanisms.OAuth) is not null && properties.Number(name, SaslMechanisms.OAuth) is > 0 and var ms
+                ? ms : DefaultTimeoutMs);
+    }
+
+    /// <summary>For messages: without what may be secret in an address.</summary>
+    public string Name { get; }
+
+    public bool IsFile => _address.IsFile;
+
+    /// <summary>The first pause after a failure that may pass; each is twice as long as the one before.</summary>
+    public required long BackoffMs { private get; init; }
+
+    /// <summary>How long all pauses may be together.</summary>
+    public required long BackoffMsMax { private get; init; }
+
+    /// <summary>What the issuer answers.</summary>
+    /// <param name="fill">Makes more of a request than a GET.</param>
+    /// <exception cref="IOException">It does not answer, or refuses.</exception>
+    public async Task<string> AskAsync(Action<HttpRequestMessage>? fill = null)
+    {
+        if (IsFile) return await File.ReadAllTextAsync(_address.LocalPath).ConfigureAwait(false);
+        string? distrust = null;
+        using SocketsHttpHandler handler = new()
+        {
+            SslOptions = _tls.Options(_address.IdnHost, problem => distrust = problem),
+            ConnectTimeout = _connectTime,
+            // Secrets go to the address that the operator has named and to no other; Java reads no proxy from the environment either.
+            AllowAutoRedirect = fill is null,
+            UseProxy = false,
+        };
+        using HttpClient client = new(handler) { Timeout = _connectTime + _readTime, MaxResponseContentBufferSize = AnswerBytesMax };
+        for (long pauseMs = Math.Max(1, BackoffMs), leftMs = BackoffMsMax; ; leftMs -= pauseMs, pauseMs *= 2)
+        {
+            try
+            {
+                using HttpRequestMessage request = new(HttpMethod.Get, _address) { Headers = { { "Accept", "application/json" } } };
+                fill?.Invoke(request);
+                using HttpResponseMessage response = await client.SendAsync(request).ConfigureAwait(false);
+                return System.Text.Encoding.UTF8.GetString(
+                    await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync().ConfigureAwait(false));
+            }
+            catch (Exception cause) when (cause is HttpRequestException or OperationCanceledException)
+            {
+                if (distrust is not null || pauseMs > leftMs || !MayPass(cause)) throw new IOException(distrust ?? cause.Message, cause);
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs)).ConfigureAwait(false);
+        }
+    }
+
+    // A time-out has taken long enough already.
+    private static bool MayPass(Exception failure) =>
+        failure is HttpRequestException { StatusCode: null or HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError };
+}

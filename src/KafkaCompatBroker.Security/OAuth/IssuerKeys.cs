@@ -1,0 +1,64 @@
+using KafkaCompatBroker.Security.Sasl;
+
+namespace KafkaCompatBroker.Security.OAuth;
+
+/// <summary>The keys of an issuer: fetched at the start, when they are old, and when a token names another.</summary>
+internal sealed class IssuerKeys
+{
+    private const string Mechanism = SaslMechanisms.OAuth;
+
+    // Anybody can show a token that names an unknown key.
+    private static readonly TimeSpan RefetchPause = TimeSpan.FromSeconds(1);
+
+    private readonly IssuerEndpoint _endpoint;
+    private readonly TimeSpan _refreshTime;
+    private readonly TimeProvider _time;
+    private readonly Action<string> _failed;
+    private readonly Lock _gate = new();
+    private volatile JwtKeys _keys = JwtKeys.None;
+    private long _fetchedTicks;
+
+    /// <exception cref="BrokerConfigException">A property is missing or cannot be read.</exception>
+    public IssuerKeys(ListenerProperties properties, JaasModule? module, TimeProvider time, Action<string> failed)
+    {
+        (_time, _failed) = (time, failed);
+        _endpoint = new IssuerEndpoint(properties, "sasl.oauthbearer.jwks.endpoint.url", module, failed)
+        {
+            BackoffMs = properties.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", Mechanism),
+            BackoffMsMax = properties.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", Mechanism),
+        };
+        _refreshTime = TimeSpan.FromMilliseconds(
+            Math.Min(int.MaxValue, properties.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms", Mechanism)));
+        Fetching = Task.Run(FetchAsync);
+    }
+
+    /// <summary>The last attempt to get them. It never fails: the old keys stay.</summary>
+    public Task Fetching { get; private set; }
+
+    /// <summary>Completes when the keys are as new as a token needs them.</summary>
+    public Task RefreshFor(JwtToken token)
+    {
+        lock (_gate)
+        {
+            bool isDue = _time.GetElapsedTime(_fetchedTicks) > (_keys.Has(token.KeyId) ? _refreshTime : RefetchPause);
+            if (isDue && Fetching.IsCompleted) Fetching = Task.Run(FetchAsync);
+            return isDue ? Fetching : Task.CompletedTask;
+        }
+    }
+
+    public bool HaveSigned(JwtToken token) => _keys.Verify(token);
+
+    private async Task FetchAsync()
+    {
+        try
+        {
+            _keys = JwtKeys.Parse(await _endpoint.AskAsync().ConfigureAwait(false));
+        }
+        catch (Exception cause) when (OperatorInput.IsUnreadable(cause))
+        {
+            _failed($"{_endpoint.Name}: {cause.Message}");
+        }
+
+        lock (_gate) _fetchedTicks = _time.GetTimestamp();
+    }
+}

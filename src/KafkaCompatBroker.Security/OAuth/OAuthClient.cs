@@ -1,0 +1,16 @@
+using System.Text;
+using KafkaCompatBroker.Security.Sasl;
+
+namespace KafkaCompatBroker.Security.OAuth;
+
+/// <summary>A client's side of OAUTHBEARER (RFC 7628): shows a token, with extensions for the server (KIP-342).</summary>
+public sealed class OAuthClient(string token, IEnumerable<(string Name, string Value)> extensions) : ISaslClient
+{
+    public string Mechanism => SaslMechanisms.OAuth;
+
+    public byte[] First() => Encoding.UTF8.GetBytes(
+        $"n,,\u0001auth=Bearer {token}{string.Concat(extensions.Select(static one => $"\u0001{one.Name}={one.Value}"))}\u0001\u0001");
+
+    // Whatever the server says is an error, and wants to be acknowledged.
+    public byte[]? Next(ReadOnlySpan<byte> answer) => answer.IsEmpty ? null : [1];
+}

@@ -1,0 +1,48 @@
+using System.Text;
+using KafkaCompatBroker.Security.Sasl;
+
+namespace KafkaCompatBroker.Security.OAuth;
+
+/// <summary>
+/// OAUTHBEARER (RFC 7628): the client shows a token. A bad one is answered by an error in JSON that does not fail yet; the client
+/// acknowledges it with one byte, and then comes the refusal.
+/// </summary>
+/// <param name="rules">What a token must say.</param>
+/// <param name="isGenuine">Whether it is signed as it must be.</param>
+/// <param name="nowMs">The time when it is shown.</param>
+public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, bool> isGenuine, Func<long> nowMs) : ISaslExchange
+{
+    private const string Bearer = "auth=bearer ";
+    private const string InvalidToken = """{"status":"invalid_token"}""";
+
+    private SaslStep? _refusal;
+
+    /// <summary>The token in a client's first message, or null.</summary>
+    public static JwtToken? TokenOf(ReadOnlySpan<byte> message) => Read(message) is var (_, text) ? JwtToken.Parse(text) : null;
+
+    public SaslStep Take(ReadOnlySpan<byte> message)
+    {
+        if (_refusal is { } refusal) return refusal;
+        if (Read(message) is not var (authorizationId, text)) return SaslStep.Invalid(SaslMechanisms.OAuth);
+        if (JwtToken.Parse(text) is not { } token) return Object(InvalidToken, "is no JWT");
+        if (!isGenuine(token)) return Object(InvalidToken, "is not signed as this listener asks");
+        if (token.FindProblem(rules, nowMs()) is { } problem) return Object(InvalidToken, problem);
+        if (rules.Scopes.Except(token.Texts(rules.ScopeClaim).SelectMany(static one => one.Split(' '))).Any())
+            return Object($$"""{"status":"insufficient_scope", "scope":"[{{string.Join(", ", rules.Scopes)}}]"}""", "lacks a scope");
+        SaslIdentity identity = new(token.Texts(rules.SubjectClaim).First(), EndsAtMs: token.EndsAtMs);
+        return authorizationId.Length == 0 || authorizationId == identity.Name ? SaslStep.Done([], identity) : SaslStep.Refuse(
+            "Authentication failed: Client requested an authorization id that is different from the token's principal name");
+    }
+
+    private SaslStep Object(string error, string problem)
+    {
+        _refusal = SaslStep.Refuse(error) with { Cause = $"the token {problem}" };
+        return SaslStep.Continue(Encoding.UTF8.GetBytes(error));
+    }
+
+    private static (string AuthorizationId, string Token)? Read(ReadOnlySpan<byte> message) =>
+        Encoding.UTF8.GetString(message).Split('\u0001') is [var header, .. var fields, "", ""]
+            && header.Split(',') is ["n", var asWhom, ""]
+            && fields.FirstOrDefault(static field => field.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)) is { } bearer
+            ? (asWhom.StartsWith("a=", StringComparison.Ordinal) ? asWhom[2..] : "", bearer[Bearer.Length..].Trim()) : null;
+}

@@ -1,0 +1,71 @@
+using KafkaCompatBroker.Security.Sasl;
+
+namespace KafkaCompatBroker.Security.OAuth;
+
+/// <summary>OAUTHBEARER as a client: one token for all its connections, and a new one when a log-in finds that old.</summary>
+internal sealed class TokenHolder
+{
+    private const string Mechanism = SaslMechanisms.OAuth;
+
+    // Nodes connect again many times a second; an issuer that refuses is not asked as often.
+    private const long FailurePauseMs = 1_000;
+
+    private readonly Func<Task<string>> _fetch;
+    private readonly (string, string)[] _extensions;
+    private readonly TokenRefresh _refresh;
+    private readonly TimeProvider _time;
+    private readonly Action<string> _failed;
+    private readonly Lock _gate = new();
+    private Task<Held> _held = Task.FromResult(new Held("", 0, 0));
+
+    /// <exception cref="BrokerConfigException">The properties lead to no token.</exception>
+    public TokenHolder(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> failed)
+    {
+        (_time, _failed) = (time, failed);
+        _refresh = new TokenRefresh(
+            properties.Fraction("sasl.login.refresh.window.factor", Mechanism),
+            properties.Fraction("sasl.login.refresh.window.jitter", Mechanism),
+            properties.Number("sasl.login.refresh.min.period.seconds", Mechanism) * 1000,
+            properties.Number("sasl.login.refresh.buffer.seconds", Mechanism) * 1000);
+        bool hasIssuer = properties.ClassName("sasl.login.callback.handler.class", Mechanism) == "OAuthBearerLoginCallbackHandler";
+        _extensions = [.. module.OptionsUnder(hasIssuer ? "extension_" : "unsecuredLoginExtension_")];
+        _fetch = hasIssuer
+            ? new TokenGrant(properties, module, time, failed).FetchAsync : () => Task.FromResult(UnsecuredToken.Of(module, NowMs));
+        if (!hasIssuer) _ = OperatorInput.Read(properties.JaasProperty(Mechanism), () => UnsecuredToken.Of(module, NowMs));
+    }
+
+    private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <exception cref="IOException">No new token can be had, and the old one is over.</exception>
+    public async Task<ISaslClient> BeginAsync(CancellationToken token)
+    {
+        Held held = await Current().WaitAsync(token).ConfigureAwait(false);
+        return held.Failure is null || NowMs < held.EndsMs ? new OAuthClient(held.Token, _extensions) : throw new IOException(held.Failure);
+    }
+
+    private Task<Held> Current()
+    {
+        lock (_gate)
+        {
+            if (_held is { IsCompletedSuccessfully: true, Result: var old } && NowMs >= old.DueMs) _held = Task.Run(() => RenewAsync(old));
+            return _held;
+        }
+    }
+
+    private async Task<Held> RenewAsync(Held old)
+    {
+        try
+        {
+            string token = await _fetch().ConfigureAwait(false);
+            long endsMs = JwtToken.Parse(token)?.EndsAtMs ?? throw new IOException("What the issuer gives is no JWT with an end.");
+            return new Held(token, endsMs, _refresh.DueMs(NowMs, endsMs, Random.Shared.NextDouble()));
+        }
+        catch (IOException cause)
+        {
+            if (NowMs < old.EndsMs && cause.Message != old.Failure) _failed($"The old token stays in use. {cause.Message}");
+            return old with { DueMs = NowMs + FailurePauseMs, Failure = cause.Message };
+        }
+    }
+
+    private sealed record Held(string Token, long EndsMs, long DueMs, string? Failure = null);
+}

@@ -1,0 +1,67 @@
+using System.Globalization;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Security.Sasl;
+
+namespace KafkaCompatBroker.Security.OAuth;
+
+/// <summary>
+/// Whose tokens OAUTHBEARER takes at a listener (KIP-768): those that a key of the issuer has signed, or, without Kafka's validating
+/// callback handler, unsigned ones as Kafka's default does, which is for trying things out only.
+/// </summary>
+internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider time)
+{
+    private const string Mechanism = SaslMechanisms.OAuth;
+    private const string IssuerProperty = "sasl.oauthbearer.expected.issuer";
+    private const string AudienceProperty = "sasl.oauthbearer.expected.audience";
+    private const string AnyIssuer = "sasl.oauthbearer.allow.unverified.issuer";
+    private const string AnyAudience = "sasl.oauthbearer.allow.unverified.audience";
+
+    /// <summary>Completes when the keys are there, or it was told why not.</summary>
+    public Task Opened => keys?.Fetching ?? Task.CompletedTask;
+
+    public static bool AsksForSignatures(ListenerProperties properties) =>
+        properties.ClassName("sasl.server.callback.handler.class", Mechanism) == "OAuthBearerValidatorCallbackHandler";
+
+    /// <summary>Null when nothing says whose tokens: unsigned ones are never taken unasked.</summary>
+    /// <exception cref="BrokerConfigException">A property is missing or cannot be read.</exception>
+    public static TokenIssuer? From(ListenerProperties properties, TimeProvider time, Action<string> failed)
+    {
+        JaasModule? module = properties.JaasModule(Mechanism);
+        if (!AsksForSignatures(properties)) return module is null ? null : new TokenIssuer(UnsecuredRules(module), null, time);
+        JwtRules rules = new(
+            properties.Text(IssuerProperty, Mechanism), properties.Items(AudienceProperty, Mechanism),
+            properties.Number("sasl.oauthbearer.clock.skew.seconds", Mechanism) * 1000,
+            properties.Text("sasl.oauthbearer.sub.claim.name", Mechanism) ?? "sub")
+        {
+            TakesAnyAudience = properties.IsOn(AnyAudience, Mechanism),
+            ScopeClaim = properties.Text("sasl.oauthbearer.scope.claim.name", Mechanism) ?? "scope",
+            IsForSigned = true,
+        };
+        if (rules.Issuer is null && !properties.IsOn(AnyIssuer, Mechanism))
+            failed($"Listener {properties.Listener} does not check who issued a token: set {IssuerProperty}, or {AnyIssuer}=true.");
+        if (rules is { Audiences.Count: 0, TakesAnyAudience: false })
+            failed($"Listener {properties.Listener} refuses tokens that name an audience: set {AudienceProperty}, or {AnyAudience}=true.");
+        return new TokenIssuer(rules, new IssuerKeys(properties, module, time, failed), time);
+    }
+
+    /// <summary>Begins a log-in.</summary>
+    public ISaslExchange Begin() => new OAuthExchange(
+        rules, token => keys?.HaveSigned(token) ?? token.Algorithm == JwtToken.Unsigned, () => time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    /// <summary>Completes when a client's message can be judged.</summary>
+    public Task PrepareFor(ReadOnlySpan<byte> message) =>
+        keys is not null && OAuthExchange.TokenOf(message) is { } token ? keys.RefreshFor(token) : Task.CompletedTask;
+
+    private static JwtRules UnsecuredRules(JaasModule module)
+    {
+        const string Skew = "unsecuredValidatorAllowableClockSkewMs";
+        if (!int.TryParse(module.Option(Skew) ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out int skewMs))
+            throw new BrokerConfigException($"{Skew}: expected a number of milliseconds.");
+        return new JwtRules(null, [], skewMs, module.Option("unsecuredValidatorPrincipalClaimName") ?? "sub")
+        {
+            TakesAnyAudience = true,
+            ScopeClaim = module.Option("unsecuredValidatorScopeClaimName") ?? "scope",
+            Scopes = (module.Option("unsecuredValidatorRequiredScope") ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries),
+        };
+    }
+}

@@ -1,0 +1,28 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Security.Sasl;
+
+namespace KafkaCompatBroker.Security.OAuth;
+
+/// <summary>The unsigned token that a client makes for itself of the options unsecuredLogin* of its login module (KIP-255).</summary>
+public static class UnsecuredToken
+{
+    /// <exception cref="FormatException">The options name nobody, or a number is none.</exception>
+    public static string Of(JaasModule module, long nowMs)
+    {
+        JsonObject claims = [];
+        foreach ((string name, string text) in module.OptionsUnder("unsecuredLoginStringClaim_")) claims[name] = text;
+        foreach ((string name, string text) in module.OptionsUnder("unsecuredLoginNumberClaim_")) claims[name] = Number(text);
+        // A list begins with the character that separates its items.
+        foreach ((string name, string text) in module.OptionsUnder("unsecuredLoginListClaim_"))
+            claims[name] = new JsonArray(text.Length < 2 ? [] : [.. text[1..].Split(text[0]).Select(static item => (JsonNode)item)]);
+        string subject = module.Option("unsecuredLoginPrincipalClaimName") ?? "sub";
+        if (!claims.ContainsKey(subject)) throw new FormatException($"the option unsecuredLoginStringClaim_{subject} is missing");
+        claims["iat"] = nowMs / 1000;
+        claims["exp"] = (nowMs / 1000.0) + Number(module.Option("unsecuredLoginLifetimeSeconds") ?? "3600");
+        return JwtToken.Compose(new JsonObject { ["alg"] = JwtToken.Unsigned }, claims, static _ => []);
+    }
+
+    private static double Number(string text) => double.TryParse(text, CultureInfo.InvariantCulture, out double number)
+        && double.IsFinite(number) ? number : throw new FormatException($"{text} is no number");
+}

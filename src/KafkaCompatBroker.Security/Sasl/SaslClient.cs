@@ -1,0 +1,84 @@
+using System.Security.Cryptography;
+using System.Text;
+using KafkaCompatBroker.Coordination.Security;
+
+namespace KafkaCompatBroker.Security.Sasl;
+
+/// <summary>This node's side of a log-in elsewhere.</summary>
+public interface ISaslClient
+{
+    /// <summary>As Kafka names the mechanism.</summary>
+    string Mechanism { get; }
+
+    /// <summary>What to send first.</summary>
+    byte[] First();
+
+    /// <summary>What to send next; null when the server's last answer was good.</summary>
+    /// <exception cref="FormatException">The server does not know the password either, or says what cannot be read.</exception>
+    byte[]? Next(ReadOnlySpan<byte> answer);
+}
+
+/// <summary>PLAIN: the password as it is.</summary>
+public sealed class PlainClient(string user, string password) : ISaslClient
+{
+    public string Mechanism => SaslMechanisms.Plain;
+
+    public byte[] First() => Encoding.UTF8.GetBytes($"\0{user}\0{password}");
+
+    public byte[]? Next(ReadOnlySpan<byte> answer) => null;
+}
+
+/// <summary>SCRAM (RFC 5802).</summary>
+/// <param name="hash">The mechanism.</param>
+/// <param name="user">The user, or the id of a delegation token.</param>
+/// <param name="password">His password.</param>
+/// <param name="nonce">Random text of this side, different each time.</param>
+/// <param name="isToken">User and password are those of a delegation token.</param>
+public sealed class ScramClient(ScramHash hash, string user, string password, string nonce, bool isToken = false) : ISaslClient
+{
+    private const int IterationsMax = 1_000_000;
+
+    private readonly string _bare = $"n={Escape(user)},r={nonce}{(isToken ? ",tokenauth=true" : "")}";
+    private byte[]? _expected;
+
+    public string Mechanism => hash.Mechanism;
+
+    public byte[] First() => Encoding.UTF8.GetBytes("n,," + _bare);
+
+    public byte[]? Next(ReadOnlySpan<byte> answer)
+    {
+        string text = Encoding.UTF8.GetString(answer);
+        if (_expected is null) return Prove(text);
+        byte[] signature = Base64(ValueOf(text.Split(','), "v="));
+        return CryptographicOperations.FixedTimeEquals(signature, _expected)
+            ? null : throw new FormatException("the server does not know the password");
+    }
+
+    private byte[] Prove(string challenge)
+    {
+        string[] parts = challenge.Split(',');
+        string bothNonces = ValueOf(parts, "r=");
+        if (!bothNonces.StartsWith(nonce, StringComparison.Ordinal) || !int.TryParse(ValueOf(parts, "i="), out int iterations)
+            || iterations is < 1 or > IterationsMax)
+        {
+            throw new FormatException("the server's challenge cannot be read");
+        }
+
+        byte[] salted = hash.Salt(password, Base64(ValueOf(parts, "s=")), iterations);
+        string withoutProof = $"c=biws,r={bothNonces}";
+        string said = $"{_bare},{challenge},{withoutProof}";
+        byte[] clientKey = hash.Sign(salted, "Client Key");
+        _expected = hash.Sign(hash.Sign(salted, "Server Key"), said);
+        byte[] proof = ScramHash.Xor(clientKey, hash.Sign(hash.Hash(clientKey), said));
+        return Encoding.UTF8.GetBytes($"{withoutProof},p={Convert.ToBase64String(proof)}");
+    }
+
+    private static string ValueOf(string[] parts, string key) =>
+        parts.FirstOrDefault(part => part.StartsWith(key, StringComparison.Ordinal))?[key.Length..]
+            ?? throw new FormatException("the server's answer cannot be read");
+
+    private static byte[] Base64(string text) => Convert.FromBase64String(text);
+
+    private static string Escape(string name) =>
+        name.Replace("=", "=3D", StringComparison.Ordinal).Replace(",", "=2C", StringComparison.Ordinal);
+}

@@ -1,0 +1,14 @@
+using KafkaCompatBroker.Coordination.Security;
+
+namespace KafkaCompatBroker.Security.Sasl;
+
+/// <summary>What a server keeps of a password, and whom it stands for.</summary>
+public sealed record ScramCredential(byte[] Salt, byte[] StoredKey, byte[] ServerKey, int Iterations, SaslIdentity Identity)
+{
+    /// <summary>Makes the credential of a password.</summary>
+    public static ScramCredential Of(ScramHash hash, string password, byte[] salt, int iterations, SaslIdentity identity)
+    {
+        byte[] salted = hash.Salt(password, salt, iterations);
+        return new(salt, hash.Hash(hash.Sign(salted, "Client Key")), hash.Sign(salted, "Server Key"), iterations, identity);
+    }
+}
