@@ -1,5 +1,4 @@
 using System.Collections;
-using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
@@ -8,6 +7,7 @@ using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Host.Export;
 using KafkaCompatBroker.Host.Idle;
 using KafkaCompatBroker.Host.Logging;
+using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Security;
 using Microsoft.Extensions.Logging;
 

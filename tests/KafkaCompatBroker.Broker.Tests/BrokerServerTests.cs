@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Broker;
+using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;

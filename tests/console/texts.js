@@ -3,7 +3,7 @@ const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
 
-const folder = path.join(__dirname, '../../src/KafkaCompatBroker.Broker/WebConsole/page');
+const folder = path.join(__dirname, '../../src/KafkaCompatBroker.WebConsole/page');
 const read = name => fs.readFileSync(path.join(folder, name), 'utf8');
 const files = fs.readdirSync(folder);
 const used = new Set(files.flatMap(name => [...read(name).matchAll(/\bt\('([^']+)'/g)].map(match => match[1])));

@@ -12,9 +12,10 @@ using KafkaCompatBroker.Security.OAuth;
 namespace KafkaCompatBroker.Broker.Handlers;
 
 /// <summary>The handlers of metadata and administration that every node has, listed once for each kind of listener.</summary>
-public sealed class AdministrationHandlers(ClusterView cluster, IActiveController controller, LoggerConfigs loggers, TimeProvider time)
+public sealed class AdministrationHandlers(
+    ClusterView cluster, IActiveController controller, LoggerConfigs loggers, IClientMetricsReceiver clientMetrics, TimeProvider time)
 {
-    internal TelemetryReception Telemetry { get; } = new(cluster, time);
+    private TelemetryReception Telemetry { get; } = new(cluster, clientMetrics);
 
     internal RecentlyFenced RecentlyFenced { get; } = new(time);
 

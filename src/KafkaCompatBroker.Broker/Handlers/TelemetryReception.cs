@@ -1,6 +1,5 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Telemetry;
@@ -12,7 +11,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Handlers;
 
 /// <summary>The telemetry clients of this broker, for both handlers; any thread.</summary>
-public sealed class TelemetryReception(ClusterView cluster, TimeProvider time)
+public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiver receiver)
 {
     private readonly Lock _lock = new();
     private readonly TelemetryClients _clients = new();
@@ -29,9 +28,6 @@ public sealed class TelemetryReception(ClusterView cluster, TimeProvider time)
             return known.AreAny;
         }
     }
-
-    /// <summary>What they have pushed.</summary>
-    internal ClientMetrics Pushed { get; } = new(time);
 
     /// <summary>telemetry.max.bytes</summary>
     public int BytesMax => cluster.BrokerValues().Int("telemetry.max.bytes");
@@ -67,11 +63,11 @@ public sealed class TelemetryReception(ClusterView cluster, TimeProvider time)
             CompressionType codec = (CompressionType)push.CompressionType;
             ReadOnlySpan<byte> plain =
                 codec == CompressionType.None ? push.Metrics.Span : CompressionCodecs.For(codec).Decompress(push.Metrics.Span, BytesMax);
-            Pushed.Take(client, terms.PushIntervalMs, PushedMetrics.Read(plain));
+            receiver.Take(client, terms.PushIntervalMs, PushedMetrics.Read(plain));
         }
         catch (Exception cause) when (cause is FormatException or RecordFormatException)
         {
-            Pushed.Drop();
+            receiver.Drop();
         }
     }
 

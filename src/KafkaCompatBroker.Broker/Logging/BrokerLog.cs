@@ -34,13 +34,6 @@ internal static partial class BrokerLog
         ILogger logger, LogLevel level, string principal, string verdict, string operation, string host, string resource, ApiKey api,
         int references, string rule);
 
-    [LoggerMessage(6, LogLevel.Warning, "{Reason}")]
-    public static partial void ProtectionRefused(ILogger logger, string reason);
-
-    [LoggerMessage(
-        7, LogLevel.Warning, "Whoever reaches {Listeners} need not say who he is: nobody has to log in or show a certificate there")]
-    public static partial void Unprotected(ILogger logger, string listeners);
-
     [LoggerMessage(99, LogLevel.Information, "Completed transition to {Role} of the metadata quorum in epoch {Epoch}")]
     public static partial void QuorumRole(ILogger logger, string role, int epoch);
 
@@ -86,95 +79,15 @@ internal static partial class BrokerLog
     [LoggerMessage(113, LogLevel.Warning, "Topic {Topic} is needed and cannot be created, those who use it wait: {Reason}")]
     public static partial void TopicCreationFailed(ILogger logger, string topic, string reason);
 
-    [LoggerMessage(114, LogLevel.Warning, "The controller gives no producer ids, idempotent producers wait: {Error}")]
-    public static partial void ProducerIdsRefused(ILogger logger, ErrorCode error);
-
     [LoggerMessage(115, LogLevel.Warning, "Broker {NodeId} is not registered yet, clients wait: {Reason}")]
     public static partial void RegistrationDelayed(ILogger logger, int nodeId, string reason);
-
-    [LoggerMessage(120, LogLevel.Information,
-        "Created topic {Topic} with topic ID {Id}, {Partitions} partitions, replication factor {Replicas}")]
-    public static partial void TopicCreated(ILogger logger, string topic, Uuid id, int partitions, int replicas);
-
-    [LoggerMessage(121, LogLevel.Information, "Deleted topic {Topic} with topic ID {Id}")]
-    public static partial void TopicDeleted(ILogger logger, string topic, Uuid id);
-
-    [LoggerMessage(122, LogLevel.Information, "Topic {Topic} has {After} partitions instead of {Before}")]
-    public static partial void PartitionsAdded(ILogger logger, string topic, int before, int after);
-
-    [LoggerMessage(123, LogLevel.Information, "Set configuration {Name} of {Type} '{Resource}' to {Value}")]
-    public static partial void ConfigSet(ILogger logger, string name, ConfigResourceType type, string resource, string value);
-
-    [LoggerMessage(124, LogLevel.Information, "Removed configuration {Name} of {Type} '{Resource}'")]
-    public static partial void ConfigRemoved(ILogger logger, string name, ConfigResourceType type, string resource);
-
-    [LoggerMessage(125, LogLevel.Information, "{Partition}: new leader {Leader} instead of {Before} in leader epoch {Epoch}, ISR {Isr}")]
-    public static partial void LeaderElected(ILogger logger, TopicPartition partition, int before, int leader, int epoch, string isr);
-
-    [LoggerMessage(126, LogLevel.Information, "{Count} more partitions have a new leader")]
-    public static partial void MoreLeadersElected(ILogger logger, int count);
-
-    [LoggerMessage(127, LogLevel.Warning,
-        "{Partition}: unclean leader election, {Leader} instead of {Before} in leader epoch {Epoch}; records may be lost")]
-    public static partial void UncleanLeaderElected(ILogger logger, TopicPartition partition, int before, int leader, int epoch);
-
-    [LoggerMessage(128, LogLevel.Warning, "{Partition} is offline: no leader after {Before} in leader epoch {Epoch}, ISR {Isr}")]
-    public static partial void PartitionWithoutLeader(ILogger logger, TopicPartition partition, int before, int epoch, string isr);
-
-    [LoggerMessage(129, LogLevel.Information, "Broker {Broker} is {State}")]
-    public static partial void BrokerFencing(ILogger logger, int broker, string state);
 
     [LoggerMessage(190, LogLevel.Warning, "Broker {Broker} was fenced before the end of its session: its listeners refuse connections")]
     public static partial void BrokerGone(ILogger logger, int broker);
 
-    [LoggerMessage(130, LogLevel.Information, "Broker {Broker} is not registered any more")]
-    public static partial void BrokerUnregistered(ILogger logger, int broker);
-
-    [LoggerMessage(200, LogLevel.Information, "[BrokerServer id={NodeId}] Transition from STARTING to RECOVERY")]
-    public static partial void Recovering(ILogger logger, int nodeId);
-
     // Scripts and test containers wait for these words.
-    [LoggerMessage(201, LogLevel.Information, "[BrokerServer id={NodeId}] Transitioning from RECOVERY to RUNNING")]
-    public static partial void Running(ILogger logger, int nodeId);
-
-    [LoggerMessage(205, LogLevel.Information, "[ControllerServer id={NodeId}] Transition from STARTING to STARTED")]
-    public static partial void ControllerRunning(ILogger logger, int nodeId);
-
-    [LoggerMessage(202, LogLevel.Information, "[BrokerServer id={NodeId}] Stopping")]
-    public static partial void Stopping(ILogger logger, int nodeId);
-
-    [LoggerMessage(203, LogLevel.Information, "[BrokerServer id={NodeId}] Stopped")]
-    public static partial void Stopped(ILogger logger, int nodeId);
-
-    [LoggerMessage(204, LogLevel.Error, "Stopping the {Part} failed; the next start may have to recover")]
-    public static partial void StopFailed(ILogger logger, Exception cause, string part);
-
-    [LoggerMessage(206, LogLevel.Error, "The listeners stay as they are, the dynamic properties of this broker cannot be used: {Reason}")]
-    public static partial void ListenersKept(ILogger logger, string reason);
-
-    [LoggerMessage(207, LogLevel.Error, "Listener {Listener} cannot be opened on {Address}: {Reason}")]
-    public static partial void ListenerNotOpened(ILogger logger, string listener, string address, string reason);
-
-    [LoggerMessage(208, LogLevel.Warning, "{Property}: no metrics and no health are told on {Address}: {Reason}")]
-    public static partial void NotObservable(ILogger logger, string property, string address, string reason);
-
-    [LoggerMessage(209, LogLevel.Error, "The page {Path} could not be made")]
-    public static partial void PageFailed(ILogger logger, Exception cause, string path);
-
-    [LoggerMessage(650, LogLevel.Information, "The console is at {Scheme}://{Endpoint}/")]
-    public static partial void ConsoleOpen(ILogger logger, string scheme, IPEndPoint endpoint);
-
     [LoggerMessage(651, LogLevel.Information, "{Principal} logged in to the console from {Host}")]
     public static partial void ConsoleLogIn(ILogger logger, string principal, IPAddress host);
-
-    [LoggerMessage(652, LogLevel.Warning, "Failed authentication with /{Host} at the console")]
-    public static partial void ConsoleLogInFailed(ILogger logger, IPAddress host);
-
-    [LoggerMessage(653, LogLevel.Information, "{Principal} from {Host} made a change in the console: {Call} {Subject}")]
-    public static partial void ChangedByConsole(ILogger logger, string principal, IPAddress host, string call, string subject);
-
-    [LoggerMessage(219, LogLevel.Warning, "Metrics with more than {Most} series are told by topic, not by partition: {Metrics}")]
-    public static partial void MetricsFolded(ILogger logger, int most, string metrics);
 
     [LoggerMessage(210, LogLevel.Error, "The log of {Partition} cannot be opened; the replica is offline")]
     public static partial void PartitionOffline(ILogger logger, Exception cause, TopicPartition partition);

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Broker.Observability;
+using KafkaCompatBroker.Metrics;
 
 namespace KafkaCompatBroker.Host.Idle;
 

@@ -10,6 +10,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -36,7 +37,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         Cluster = new ClusterView(1, ClusterId, resolver, Publisher, this);
         _machine = new MetadataStateMachine(Shell.Publish, static _ => { }, allowsUnstable: true);
         Controller = new LocalController(Shell);
-        Handlers = new AdministrationHandlers(Cluster, Controller, Loggers, new StandingTime());
+        Handlers = new AdministrationHandlers(Cluster, Controller, Loggers, new ClientMetrics(new StandingTime()), new StandingTime());
     }
 
     public MetadataPublisher Publisher { get; } = new();

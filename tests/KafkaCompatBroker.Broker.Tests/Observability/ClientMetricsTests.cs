@@ -1,7 +1,7 @@
 using System.Text;
-using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Telemetry;
+using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Records.Compression;

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text;
-using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metrics;
 
 namespace KafkaCompatBroker.Broker.Tests.Observability;
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Broker.Observability;
+using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 

@@ -1,16 +1,16 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using KafkaCompatBroker.Broker.Observability;
 using KafkaCompatBroker.Broker.Serving.LogIn;
 using KafkaCompatBroker.Broker.Tests.Security;
-using KafkaCompatBroker.Broker.WebConsole.Access;
-using KafkaCompatBroker.Broker.WebConsole.Api;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Testing;
+using KafkaCompatBroker.WebConsole.Access;
+using KafkaCompatBroker.WebConsole.Api;
 
 namespace KafkaCompatBroker.Broker.Tests.WebConsole;
 

@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Broker.Tests.Coordinators;
-using KafkaCompatBroker.Broker.WebConsole.Api;
-using KafkaCompatBroker.Broker.WebConsole.Cluster;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Testing;
+using KafkaCompatBroker.WebConsole.Api;
+using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.Broker.Tests.WebConsole;
 

@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Broker;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Membership;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Image;

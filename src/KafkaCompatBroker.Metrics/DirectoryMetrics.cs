@@ -1,0 +1,38 @@
+using KafkaCompatBroker.Storage;
+
+namespace KafkaCompatBroker.Metrics;
+
+/// <summary>The log directories of a node: which have failed, and how much room the others have.</summary>
+internal sealed class DirectoryMetrics(LogStore logs) : IMetricsSource
+{
+    private static readonly BeanType Logs = new("kafka.log", "LogManager");
+
+    public bool? IsOfBroker => null;
+
+    public ValueTask WriteAsync(MetricsWriter writer)
+    {
+        writer.Add(
+            Logs.Gauge("OfflineLogDirectoryCount", "Log directories that failed."), logs.Directories.Count(static one => one.IsOffline));
+        Metric offline = Logs.Gauge("LogDirectoryOffline", "1 for a log directory that failed.");
+        foreach (LogDirectory directory in logs.Directories)
+            writer.Add(offline, directory.IsOffline ? 1 : 0, ("logDirectory", directory.Path));
+        Add(writer, Metric.Gauge("kafka_log_directory_size_bytes", "Size of a log directory's disk."), static disk => disk.TotalSize);
+        Add(writer, Metric.Gauge("kafka_log_directory_usable_bytes", "Room left on it."), static disk => disk.AvailableFreeSpace);
+        return ValueTask.CompletedTask;
+    }
+
+    private void Add(MetricsWriter writer, Metric metric, Func<DriveInfo, long> read)
+    {
+        foreach (LogDirectory directory in logs.Directories.Where(static one => !one.IsOffline))
+        {
+            try
+            {
+                writer.Add(metric, read(new DriveInfo(directory.Path)), ("logDirectory", directory.Path));
+            }
+            catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
+            {
+                // The next write finds out whether the directory has failed.
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Broker.Partitions.Following;
+using KafkaCompatBroker.Broker.Timing;
+
+namespace KafkaCompatBroker.Metrics;
+
+/// <summary>The fetches that this broker serves, those with which it follows others, and the requests that wait.</summary>
+internal sealed class FetchMetrics(FetchSessions sessions, TimerQueue timers, ReplicaFetchers fetchers, TimeProvider time)
+    : IMetricsSource
+{
+    private static readonly BeanType Sessions = new("kafka.server", "FetchSessionCache");
+    private static readonly BeanType Waiting = new("kafka.server", "DelayedOperationPurgatory");
+    private static readonly BeanType Fetchers = new("kafka.server", "ReplicaFetcherManager");
+    private static readonly (string, string) OfReplicas = ("clientId", "Replica");
+
+    private static readonly MetricRow<WatchedCopy>[] OfCopies =
+    [
+        new(new BeanType("kafka.server", "FetcherLagMetrics").Gauge("ConsumerLag", "Committed records that a follower lacks, if any."),
+            static one => one.Copy.Lag),
+    ];
+
+    private readonly RecentRates _rates = new(time);
+
+    public bool? IsOfBroker => true;
+
+    public ValueTask WriteAsync(MetricsWriter writer)
+    {
+        (long partitions, long evicted) = sessions.Measure();
+        writer.Add(Sessions.Gauge("NumIncrementalFetchSessions", "Open fetch sessions."), sessions.Count);
+        writer.Add(Sessions.Gauge("NumIncrementalFetchPartitionsCached", "Partitions of all fetch sessions."), partitions);
+        writer.Add(Sessions.Meter("IncrementalFetchSessionEvictionsPerSec", "Fetch sessions that had to make room."), evicted);
+        Metric waiting = Waiting.Gauge("PurgatorySize", "Requests that wait for records or for replicas.");
+        writer.Add(waiting, timers.CountOf<FetchOperation>(), ("delayedOperation", "Fetch"));
+        writer.Add(waiting, timers.CountOf<WaitingProduce>(), ("delayedOperation", "Produce"));
+        writer.Add(waiting, timers.CountOf<WaitingDeletion>(), ("delayedOperation", "DeleteRecords"));
+
+        List<WatchedCopy> behind = [];
+        Dictionary<ReplicaFetchLane, double> rates = [];
+        foreach ((FollowerCopy copy, ReplicaFetchLane lane) in fetchers.Followed())
+        {
+            if (copy.Lag > 0)
+                behind.Add(new(copy));
+            if (!rates.ContainsKey(lane))
+                rates[lane] = _rates.PerSecond($"{copy.LeaderId} {lane.GetHashCode()}", lane.FetchCount);
+        }
+
+        writer.Add(
+            Fetchers.Gauge("MaxLag", "Most committed records that a follower here lacks."),
+            behind.Count > 0 ? behind.Max(static one => one.Copy.Lag) : 0, OfReplicas);
+        writer.Add(
+            Fetchers.Gauge("MinFetchRate", "Fetches a second of the slowest fetcher."), rates.Values.DefaultIfEmpty().Min(), OfReplicas);
+        writer.Add(
+            OfCopies,
+            [.. behind.Where(one => writer.Config.Topics.Admits(one.Copy.Topic))
+                .OrderBy(static one => one.Copy.Topic, StringComparer.Ordinal)]);
+        return ValueTask.CompletedTask;
+    }
+
+    private sealed record WatchedCopy(FollowerCopy Copy) : IMetricSubject<WatchedCopy>
+    {
+        public void Label(MetricsWriter writer, bool isFolded) => writer.LabelPartition(Copy.Topic, Copy.Id.Partition, isFolded);
+
+        public bool FoldsWith(WatchedCopy other) => other.Copy.Topic == Copy.Topic;
+    }
+}

@@ -1,0 +1,56 @@
+using KafkaCompatBroker.Broker.Coordinators;
+using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Metrics;
+
+/// <summary>The groups that this broker coordinates: how many they are, and how far they lag behind.</summary>
+internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, PartitionEnds ends) : IMetricsSource
+{
+    private static readonly BeanType ByState = new("kafka.coordinator.group", "GroupMetadataManager");
+    private static readonly BeanType Coordinator = new("kafka.server", "group-coordinator-metrics");
+    private static readonly string[] States = ["Stable", "Empty", "Dead", "PreparingRebalance", "CompletingRebalance"];
+
+    public bool? IsOfBroker => true;
+
+    public async ValueTask WriteAsync(MetricsWriter writer)
+    {
+        ShardAnswer<IReadOnlyList<GroupProgress>>[] answers = await groups.ReadAllAsync<IReadOnlyList<GroupProgress>>(
+            static (shard, step, reply) => shard.Progress(step, reply)).ConfigureAwait(false);
+        List<GroupProgress> all = [.. answers.SelectMany(static answer => answer.Response ?? [])];
+        AddCounts(writer, all);
+        if (!writer.Wants(LagSeries.Lag))
+            return;
+
+        all.RemoveAll(group => !writer.Config.Groups.Admits(group.GroupId));
+        HashSet<TopicPartition> wanted =
+            [.. all.SelectMany(static group => group.Offsets, static (_, at) => new TopicPartition(at.Topic, at.Partition))];
+        wanted.RemoveWhere(name => !writer.Config.Topics.Admits(name.Topic));
+        LagSeries.Write(writer, all, await ends.FindAsync(wanted).ConfigureAwait(false));
+    }
+
+    private static void AddCounts(MetricsWriter writer, List<GroupProgress> all)
+    {
+        writer.Add(ByState.Gauge("NumOffsets", "Committed offsets that this broker keeps."), all.Sum(static group => group.Offsets.Count));
+        writer.Add(ByState.Gauge("NumGroups", "Groups that this broker coordinates."), all.Count);
+        foreach (string state in States)
+            writer.Add(ByState.Gauge($"NumGroups{state}", $"Groups in the state {state}."), all.Count(group => group.StateName == state));
+        Metric byKind = Coordinator.Attribute("group-count", "Groups that this broker coordinates, by their protocol.");
+        foreach (GroupKind kind in Enum.GetValues<GroupKind>())
+            writer.Add(byKind, all.Count(group => group.Kind == kind), ("protocol", kind.ToString().ToLowerInvariant()));
+        AddStates(GroupKind.Consumer, "empty", "assigning", "reconciling", "stable", "dead");
+        AddStates(GroupKind.Share, "empty", "stable", "dead");
+        AddStates(GroupKind.Streams, "empty", "not_ready", "assigning", "reconciling", "stable", "dead");
+
+        void AddStates(GroupKind kind, params ReadOnlySpan<string> states)
+        {
+            Metric metric = Coordinator.Attribute($"{kind}-group-count".ToLowerInvariant(), $"{kind} groups, by their state.");
+            foreach (string state in states)
+            {
+                string name = state.Replace("_", "", StringComparison.Ordinal);
+                int count = all.Count(one => one.Kind == kind && name.Equals(one.StateName, StringComparison.OrdinalIgnoreCase));
+                writer.Add(metric, count, ("state", state));
+            }
+        }
+    }
+}

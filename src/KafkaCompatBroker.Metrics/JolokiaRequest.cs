@@ -1,0 +1,70 @@
+using System.Text;
+using System.Text.Json;
+
+namespace KafkaCompatBroker.Metrics;
+
+/// <summary>One question in Jolokia's protocol.</summary>
+/// <param name="Type">read, search, version; others are refused.</param>
+/// <param name="Bean">A name or a pattern.</param>
+/// <param name="Attributes">Empty for all.</param>
+/// <param name="IsSingle">Whether one attribute was named, not a list of them: the answer is its bare value.</param>
+internal sealed record JolokiaRequest(string Type, string Bean, string[] Attributes, bool IsSingle)
+{
+    private const int NameLengthMax = 1_000;
+
+    public BeanPattern? Pattern { get; } =
+        Type is not ("read" or "search") ? null : Bean.Length <= NameLengthMax ? new(Bean) : throw new FormatException("Too long a name.");
+
+    /// <summary>Reads TYPE/MBEAN/ATTRIBUTES, in which ! takes the next character as it is.</summary>
+    /// <exception cref="FormatException">It names no MBean where it has to.</exception>
+    public static JolokiaRequest OfPath(string path)
+    {
+        List<StringBuilder> parts = [new()];
+        for (int at = 0; at < path.Length; at++)
+        {
+            if (path[at] == '/')
+                parts.Add(new());
+            else
+                parts[^1].Append(path[path[at] == '!' && at + 1 < path.Length ? ++at : at]);
+        }
+
+        string[] attributes = Part(2).Split(',', StringSplitOptions.RemoveEmptyEntries);
+        return new(path.Length == 0 ? "version" : Part(0), Part(1), attributes, attributes.Length == 1);
+
+        string Part(int index) => parts.ElementAtOrDefault(index)?.ToString() ?? "";
+    }
+
+    /// <exception cref="FormatException">It names no MBean where it has to.</exception>
+    /// <exception cref="InvalidOperationException">Something has another type than it should.</exception>
+    public static JolokiaRequest Of(JsonElement json)
+    {
+        _ = json.TryGetProperty("attribute", out JsonElement named);
+        bool isSingle = named.ValueKind == JsonValueKind.String;
+        string[] attributes = isSingle ? [Text("attribute")]
+            : named.ValueKind == JsonValueKind.Array ? [.. named.EnumerateArray().Select(static one => one.GetString() ?? "")] : [];
+        return new(Text("type").ToLowerInvariant(), Text("mbean"), attributes, isSingle);
+
+        string Text(string name) => json.TryGetProperty(name, out JsonElement value) ? value.GetString() ?? "" : "";
+    }
+
+    /// <summary>Writes it as the member of an answer by which readers know what that is about.</summary>
+    public void Write(Utf8JsonWriter json)
+    {
+        json.WriteStartObject("request");
+        json.WriteString("type", Type);
+        if (Pattern is not null)
+            json.WriteString("mbean", Bean);
+        if (IsSingle)
+        {
+            json.WriteString("attribute", Attributes[0]);
+        }
+        else if (Attributes.Length > 0)
+        {
+            json.WriteStartArray("attribute");
+            Array.ForEach(Attributes, json.WriteStringValue);
+            json.WriteEndArray();
+        }
+
+        json.WriteEndObject();
+    }
+}

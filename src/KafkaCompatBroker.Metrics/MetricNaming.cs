@@ -1,0 +1,14 @@
+namespace KafkaCompatBroker.Metrics;
+
+/// <summary>Whose names a reader asks for.</summary>
+internal enum MetricNaming
+{
+    /// <summary>The examples of the JMX exporter, Strimzi, kafka_exporter.</summary>
+    Usual,
+
+    /// <summary>Confluent's rules for the JMX exporter.</summary>
+    Confluent,
+
+    /// <summary>Apache Kafka's MBeans themselves.</summary>
+    Beans,
+}

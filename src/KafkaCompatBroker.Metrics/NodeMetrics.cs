@@ -1,0 +1,48 @@
+using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Configuration;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Metrics;
+
+/// <summary>Everything that a node measures. Pages, MBeans and the meter all read it here, one reader at a time.</summary>
+internal sealed class NodeMetrics(ObservationConfig config, IReadOnlyList<IMetricsSource> sources, ILogger logger) : IDisposable
+{
+    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly HashSet<string> _toldFolded = [];
+
+    public ObservationConfig Config => config;
+
+    /// <summary>Measures.</summary>
+    /// <param name="writer">Takes the values.</param>
+    /// <param name="ofBroker">True leaves out what belongs to the controller of the node, false what belongs to its broker.</param>
+    public async Task WriteAsync(MetricsWriter writer, bool? ofBroker = null)
+    {
+        await _turn.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            foreach (IMetricsSource source in sources)
+            {
+                if (ofBroker is null || source.IsOfBroker is null || source.IsOfBroker == ofBroker)
+                    await source.WriteAsync(writer).ConfigureAwait(false);
+            }
+
+            writer.AddFolded();
+            if (string.Join(", ", writer.Folded.Where(_toldFolded.Add)) is { Length: > 0 } news)
+                MetricsLog.MetricsFolded(logger, config.SeriesMax, news);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    /// <summary>Measures some metrics and gives their samples.</summary>
+    public async Task<List<MetricSample>> ReadAsync(Func<Metric, bool> wants)
+    {
+        MetricSamples samples = new(config, wants);
+        await WriteAsync(samples).ConfigureAwait(false);
+        return samples.Samples;
+    }
+
+    public void Dispose() => _turn.Dispose();
+}

@@ -1,0 +1,179 @@
+using KafkaCompatBroker.Broker.Controller;
+using KafkaCompatBroker.Broker.Coordinators;
+using KafkaCompatBroker.Broker.Coordinators.Groups;
+using KafkaCompatBroker.Broker.Coordinators.Shares;
+using KafkaCompatBroker.Broker.Coordinators.Transactions;
+using KafkaCompatBroker.Broker.Handlers;
+using KafkaCompatBroker.Broker.Handlers.Shares;
+using KafkaCompatBroker.Broker.Handlers.Streams;
+using KafkaCompatBroker.Broker.Handlers.Transactions;
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Broker.Membership;
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Directories;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Broker.Partitions.Following;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metrics;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>The parts of a node whose process.roles has broker: replicas, coordinators, and its life in the cluster.</summary>
+internal sealed class BrokerRole
+{
+    private readonly NodeSite _node;
+    private readonly NodeDirectories _directories;
+    private readonly BrokerLifecycle _lifecycle;
+    private readonly PartitionHost _host;
+    private readonly DirectoryAssignments _assignments;
+    private readonly CoordinatorRuntime<GroupShard> _groups;
+    private readonly ShareServices _shares;
+    private readonly TransactionServices _transactions;
+
+    /// <summary>Composes the parts and registers their handlers; nothing runs yet.</summary>
+    public BrokerRole(
+        NodeSite node, NodeDirectories directories, ClusterView cluster, ActiveController controller, HandlerTable brokers,
+        TopicCreation creation)
+    {
+        _node = node;
+        _directories = directories;
+        BrokerLifecycle lifecycle = new(controller, cluster, node.Time, node.Logger)
+        {
+            IsQuorumGone = controller.IsQuorumGoneAsync,
+            CordonedDirectories = () => directories.IdsOf(cluster.BrokerValues().List("cordoned.log.dirs")),
+            Failures = new DirectoryFailures(
+                directories.Logs, node.Config.LogDirectories,
+                TimeSpan.FromMilliseconds(node.Config.Values.Long("log.dir.failure.timeout.ms")),
+                node.Time, node.Fail),
+        };
+        _lifecycle = lifecycle;
+        PeerListener peers = new(node.Config.InterBrokerListener, node.Protection.AtBrokers(), node.Config.Link);
+        ILogger ofReplicas = node.Loggers.CreateLogger<PartitionHost>();
+        IsrProposals proposals = new(controller, NodeId, () => lifecycle.BrokerEpoch, node.Time, ofReplicas);
+        node.Stops.Add("proposals of in-sync replicas", async _ =>
+        {
+            await proposals.StopAsync().ConfigureAwait(false);
+            proposals.Dispose();
+        });
+        PartitionHost host = _host = new(node.Config, directories.Logs, node.Time, ofReplicas)
+        {
+            Propose = proposals.Submit,
+            Fetchers = new ReplicaFetchers(cluster, peers, () => lifecycle.BrokerEpoch, node.Time, ofReplicas),
+        };
+        _assignments = new DirectoryAssignments(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
+        LeaderLookups lookups = new(host, cluster, new PeerConnections(peers, $"broker-{NodeId}-leaders", () => host.Image), node.Time);
+        host.Withdrawals.Changed += _ => lookups.Start();
+        node.Stops.Add("lookups of leaders", _ => lookups.Dispose());
+        GroupCoordinator groups = new(cluster);
+        _groups = groups.CreateRuntime(host, node.Timers, node.Time, node.Loggers.CreateLogger<GroupCoordinator>());
+        CoordinatorSite site = new(cluster, host, node.Timers, node.Time, node.Logger);
+        _shares = new ShareServices(site, peers, creation);
+        ShareStateInitializer initializer = new(_shares.States, _groups);
+        groups.InitializeShareState = (partition, asked) => _ = initializer.RunAsync(partition, asked);
+        new ShareHandlers(_shares, _groups, cluster, host).AddToBroker(brokers);
+        new StreamsHandlers(_groups, cluster, creation).AddToBroker(brokers);
+        new GroupHandlers(_groups, cluster, _shares.States).AddToBroker(brokers);
+        _transactions = new TransactionServices(site, ProducerIdsFrom(controller), peers, _groups.WriteMarkerAsync);
+        new TransactionHandlers(_transactions, _groups, host, cluster).AddToBroker(brokers);
+        node.Observation.Watch(new FlushMetrics(directories.Logs));
+        node.Observation.Health.LoadProgress = () => directories.Logs.LoadProgress;
+        node.Observation.Watch(host, _groups, cluster, peers);
+        node.Stops.Add("questions for lag", _ => node.Observation.Stop());
+        FetchSessions sessions = new(
+            node.Config.Values.Int("max.incremental.fetch.session.cache.slots"), FetchSessions.EvictionMs, new Random());
+        DataHandlers data = new(host, directories.Logs, cluster, node.Timers, _transactions.Verifier, sessions);
+        node.Observation.Watch(new FetchMetrics(sessions, node.Timers, host.Fetchers, node.Time));
+        WaitingFetches = data.WaitingFetches;
+        data.AddToBroker(brokers);
+    }
+
+    /// <summary>Negative until the broker is registered.</summary>
+    public long BrokerEpoch => _lifecycle.BrokerEpoch;
+
+    public bool AreLogsOpen { get; private set; }
+
+    public WaitingFetches WaitingFetches { get; }
+
+    private int NodeId => _node.Config.NodeId;
+
+    /// <summary>
+    /// Opens the logs, registers the broker with what they say of its last run, takes its replicas as the cluster has them then, and waits
+    /// until it is unfenced.
+    /// </summary>
+    public async Task StartAsync(MetadataPublisher publisher, Uuid incarnationId, List<NodeEndpoint> advertised, CancellationToken token)
+    {
+        _node.Observation.Health.State = NodeState.Recovery;
+        NodeLog.Recovering(_node.Logger, NodeId);
+        _directories.Tiered.ThrowIfAny(publisher.Image);
+        _host.Load(publisher.Image);
+        AreLogsOpen = true;
+        BrokerRegistrationRequest registration = _lifecycle.Describe(
+            incarnationId, _node.Config.Rack, advertised, _directories.Ids, _directories.PreviousEpoch);
+        TimeSpan registrationTimeout = TimeSpan.FromMilliseconds(_node.Config.Values.Int("initial.broker.registration.timeout.ms"));
+        await _lifecycle.RegisterAsync(registration, registrationTimeout, token).ConfigureAwait(false);
+        _directories.Logs.BeginRun(_lifecycle.BrokerEpoch);
+        await publisher.AppliedAsync(_lifecycle.BrokerEpoch).WaitAsync(token).ConfigureAwait(false);
+        // A clean close would record the first local offset of a tiered log as its start.
+        AreLogsOpen = false;
+        _directories.Tiered.ThrowIfAny(publisher.Image);
+        AreLogsOpen = true;
+        _host.SetAsideStrays(publisher.Image);
+        LogKeeper keeper = new(_directories.Logs, _host, _node.Timers, _node.Time, _node.Logger);
+        _node.Stops.Add("log keeper", _ => keeper.Stop());
+        keeper.Start();
+        _directories.Logs.StartCleaner(() => CleanerSettings.Of(_node.Config.Resolver.BrokerValues(_host.Image.DynamicConfigsOf(NodeId))));
+        _host.Follow(publisher);
+        _node.Stops.Add("partitions", _ => _host.Stop());
+        _assignments.Follow(publisher);
+        _node.Stops.Add("directories of replicas", _ => _assignments.Dispose());
+        _node.Stops.Add("replica fetchers", _ => _host.Fetchers!.StopAsync());
+        LagKeeper lagKeeper = new(_host, _node.Timers, _node.Time, _node.Logger);
+        _node.Stops.Add("lag keeper", _ => lagKeeper.Stop());
+        lagKeeper.Start();
+        _groups.Follow(publisher);
+        _node.Stops.Add("groups", _ => _groups.Stop());
+        _shares.Follow(publisher);
+        _node.Stops.Add("share groups", _ => _shares.Stop());
+        _transactions.Follow(publisher);
+        _node.Stops.Add("transactions", _ => _transactions.Stop());
+
+        TaskCompletionSource alive = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        publisher.Follow(image => CompleteIfAlive(alive, image), (_, after, _) => CompleteIfAlive(alive, after));
+        _lifecycle.Follow(publisher);
+        await _lifecycle.UnfenceAsync(token).ConfigureAwait(false);
+        _lifecycle.KeepAlive(TimeSpan.FromMilliseconds(_node.Config.Values.Int("broker.heartbeat.interval.ms")));
+        _node.Stops.Add("broker's life in the cluster", async isClean =>
+        {
+            if (isClean && _node.Config.Values.Boolean("controlled.shutdown.enable"))
+                await _lifecycle.ShutDownAsync(CancellationToken.None).ConfigureAwait(false);
+            _lifecycle.Dispose();
+        });
+        await alive.Task.WaitAsync(token).ConfigureAwait(false);
+    }
+
+    private void CompleteIfAlive(TaskCompletionSource alive, MetadataImage image)
+    {
+        if (image.IsAlive(NodeId))
+            alive.TrySetResult();
+    }
+
+    private ProducerIds ProducerIdsFrom(ActiveController controller)
+    {
+        RepeatedFailures refusals = new(_node.Time);
+        return new(async () =>
+        {
+            AllocateProducerIdsResponse block = await controller.AllocateProducerIdsAsync(
+                new AllocateProducerIdsRequest { BrokerId = NodeId, BrokerEpoch = _lifecycle.BrokerEpoch }, CancellationToken.None);
+            if (block.ErrorCode != ErrorCode.None && refusals.IsNews("producer ids", block.ErrorCode.ToString()))
+                NodeLog.ProducerIdsRefused(_node.Logger, block.ErrorCode);
+            return block;
+        });
+    }
+}

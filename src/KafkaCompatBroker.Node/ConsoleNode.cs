@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Net;
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Broker.Serving.LogIn;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metrics;
+using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.WebConsole;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>Shows the parts of a node to its console, which knows nothing of the broker.</summary>
+internal sealed class ConsoleNode(
+    NodeSite node, ClusterView cluster, NetworkServer network, Func<IReadOnlyDictionary<string, IPEndPoint>> endpoints,
+    Authorizer authorizer, RecentWarnings warnings) : IConsoleNode
+{
+    public const string HttpListenerName = "HTTP";
+
+    private readonly ConcurrentDictionary<string, ListenerIdentity> _listeners = new();
+
+    private readonly Lazy<PeerListener> _interBroker = new(
+        () => new(node.Config.InterBrokerListener, node.Protection.AtBrokers()), LazyThreadSafetyMode.PublicationOnly);
+
+    public BrokerConfig Config => node.Config;
+
+    public string ClusterId => cluster.ClusterId;
+
+    public MetadataImage Image => cluster.Image;
+
+    public bool HasActiveController => cluster.ActiveControllerId >= 0;
+
+    public bool IsRunning => node.Observation.Health.State == NodeState.Running;
+
+    public AclAuthorizer? Authorizer => authorizer.Rules;
+
+    public IReadOnlyDictionary<string, IPEndPoint> Endpoints => endpoints();
+
+    public IEnumerable<ListenerIdentity> Listeners => _listeners.Values;
+
+    public ListenerIdentity? Https { get; } = node.Config.Observation is { Console.HasTls: true, Port: { } port } http
+        ? node.Protection.Of(new(HttpListenerName, "SSL", http.Host, port, null, null, IsController: false)) : null;
+
+    public IEnumerable<ConnectedClient> Clients =>
+        from connection in network.Connections
+        let session = connection.State as ClientSession
+        where session is { IsIdentified: true }
+        select new ConnectedClient(
+            session.LastClientId, session.HasSoftware ? $"{session.SoftwareName} {session.SoftwareVersion}" : null, session.Principal.Name,
+            ClientAddress.Of((session.VisitorAddress ?? (IPEndPoint)connection.RemoteAddress).Address).Text, connection.ListenerName,
+            connection.IsMuted);
+
+    public RecentWarnings Warnings => warnings;
+
+    public TimeProvider Time => node.Time;
+
+    public ILogger Logger => node.Logger;
+
+    /// <summary>How this node reaches brokers in its own name.</summary>
+    public PeerListener InterBroker => _interBroker.Value;
+
+    public void Add(ListenerIdentity listener) => _listeners[listener.Name] = listener;
+
+    // Without an authorizer there are no rights to give up.
+    public PeerListener ListenerFor(Principal user, IPAddress host) =>
+        InterBroker with { Introduction = authorizer.IsOn ? Introduction.Of(user, host) : null };
+
+    public async Task<List<PushedMetric>> ReadPushedMetricsAsync(string prefix)
+    {
+        MetricSamples pushed = new(Config.Observation, metric => metric.Name.StartsWith(prefix, StringComparison.Ordinal));
+        await node.Observation.Clients.WriteAsync(pushed).ConfigureAwait(false);
+        return pushed.Samples.ConvertAll(static sample => new PushedMetric(sample.Metric.Name, sample.Labels, sample.Value));
+    }
+}

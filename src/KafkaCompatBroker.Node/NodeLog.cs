@@ -1,0 +1,49 @@
+using System.Net;
+using KafkaCompatBroker.Protocol.Messages;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>The log events of a node as a whole: its start, its listeners and its stop.</summary>
+internal static partial class NodeLog
+{
+    [LoggerMessage(6, LogLevel.Warning, "{Reason}")]
+    public static partial void ProtectionRefused(ILogger logger, string reason);
+
+    [LoggerMessage(
+        7, LogLevel.Warning, "Whoever reaches {Listeners} need not say who he is: nobody has to log in or show a certificate there")]
+    public static partial void Unprotected(ILogger logger, string listeners);
+
+    [LoggerMessage(114, LogLevel.Warning, "The controller gives no producer ids, idempotent producers wait: {Error}")]
+    public static partial void ProducerIdsRefused(ILogger logger, ErrorCode error);
+
+    [LoggerMessage(200, LogLevel.Information, "[BrokerServer id={NodeId}] Transition from STARTING to RECOVERY")]
+    public static partial void Recovering(ILogger logger, int nodeId);
+
+    [LoggerMessage(201, LogLevel.Information, "[BrokerServer id={NodeId}] Transitioning from RECOVERY to RUNNING")]
+    public static partial void Running(ILogger logger, int nodeId);
+
+    [LoggerMessage(205, LogLevel.Information, "[ControllerServer id={NodeId}] Transition from STARTING to STARTED")]
+    public static partial void ControllerRunning(ILogger logger, int nodeId);
+
+    [LoggerMessage(202, LogLevel.Information, "[BrokerServer id={NodeId}] Stopping")]
+    public static partial void Stopping(ILogger logger, int nodeId);
+
+    [LoggerMessage(203, LogLevel.Information, "[BrokerServer id={NodeId}] Stopped")]
+    public static partial void Stopped(ILogger logger, int nodeId);
+
+    [LoggerMessage(204, LogLevel.Error, "Stopping the {Part} failed; the next start may have to recover")]
+    public static partial void StopFailed(ILogger logger, Exception cause, string part);
+
+    [LoggerMessage(206, LogLevel.Error, "The listeners stay as they are, the dynamic properties of this broker cannot be used: {Reason}")]
+    public static partial void ListenersKept(ILogger logger, string reason);
+
+    [LoggerMessage(207, LogLevel.Error, "Listener {Listener} cannot be opened on {Address}: {Reason}")]
+    public static partial void ListenerNotOpened(ILogger logger, string listener, string address, string reason);
+
+    [LoggerMessage(208, LogLevel.Warning, "{Property}: no metrics and no health are told on {Address}: {Reason}")]
+    public static partial void NotObservable(ILogger logger, string property, string address, string reason);
+
+    [LoggerMessage(650, LogLevel.Information, "The console is at {Scheme}://{Endpoint}/")]
+    public static partial void ConsoleOpen(ILogger logger, string scheme, IPEndPoint endpoint);
+}

@@ -1,0 +1,94 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using KafkaCompatBroker.Broker.Controller;
+using KafkaCompatBroker.Broker.Coordinators;
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Measuring;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Metrics;
+using KafkaCompatBroker.Network;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>
+/// Lets others watch a node: composes what it measures, shows that on its meter and opens the endpoint that tells it. While nobody asks
+/// nothing is measured.
+/// </summary>
+internal sealed class NodeObservation(ObservationConfig config, TimeProvider time, LeveledLoggers loggers, ILogger logger)
+{
+    private readonly List<IMetricsSource> _sources = [new ProcessMetrics(time)];
+
+    private PartitionEnds? _ends;
+
+    /// <summary>Told by whoever starts and stops the node.</summary>
+    public NodeHealth Health { get; } = new();
+
+    /// <summary>The metrics that clients have pushed.</summary>
+    public ClientMetrics Clients { get; } = new(time);
+
+    /// <summary>Parts of the node, named before it is opened.</summary>
+    public void Watch(params ReadOnlySpan<IMetricsSource> sources) => _sources.AddRange(sources);
+
+    /// <summary>Gives what measures the requests of the node.</summary>
+    public RequestMetrics WatchRequests(Meter meter, ActivitySource spans)
+    {
+        RequestMetrics requests = new(meter) { Trace = new(spans, config.SlowRequest, time, loggers.CreateLogger<RequestTrace>()) };
+        Watch(new RequestTimes(requests));
+        return requests;
+    }
+
+    /// <summary>The node is a controller.</summary>
+    public void Watch(ControllerShell controller, ClusterView cluster, MetadataPublisher publisher)
+    {
+        ElectionCounts elections = new();
+        elections.Follow(publisher);
+        new MetadataEvents(() => controller.IsActive, loggers.CreateLogger<ControllerShell>()).Follow(publisher);
+        Watch(new ControllerMetrics(cluster, controller, elections), new OfflineMetrics(cluster));
+    }
+
+    /// <summary>The node is a broker.</summary>
+    /// <param name="partitions">Its replicas.</param>
+    /// <param name="groups">The groups that it coordinates.</param>
+    /// <param name="cluster">The newest image.</param>
+    /// <param name="peers">How it reaches other brokers.</param>
+    public void Watch(PartitionHost partitions, CoordinatorRuntime<GroupShard> groups, ClusterView cluster, PeerListener peers)
+    {
+        _ends = new PartitionEnds(
+            partitions, new PeerConnections(peers, $"broker-{cluster.NodeId}-lag", () => cluster.Image), time);
+        Watch(new GroupMetrics(groups, _ends), new BrokerListMetrics(cluster, peers.Name));
+        Watch(new TrafficMetrics(partitions), new PartitionMetrics(partitions));
+    }
+
+    /// <summary>Asks other brokers nothing any more.</summary>
+    public void Stop() => _ends?.Dispose();
+
+    /// <summary>Publishes the instruments, and gives the pages to the endpoint if there is to be one.</summary>
+    /// <param name="http">The endpoint.</param>
+    /// <param name="network">Has the connections.</param>
+    /// <param name="meter">Where the instruments are.</param>
+    /// <param name="cluster">The newest image.</param>
+    /// <param name="quorum">The quorum as this node sees it.</param>
+    /// <param name="controller">Asked for the quorum when another node leads it.</param>
+    public void Open(
+        NodeHttp http, NetworkServer network, Meter meter, ClusterView cluster, IQuorumView quorum, ActiveController controller)
+    {
+        Health.Threads = () => network.Threads;
+        Watch(new ServerMetrics(Health, network, loggers, time));
+        NodeMetrics metrics = new(config, _sources, logger);
+        new NodeInstruments(meter, metrics, cluster.NodeId, time).Publish();
+        Clients.Meter = meter;
+        if (!http.IsWanted)
+            return;
+
+        NodePages pages = new(Health, quorum, metrics, Clients, new StopCheck(cluster, quorum, controller.DescribeQuorumAsync));
+        http.Open(pages, new SerialSite(new JolokiaSite(new NodeBeans(metrics, time), time)));
+    }
+}

@@ -1,0 +1,31 @@
+using KafkaCompatBroker.Broker.Logging;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>Stops the parts of a node in the reverse order of their start. Each is told whether the stop is a clean one.</summary>
+internal sealed class StopOrder
+{
+    private readonly Stack<(string Part, Func<bool, Task> Stop)> _stops = new();
+
+    public void Add(string part, Action<bool> stop) => Add(part, isClean =>
+    {
+        stop(isClean);
+        return Task.CompletedTask;
+    });
+
+    public void Add(string part, Func<bool, Task> stop) => _stops.Push((part, stop));
+
+    public async Task StopAsync(bool isClean, ILogger logger)
+    {
+        while (_stops.TryPop(out (string Part, Func<bool, Task> Stop) stop))
+        {
+            // A part that fails to stop must not keep the others from closing their files.
+            Task stopping = RunAsync(stop.Stop, isClean);
+            await stopping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stopping.Exception?.InnerException is { } cause) NodeLog.StopFailed(logger, cause, stop.Part);
+        }
+    }
+
+    private static async Task RunAsync(Func<bool, Task> stop, bool isClean) => await stop(isClean).ConfigureAwait(false);
+}

@@ -1,0 +1,53 @@
+using System.Net;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Http;
+
+namespace KafkaCompatBroker.WebConsole.Access;
+
+/// <summary>Keeps the pages of other sites from using a visitor's browser against the console.</summary>
+internal static class RequestOrigin
+{
+    // No form can send it, and a script of another site only after a question that is never answered with yes.
+    private const string OwnHeader = "X-Kafka-Console";
+
+    /// <exception cref="RefusedCallException">The request may be another site's.</exception>
+    public static void Check(HttpRequest request, BrokerConfig config)
+    {
+        // A site that points its name at this node is of the same origin for the browser: only the name gives it away.
+        string host = HostOf(request);
+        if (!IsOwn(host, config))
+            throw RefusedCallException.Forbidden($"This node is not known as {host}: add that name to {ConsoleConfig.HostsProperty}.");
+        if (!IsOfSameOrigin(request))
+            throw RefusedCallException.Forbidden("The console answers only its own page. A proxy has to pass on the Host header.");
+        if (request.Method is not ("GET" or "HEAD") && request.Header(OwnHeader) is null)
+            throw RefusedCallException.Forbidden($"The header {OwnHeader} is missing.");
+    }
+
+    /// <summary>Whether the visitor sits at this machine, and not behind a proxy that does.</summary>
+    public static bool IsThisMachine(HttpRequest request, IPEndPoint peer) =>
+        IPAddress.IsLoopback(peer.Address) && IsLoopback(HostOf(request))
+        && (request.Header("Origin") is not { } origin || IsLoopback(HostOf(origin)))
+        && !IsProxied(request);
+
+    public static bool IsProxied(HttpRequest request) =>
+        (request.Header("Forwarded") ?? request.Header("X-Forwarded-For") ?? request.Header("X-Real-IP")) is not null;
+
+    // Browsers tell the site only to HTTPS and to this machine.
+    private static bool IsOfSameOrigin(HttpRequest request) => request.Header("Sec-Fetch-Site") is { } site
+        ? site is "same-origin" or "none"
+        : request.Header("Origin") is not { } origin || AreSame(origin.Split("://", 2)[^1], request.Header("Host"));
+
+    private static bool IsOwn(string host, BrokerConfig config) => host.Length > 0
+        && (IPAddress.TryParse(host, out _) || IsLoopback(host) || config.Observation.Console.Hosts.Contains(host)
+            || AreSame(host, config.Observation.Host) || AreSame(host, Dns.GetHostName())
+            || config.Listeners.Any(listener => AreSame(host, listener.Host) || AreSame(host, listener.AdvertisedHost)));
+
+    private static bool IsLoopback(string host) =>
+        host == "localhost" || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
+
+    private static string HostOf(HttpRequest request) => HostOf($"http://{request.Header("Host")}");
+
+    private static string HostOf(string origin) => Uri.TryCreate(origin, UriKind.Absolute, out Uri? address) ? address.DnsSafeHost : "";
+
+    private static bool AreSame(string one, string? other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
+}

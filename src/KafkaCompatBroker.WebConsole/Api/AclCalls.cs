@@ -1,0 +1,98 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.OAuth;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>ACLs, and what follows from them.</summary>
+internal static class AclCalls
+{
+    public static async Task<JsonObject> ListAsync(ConsoleCall call)
+    {
+        var answer = await call.Link.AskAsync<DescribeAclsRequest, DescribeAclsResponse>(new()
+        {
+            ResourceTypeFilter = (sbyte)AclResourceType.Any,
+            ResourceNameFilter = null,
+            PatternTypeFilter = (sbyte)AclPatternType.Any,
+            PrincipalFilter = null,
+            HostFilter = null,
+            Operation = (sbyte)AclOperation.Any,
+            PermissionType = (sbyte)AclPermission.Any,
+        }).ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(answer.ErrorCode, answer.ErrorMessage);
+        return call.PageOf(answer.Resources.SelectMany(static resource => resource.Acls, static (resource, acl) => Describe(new()
+        {
+            Principal = acl.Principal,
+            PermissionType = acl.PermissionType,
+            Operation = acl.Operation,
+            Host = acl.Host,
+            ResourceType = resource.ResourceType,
+            ResourceName = resource.ResourceName,
+            PatternType = resource.PatternType,
+        })));
+    }
+
+    /// <summary>Whether somebody may do something, as this broker would decide it, and why.</summary>
+    public static async Task<JsonObject> CheckAsync(ConsoleCall call)
+    {
+        await call.Link.DemandDescribeAsync().ConfigureAwait(false);
+        Arguments given = call.Given;
+        string host = given.TextOrNull("host") ?? "";
+        AclAuthorizer rules = call.Node.Authorizer ?? throw RefusedCallException.Invalid(ErrorCode.SecurityDisabled.Message());
+        AclVerdict verdict = rules.Decide(
+            call.Node.Image.AclIndex, given.Text("principal"),
+            IPAddress.TryParse(host, out IPAddress? address) ? ClientAddress.Of(address) : ClientAddress.Of(host),
+            given.Choice<AclOperation>("operation"), given.Choice<AclResourceType>("type"), given.Text("name"));
+        return new() { ["isAllowed"] = verdict.IsAllowed, ["rule"] = verdict.Rule, ["acl"] = verdict.Acl is { } by ? Describe(by) : null };
+    }
+
+    public static async Task<JsonObject> CreateAsync(ConsoleCall call)
+    {
+        var answer = await call.Link.AskAsync<CreateAclsRequest, CreateAclsResponse>(new() { Creations = [Read(call.Given)] })
+            .ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(answer.Results[0].ErrorCode, answer.Results[0].ErrorMessage);
+        return [];
+    }
+
+    public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
+    {
+        CreateAclsRequest.AclCreation acl = Read(call.Given);
+        DeleteAclsRequest.DeleteAclsFilter filter = new()
+        {
+            PrincipalFilter = acl.Principal,
+            PermissionType = acl.PermissionType,
+            Operation = acl.Operation,
+            HostFilter = acl.Host,
+            ResourceTypeFilter = acl.ResourceType,
+            ResourceNameFilter = acl.ResourceName,
+            PatternTypeFilter = acl.ResourcePatternType,
+        };
+        var answer = await call.Link.AskAsync<DeleteAclsRequest, DeleteAclsResponse>(new() { Filters = [filter] }).ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(answer.FilterResults[0].ErrorCode, answer.FilterResults[0].ErrorMessage);
+        return [];
+    }
+
+    private static CreateAclsRequest.AclCreation Read(Arguments given) => new()
+    {
+        Principal = given.Text("principal"),
+        PermissionType = (sbyte)given.Choice<AclPermission>("permission"),
+        Operation = (sbyte)given.Choice<AclOperation>("operation"),
+        Host = given.Text("host"),
+        ResourceType = (sbyte)given.Choice<AclResourceType>("type"),
+        ResourceName = given.Text("name"),
+        ResourcePatternType = (sbyte)given.Choice<AclPatternType>("pattern"),
+    };
+
+    private static JsonObject Describe(AccessControlEntryRecord acl) => new()
+    {
+        ["principal"] = acl.Principal,
+        ["type"] = ((AclResourceType)acl.ResourceType).ToString(),
+        ["name"] = acl.ResourceName,
+        ["pattern"] = ((AclPatternType)acl.PatternType).ToString(),
+        ["operation"] = ((AclOperation)acl.Operation).ToString(),
+        ["permission"] = ((AclPermission)acl.PermissionType).ToString(),
+        ["host"] = acl.Host,
+    };
+}

@@ -1,0 +1,45 @@
+using System.Text.Json.Nodes;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>Who is connected to this node. Connections that differ only by their port are one row.</summary>
+internal static class ClientCalls
+{
+    private const string Prefix = "org_apache_kafka_";
+
+    public static async Task<JsonObject> ListAsync(ConsoleCall call)
+    {
+        await call.Link.DemandDescribeAsync().ConfigureAwait(false);
+        IEnumerable<JsonObject> rows =
+            from client in call.Node.Clients
+            group client by client with { IsThrottled = false } into same
+            select new JsonObject
+            {
+                ["clientId"] = same.Key.ClientId,
+                ["software"] = same.Key.Software,
+                ["user"] = same.Key.User,
+                ["host"] = same.Key.Host,
+                ["listener"] = same.Key.Listener,
+                ["connections"] = same.Count(),
+                ["isThrottled"] = same.Any(static client => client.IsThrottled),
+            };
+        return call.PageOf(rows);
+    }
+
+    /// <summary>The last values that clients have pushed to this node (KIP-714).</summary>
+    public static async Task<JsonObject> ListMetricsAsync(ConsoleCall call)
+    {
+        await call.Link.DemandDescribeAsync().ConfigureAwait(false);
+        List<PushedMetric> pushed = await call.Node.ReadPushedMetricsAsync(Prefix).ConfigureAwait(false);
+        ListPage<PushedMetric> page = new(call.Given, pushed, static one => $"{one["client_id"]} {one.Name}");
+        return page.ToJson(static one => new JsonObject
+        {
+            ["clientId"] = one["client_id"],
+            ["instanceId"] = one["client_instance_id"],
+            ["name"] = one.Name[Prefix.Length..],
+            ["labels"] = one.Labels.Where(static label => !label.Name.StartsWith("client_", StringComparison.Ordinal))
+                .ToJson(static label => $"{label.Name}={label.Value}"),
+            ["value"] = double.IsFinite(one.Value) ? one.Value : null,
+        });
+    }
+}

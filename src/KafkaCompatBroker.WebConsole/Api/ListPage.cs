@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>The part of a list that a page shows, as the arguments filter, sort, descending and page ask for it.</summary>
+internal sealed class ListPage<T>
+{
+    private const int RowsMax = 50;
+
+    private readonly int _total;
+    private readonly int _page;
+
+    /// <param name="given">The arguments.</param>
+    /// <param name="items">The whole list.</param>
+    /// <param name="nameOf">What is filtered, and sorted by when no figure is.</param>
+    /// <param name="figureOf">The figure of an item in a column; null for columns that have none.</param>
+    /// <param name="isPinned">These come first.</param>
+    public ListPage(
+        Arguments given, IEnumerable<T> items, Func<T, string> nameOf, Func<T, string, double?>? figureOf = null,
+        Func<T, bool>? isPinned = null)
+    {
+        string[] words = (given.TextOrNull("filter") ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        List<T> matching = [.. items.Where(item => words.All(word => nameOf(item).Contains(word, StringComparison.OrdinalIgnoreCase)))];
+        string column = given.TextOrNull("sort") ?? "name";
+        int sign = given.Flag("descending") ? -1 : 1;
+        IOrderedEnumerable<T> sorted = matching.OrderBy(item => isPinned?.Invoke(item) != true)
+            .ThenBy(item => sign * figureOf?.Invoke(item, column) ?? double.MaxValue);
+        sorted = sorted.CreateOrderedEnumerable(nameOf, StringComparer.OrdinalIgnoreCase, descending: sign < 0 && column == "name");
+        _total = matching.Count;
+        _page = Math.Clamp(given.NumberOrNull<int>("page") ?? 0, 0, Math.Max(0, _total - 1) / RowsMax);
+        Rows = [.. sorted.Skip(_page * RowsMax).Take(RowsMax)];
+    }
+
+    public List<T> Rows { get; }
+
+    public JsonObject ToJson(Func<T, JsonNode> write) => ToJson(Rows.ToJson(write));
+
+    /// <summary>For rows that each ask the cluster something; one after the other, since answers may be large.</summary>
+    public async Task<JsonObject> ToJsonAsync(Func<T, Task<JsonObject>> write)
+    {
+        List<JsonNode> rows = [];
+        foreach (T row in Rows)
+            rows.Add(await write(row).ConfigureAwait(false));
+        return ToJson(new JsonArray([.. rows]));
+    }
+
+    private JsonObject ToJson(JsonArray rows) => new() { ["total"] = _total, ["page"] = _page, ["pageSize"] = RowsMax, ["rows"] = rows };
+}

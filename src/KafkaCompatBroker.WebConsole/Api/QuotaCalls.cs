@@ -1,0 +1,39 @@
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Protocol.Messages;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>Quotas of users, clients and addresses. A part of an entity without a name is the default.</summary>
+internal static class QuotaCalls
+{
+    public static async Task<JsonObject> ListAsync(ConsoleCall call)
+    {
+        var answer = await call.Link.AskAsync<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(new()).ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(answer.ErrorCode, answer.ErrorMessage);
+        return call.PageOf((answer.Entries ?? []).SelectMany(static entry => entry.Values, static (entry, quota) => new JsonObject
+        {
+            ["entity"] = entry.Entity.ToJson(static part => new JsonObject { ["type"] = part.EntityType, ["name"] = part.EntityName }),
+            ["key"] = quota.Key,
+            ["value"] = double.IsFinite(quota.Value) ? quota.Value : null,
+        }));
+    }
+
+    /// <summary>Without a value the quota is removed.</summary>
+    public static async Task<JsonObject> SetAsync(ConsoleCall call)
+    {
+        double? value = call.Given.NumberOrNull<double>("value");
+        AlterClientQuotasRequest.EntryData entry = new()
+        {
+            Entity =
+            [
+                .. call.Given.Items("entity").Select(static part =>
+                    new AlterClientQuotasRequest.EntityData { EntityType = part.Text("type"), EntityName = part.TextOrNull("name") }),
+            ],
+            Ops = [new() { Key = call.Given.Text("key"), Value = value ?? 0, Remove = value is null }],
+        };
+        var answer = await call.Link.AskAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>(new() { Entries = [entry] })
+            .ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(answer.Entries[0].ErrorCode, answer.Entries[0].ErrorMessage);
+        return [];
+    }
+}

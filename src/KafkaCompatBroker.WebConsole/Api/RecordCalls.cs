@@ -1,0 +1,135 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.WebConsole.Cluster;
+using KafkaCompatBroker.WebConsole.Records;
+using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>Browses, searches, follows and sends records.</summary>
+internal static class RecordCalls
+{
+    private const int RecordsMax = 50;
+    private const int ListedFieldBytesMax = 2 * 1024;
+    private const int WholeFieldBytesMax = 8 * 1024 * 1024;
+    private const short AllReplicas = -1;
+
+    private enum Origin
+    {
+        Newest,
+        Oldest,
+        Time,
+        Offset,
+
+        /// <summary>The newest of those that came since the last call.</summary>
+        Live,
+    }
+
+    /// <summary>One step. The answer's cursor, given with the same arguments, is the next.</summary>
+    public static async Task<JsonObject> SearchAsync(ConsoleCall call)
+    {
+        Arguments given = call.Given;
+        Origin origin = given.TextOrNull("from") is null ? Origin.Newest : given.Choice<Origin>("from");
+        Topic topic = await FindReadableAsync(call).ConfigureAwait(false);
+        List<LedPartition> partitions =
+            given.NumberOrNull<int>("partition") is { } index ? [LedPartition.Of(topic, index)] : [.. LedPartition.AllOf(topic)];
+        Dictionary<int, OffsetRange> cursor = [];
+        foreach (Arguments one in given.Items("cursor"))
+            cursor[one.Number<int>("partition")] = new(one.Number<long>("start"), one.Number<long>("end"));
+        Dictionary<TopicPartition, OffsetRange> logs = await (origin == Origin.Time
+            ? call.Link.FindRangesAsync(partitions, given.Number<long>("at"))
+            : call.Link.FindRangesAsync(partitions)).ConfigureAwait(false);
+        long first = origin == Origin.Offset ? given.Number<long>("at") : 0;
+        List<(LedPartition Partition, OffsetRange Range)> ranges =
+        [
+            .. partitions.Where(one => logs.ContainsKey(one.Key))
+                .Select(one => (one, Narrow(logs[one.Key], cursor.GetValueOrDefault(one.Index), origin, first))),
+        ];
+        RecordSearch search = new(call.Link, new TextFilter(given.TextOrNull("text") ?? ""), call.Node.Time)
+        {
+            IsBackward = origin is Origin.Newest or Origin.Live,
+            FieldBytesMax = ListedFieldBytesMax,
+        };
+        (List<FoundRecord> found, List<PartitionScan> scans) = await InTurnAsync(call, search, ranges, RecordsMax).ConfigureAwait(false);
+        foreach ((PartitionScan scan, (_, OffsetRange range)) in scans.Zip(ranges))
+            cursor[scan.Index] = origin == Origin.Live ? range : scan.Rest;
+        return new()
+        {
+            ["records"] = found.ToJson(static one => one.Json),
+            ["cursor"] = cursor.ToJson(
+                static one => new JsonObject { ["partition"] = one.Key, ["start"] = one.Value.Start, ["end"] = one.Value.End }),
+            ["total"] = ranges.Sum(static one => one.Range.Count),
+            ["left"] = scans.Sum(static scan => scan.Rest.Count),
+            ["unavailable"] = partitions.Where(one => !logs.ContainsKey(one.Key)).ToJson(static one => one.Index),
+            ["hasSkipped"] = search.HasSkipped,
+        };
+    }
+
+    /// <summary>One record, whole.</summary>
+    public static async Task<JsonObject> ReadAsync(ConsoleCall call)
+    {
+        LedPartition partition = LedPartition.Of(await FindReadableAsync(call).ConfigureAwait(false), call.Given.Number<int>("partition"));
+        long offset = Math.Clamp(call.Given.Number<long>("offset"), -1, long.MaxValue - 1);
+        RecordSearch search = new(call.Link, new TextFilter(""), call.Node.Time) { FieldBytesMax = WholeFieldBytesMax };
+        (List<FoundRecord> found, _) = await InTurnAsync(call, search, [(partition, new(offset, offset + 1))], 1).ConfigureAwait(false);
+        return found.FirstOrDefault()?.Json
+            ?? throw new RefusedCallException(HttpStatusCode.NotFound, $"{partition.Key} has no record at that offset, or no longer.");
+    }
+
+    public static async Task<JsonObject> SendAsync(ConsoleCall call)
+    {
+        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).ConfigureAwait(false);
+        byte[]? key = call.Given.BytesOrNull("key");
+        int count = topic.Partitions.Length;
+        LedPartition partition = LedPartition.Of(
+            topic, call.Given.NumberOrNull<int>("partition") ?? (key is null ? Random.Shared.Next(count) : Murmur2.Partition(key, count)));
+        RecordBatchBuilder batch = new(new RecordBatchOptions());
+        batch.Append(call.Node.NowMs, key, call.Given.BytesOrNull("value"), [.. call.Given.Items("headers").Select(HeaderOf)]);
+        ProduceRequest.PartitionProduceData data = new() { Index = partition.Index, Records = batch.Build() };
+        ProduceRequest request = new()
+        {
+            Acks = AllReplicas,
+            TimeoutMs = ClusterLink.ChangeTimeoutMs,
+            TopicData = [new() { Name = partition.Topic, TopicId = partition.TopicId, PartitionData = [data] }],
+        };
+        var answer = await call.Link.AskAsync<ProduceRequest, ProduceResponse>(request, partition.Leader).ConfigureAwait(false);
+        ProduceResponse.PartitionProduceResponse sent = answer.Responses[0].PartitionResponses[0];
+        RefusedCallException.ThrowIfError(sent.ErrorCode, sent.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage ?? sent.ErrorMessage);
+        return new() { ["partition"] = partition.Index, ["offset"] = sent.BaseOffset };
+    }
+
+    private static RecordHeader HeaderOf(Arguments given) =>
+        new(given.TextOrNull("key") ?? "", given.BytesOrNull("value") is { } value ? value : default(ReadOnlyMemory<byte>?));
+
+    // A fetch would be refused, too, but an empty topic needs none.
+    private static async Task<Topic> FindReadableAsync(ConsoleCall call)
+    {
+        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).ConfigureAwait(false);
+        return new Rights(topic.TopicAuthorizedOperations).Has(AclOperation.Read)
+            ? topic : throw RefusedCallException.Forbidden($"{call.Session.Principal} may not read {topic.Name}.");
+    }
+
+    private static OffsetRange Narrow(OffsetRange log, OffsetRange? cursor, Origin origin, long first) =>
+        cursor is null ? log with { Start = log.Clamp(first) }
+        : origin == Origin.Live ? log with { Start = log.Clamp(cursor.End) }
+        : new(log.Clamp(cursor.Start), log.Clamp(Math.Max(cursor.Start, cursor.End)));
+
+    private static async Task<(List<FoundRecord>, List<PartitionScan>)> InTurnAsync(
+        ConsoleCall call, RecordSearch search, List<(LedPartition, OffsetRange)> ranges, int limit)
+    {
+        await call.Session.ReadingTurn.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            return await search.RunAsync(ranges, limit).ConfigureAwait(false);
+        }
+        finally
+        {
+            call.Session.ReadingTurn.Release();
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using System.Text.Json.Nodes;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+internal delegate Task<JsonObject> Route(ConsoleCall call);
+
+/// <summary>The calls under /console/api/. In which table one stands decides whether a read-only console carries it out.</summary>
+internal static class Routes
+{
+    public static IReadOnlyDictionary<string, Route> Questions { get; } = new Dictionary<string, Route>
+    {
+        ["overview"] = OverviewCalls.DescribeAsync,
+        ["topics"] = TopicCalls.ListAsync,
+        ["topic"] = TopicCalls.DescribeAsync,
+        ["configs"] = ConfigCalls.DescribeAsync,
+        ["records"] = RecordCalls.SearchAsync,
+        ["record"] = RecordCalls.ReadAsync,
+        ["groups"] = GroupCalls.ListAsync,
+        ["group"] = GroupCalls.DescribeAsync,
+        ["offsets/plan"] = OffsetCalls.PlanAsync,
+        ["users"] = UserCalls.ListAsync,
+        ["acls"] = AclCalls.ListAsync,
+        ["acls/check"] = AclCalls.CheckAsync,
+        ["quotas"] = QuotaCalls.ListAsync,
+        ["clients"] = ClientCalls.ListAsync,
+        ["clients/metrics"] = ClientCalls.ListMetricsAsync,
+        ["subscriptions"] = ConfigCalls.ListSubscriptionsAsync,
+    };
+
+    public static IReadOnlyDictionary<string, Route> Changes { get; } = new Dictionary<string, Route>
+    {
+        ["topics/create"] = TopicCalls.CreateAsync,
+        ["topics/grow"] = TopicCalls.GrowAsync,
+        ["topics/delete"] = TopicCalls.DeleteAsync,
+        ["configs/set"] = ConfigCalls.SetAsync,
+        ["records/send"] = RecordCalls.SendAsync,
+        ["groups/delete"] = GroupCalls.DeleteAsync,
+        ["members/remove"] = GroupCalls.RemoveMemberAsync,
+        ["offsets/set"] = OffsetCalls.SetAsync,
+        ["users/set"] = UserCalls.SetAsync,
+        ["users/delete"] = UserCalls.DeleteAsync,
+        ["acls/create"] = AclCalls.CreateAsync,
+        ["acls/delete"] = AclCalls.DeleteAsync,
+        ["quotas/set"] = QuotaCalls.SetAsync,
+    };
+}

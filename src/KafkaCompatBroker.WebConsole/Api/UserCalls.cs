@@ -1,0 +1,60 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.OAuth;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>The users of SCRAM.</summary>
+internal static class UserCalls
+{
+    private const int Iterations = 8192;
+    private const int SaltBytes = 32;
+
+    public static async Task<JsonObject> ListAsync(ConsoleCall call)
+    {
+        var answer = await call.Link.AskAsync<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
+            new() { Users = null }).ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(answer.ErrorCode, answer.ErrorMessage);
+        IEnumerable<JsonObject> rows =
+            from user in answer.Results
+            from credential in user.CredentialInfos
+            select new JsonObject
+            {
+                ["user"] = user.User,
+                ["mechanism"] = ScramHash.Of(credential.Mechanism)?.Mechanism,
+                ["iterations"] = credential.Iterations,
+            };
+        return call.PageOf(rows);
+    }
+
+    public static Task<JsonObject> SetAsync(ConsoleCall call)
+    {
+        ScramHash hash = HashOf(call.Given);
+        byte[] salt = RandomNumberGenerator.GetBytes(SaltBytes);
+        AlterUserScramCredentialsRequest.ScramCredentialUpsertion credential = new()
+        {
+            Name = call.Given.Text("user"),
+            Mechanism = hash.Number,
+            Iterations = Iterations,
+            Salt = salt,
+            SaltedPassword = hash.Salt(call.Given.Text("password"), salt, Iterations),
+        };
+        return AlterAsync(call, new() { Upsertions = [credential] });
+    }
+
+    public static Task<JsonObject> DeleteAsync(ConsoleCall call) =>
+        AlterAsync(call, new() { Deletions = [new() { Name = call.Given.Text("user"), Mechanism = HashOf(call.Given).Number }] });
+
+    private static ScramHash HashOf(Arguments given) => ScramHash.Of(given.Text("mechanism"))
+        ?? throw RefusedCallException.Invalid($"mechanism: expected {ScramHash.Sha256.Mechanism} or {ScramHash.Sha512.Mechanism}.");
+
+    private static async Task<JsonObject> AlterAsync(ConsoleCall call, AlterUserScramCredentialsRequest request)
+    {
+        var answer = await call.Link.AskAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(request)
+            .ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(answer.Results[0].ErrorCode, answer.Results[0].ErrorMessage);
+        return [];
+    }
+}

@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.Numerics;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Http;
+
+namespace KafkaCompatBroker.WebConsole;
+
+/// <summary>What a call was given, in its query or as a JSON object. Whatever is missing or of another kind refuses the call.</summary>
+internal sealed class Arguments(JsonObject given)
+{
+    // In characters: as UTF-8 it fits every string of the protocol.
+    private const int TextLengthMax = 10_000;
+
+    public static Arguments Of(HttpRequest request)
+    {
+        JsonDocumentOptions strict = new() { AllowDuplicateProperties = false };
+        JsonObject given = request.Body.IsEmpty ? []
+            : Read("The body", () => JsonNode.Parse(request.Body.Span, documentOptions: strict)?.AsObject() ?? []);
+        foreach ((string name, string value) in request.Parameters)
+            given[name] = value;
+        return new(given);
+    }
+
+    public string Text(string name) => TextOrNull(name) is { Length: > 0 } text ? text : throw Missing(name);
+
+    public string? TextOrNull(string name) => Read(name, () => given[name]?.AsValue().ToString()) switch
+    {
+        { Length: > TextLengthMax } => throw RefusedCallException.Invalid($"{name} is longer than {TextLengthMax} characters."),
+        var text => text,
+    };
+
+    public T Number<T>(string name)
+        where T : struct, INumber<T> => NumberOrNull<T>(name) ?? throw Missing(name);
+
+    public T? NumberOrNull<T>(string name)
+        where T : struct, INumber<T> =>
+        TextOrNull(name) is not { Length: > 0 } text ? null
+        : T.TryParse(text, CultureInfo.InvariantCulture, out T number) && T.IsFinite(number) ? number
+        : throw RefusedCallException.Invalid($"{name}: {text} is not a number that fits here.");
+
+    public bool Flag(string name) => TextOrNull(name) == "true";
+
+    public T Choice<T>(string name)
+        where T : struct, Enum =>
+        Enum.TryParse(Text(name), ignoreCase: true, out T choice) && Enum.IsDefined(choice) ? choice
+        : throw RefusedCallException.Invalid($"{name}: expected one of {string.Join(", ", Enum.GetNames<T>())}.");
+
+    /// <summary>Given in Base64.</summary>
+    public byte[]? BytesOrNull(string name) =>
+        Read(name, () => given[name] is { } text ? Convert.FromBase64String(text.GetValue<string>()) : null);
+
+    /// <summary>The objects of an array; none when there is no array.</summary>
+    public List<Arguments> Items(string name) =>
+        Read(name, () => (given[name]?.AsArray() ?? []).Select(static item => new Arguments(item?.AsObject() ?? [])).ToList());
+
+    private static RefusedCallException Missing(string name) => RefusedCallException.Invalid($"{name} is missing.");
+
+    private static T Read<T>(string name, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception cause) when (cause is JsonException or InvalidOperationException or FormatException)
+        {
+            throw RefusedCallException.Invalid($"{name} cannot be read: {cause.Message}");
+        }
+    }
+}

@@ -1,0 +1,102 @@
+using System.Net;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Wire;
+using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
+
+namespace KafkaCompatBroker.WebConsole.Cluster;
+
+/// <summary>The connections of one visitor to the brokers, this one included. Nothing is repeated: the page asks again.</summary>
+internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : IDisposable
+{
+    /// <summary>How long the cluster may work on a change.</summary>
+    public const int ChangeTimeoutMs = 8_000;
+
+    private const string ClientId = "kafka-console";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(ChangeTimeoutMs + 2_000);
+
+    // A page that lacks one broker is better than one that waits for it.
+    private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(4);
+
+    // What is advertised for this node may lead to it only from outside, as with a container.
+    private readonly PeerConnections _brokers = new(listener, ClientId, () => node.Image)
+    {
+        Shortcut = id => id == node.Config.NodeId && node.Endpoints.TryGetValue(listener.Name, out IPEndPoint? own) ? Reach(own) : null,
+    };
+
+    public static bool IsUnreachable(Exception cause) =>
+        cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException;
+
+    /// <summary>Asks a broker; this one when none is named.</summary>
+    public Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, int? broker = null)
+        where TRequest : IRequest<TRequest>
+        where TResponse : IMessage<TResponse> => _brokers.CallAsync<TRequest, TResponse>(broker ?? node.Config.NodeId, request, Timeout);
+
+    /// <summary>Asks a broker for its part of a page; null when it does not answer.</summary>
+    public async Task<TResponse?> TryAskAsync<TRequest, TResponse>(TRequest request, int broker)
+        where TRequest : IRequest<TRequest>
+        where TResponse : class, IMessage<TResponse>
+    {
+        try
+        {
+            return await _brokers.CallAsync<TRequest, TResponse>(broker, request, PartTimeout).ConfigureAwait(false);
+        }
+        catch (Exception cause) when (IsUnreachable(cause))
+        {
+            // Answers come in order: the late one would hold up all that follow.
+            _brokers.Drop(broker);
+            return null;
+        }
+    }
+
+    /// <summary>What the visitor may do to the cluster.</summary>
+    public async Task<Rights> FindRightsAsync() => new((await DescribeAsync().ConfigureAwait(false)).ClusterAuthorizedOperations);
+
+    /// <summary>For what no request of Kafka tells: it is for those who may describe the cluster.</summary>
+    public async Task DemandDescribeAsync()
+    {
+        if (!(await FindRightsAsync().ConfigureAwait(false)).Has(AclOperation.Describe))
+            RefusedCallException.ThrowIfError(ErrorCode.ClusterAuthorizationFailed);
+    }
+
+    public Task<DescribeClusterResponse> DescribeAsync() => AskAsync<DescribeClusterRequest, DescribeClusterResponse>(
+        new() { IncludeClusterAuthorizedOperations = true, IncludeFencedBrokers = true });
+
+    /// <summary>Topics by name, with their errors; without names, all that the visitor may describe.</summary>
+    public async Task<Topic[]> FindTopicsAsync(IEnumerable<string>? names = null) =>
+        (await AskAsync<MetadataRequest, MetadataResponse>(new()
+        {
+            Topics = names?.Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToArray(),
+            AllowAutoTopicCreation = false,
+            IncludeTopicAuthorizedOperations = true,
+        }).ConfigureAwait(false)).Topics;
+
+    public async Task<Topic> FindTopicAsync(string name)
+    {
+        Topic topic = (await FindTopicsAsync([name]).ConfigureAwait(false))[0];
+        RefusedCallException.ThrowIfError(
+            topic.ErrorCode, topic.ErrorCode == ErrorCode.UnknownTopicOrPartition ? $"There is no topic {name}." : null);
+        return topic;
+    }
+
+    /// <summary>Batches from an offset on, at least one; none when the offset has left the log. Good until the frame is reused.</summary>
+    public async Task<ReadOnlyMemory<byte>> FetchAsync(LedPartition partition, long offset, int bytesMax, ReusedFrame frame)
+    {
+        FetchRequest.FetchPartition wanted = new() { Partition = partition.Index, FetchOffset = offset, PartitionMaxBytes = bytesMax };
+        FetchRequest request = new() { Topics = [new() { Topic = partition.Topic, TopicId = partition.TopicId, Partitions = [wanted] }] };
+        FetchResponse answer =
+            await _brokers.CallAsync<FetchRequest, FetchResponse>(partition.Leader, request, Timeout, frame).ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(answer.ErrorCode);
+        if (answer.Responses is not [{ Partitions: [var data] }])
+            throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "Your quota for reading is used up; go on in a moment.");
+        if (data.ErrorCode != ErrorCode.OffsetOutOfRange) RefusedCallException.ThrowIfError(data.ErrorCode);
+        return data.Records.GetValueOrDefault();
+    }
+
+    public void Dispose() => _brokers.Dispose();
+
+    private static DnsEndPoint Reach(IPEndPoint bound) => new(
+        bound.Address.Equals(IPAddress.Any) || bound.Address.Equals(IPAddress.IPv6Any) ? "localhost" : $"{bound.Address}", bound.Port);
+}

@@ -1,0 +1,44 @@
+using System.Collections.Concurrent;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Records;
+
+namespace KafkaCompatBroker.WebConsole.Cluster;
+
+/// <summary>Lag in time: finds when the first batch was written that a group has not committed. Any thread.</summary>
+internal sealed class RecordTimes(ClusterLink link)
+{
+    // Groups that stand still ask for the same ones again and again.
+    private const int KnownMax = 2_000;
+
+    private readonly ConcurrentDictionary<(LedPartition, long), long?> _known = new();
+
+    /// <summary>Null when it cannot be told, as for a topic that the visitor may not read.</summary>
+    public async Task<long?> FindLagMsAsync(GroupPosition? position, Survey survey)
+    {
+        if (position is not { Lag: > 0, Log: { } log }) return position?.Lag;
+        LedPartition partition = position.Partition;
+        long offset = log.Clamp(position.Committed);
+        if (!_known.TryGetValue((partition, offset), out long? timeMs))
+        {
+            Rights rights = new(survey.Topics.First(topic => topic.TopicId == partition.TopicId).TopicAuthorizedOperations);
+            if (!rights.Has(AclOperation.Read)) return null;
+            if (_known.Count >= KnownMax) _known.Clear();
+            try
+            {
+                ReadOnlyMemory<byte> bytes = await link.FetchAsync(partition, offset, 1, new ReusedFrame()).ConfigureAwait(false);
+                _known[(partition, offset)] = timeMs = TimeOf(bytes.Span);
+            }
+            catch (Exception cause) when (cause is RefusedCallException || ClusterLink.IsUnreachable(cause))
+            {
+                return null;
+            }
+        }
+
+        return timeMs is { } known ? Math.Max(0, survey.AtMs - known) : null;
+    }
+
+    private static long? TimeOf(ReadOnlySpan<byte> bytes) =>
+        RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok && batch.MaxTimestamp >= 0
+            ? batch.MaxTimestamp : null;
+}

@@ -1,0 +1,20 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.WebConsole;
+
+/// <summary>The log events of the console.</summary>
+internal static partial class ConsoleLog
+{
+    [LoggerMessage(6, LogLevel.Warning, "{Reason}")]
+    public static partial void ProtectionRefused(ILogger logger, string reason);
+
+    [LoggerMessage(651, LogLevel.Information, "{Principal} logged in to the console from {Host}")]
+    public static partial void ConsoleLogIn(ILogger logger, string principal, IPAddress host);
+
+    [LoggerMessage(652, LogLevel.Warning, "Failed authentication with /{Host} at the console")]
+    public static partial void ConsoleLogInFailed(ILogger logger, IPAddress host);
+
+    [LoggerMessage(653, LogLevel.Information, "{Principal} from {Host} made a change in the console: {Call} {Subject}")]
+    public static partial void ChangedByConsole(ILogger logger, string principal, IPAddress host, string call, string subject);
+}

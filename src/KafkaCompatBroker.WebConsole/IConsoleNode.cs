@@ -1,0 +1,66 @@
+using System.Net;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Listeners;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.WebConsole;
+
+/// <summary>What the console knows of the node that serves it. For everything else it sends requests in its user's name.</summary>
+internal interface IConsoleNode
+{
+    BrokerConfig Config { get; }
+
+    string ClusterId { get; }
+
+    /// <summary>The latest metadata image.</summary>
+    MetadataImage Image { get; }
+
+    /// <summary>Whether the node knows an active controller.</summary>
+    bool HasActiveController { get; }
+
+    /// <summary>False while the node starts or stops.</summary>
+    bool IsRunning { get; }
+
+    /// <summary>Null when the node has no authorizer.</summary>
+    AclAuthorizer? Authorizer { get; }
+
+    /// <summary>The bound addresses of the listeners that are open now, by listener name.</summary>
+    IReadOnlyDictionary<string, IPEndPoint> Endpoints { get; }
+
+    /// <summary>Every listener for clients that was opened since the start, also those that were closed again.</summary>
+    IEnumerable<ListenerIdentity> Listeners { get; }
+
+    /// <summary>The HTTP listener if it has TLS, else null.</summary>
+    ListenerIdentity? Https { get; }
+
+    /// <summary>One entry for each open connection of a Kafka client.</summary>
+    IEnumerable<ConnectedClient> Clients { get; }
+
+    RecentWarnings Warnings { get; }
+
+    TimeProvider Time { get; }
+
+    ILogger Logger { get; }
+
+    long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>The inter-broker listener, for connections that this node opens and then hands over to a user.</summary>
+    PeerListener ListenerFor(Principal user, IPAddress host);
+
+    /// <summary>The latest values that clients have pushed to this node (KIP-714), of the metrics whose names have a prefix.</summary>
+    Task<List<PushedMetric>> ReadPushedMetricsAsync(string prefix);
+}
+
+/// <summary>A connection of a Kafka client, without its port.</summary>
+internal sealed record ConnectedClient(string? ClientId, string? Software, string User, string Host, string Listener, bool IsThrottled);
+
+/// <summary>One series that a client has pushed.</summary>
+internal sealed record PushedMetric(string Name, (string Name, string Value)[] Labels, double Value)
+{
+    /// <summary>The value of a label; empty when there is none of that name.</summary>
+    public string this[string label] => Array.Find(Labels, pair => pair.Name == label).Value ?? "";
+}

@@ -1,0 +1,47 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Protocol.Records;
+
+namespace KafkaCompatBroker.WebConsole.Records;
+
+/// <summary>A record as the page gets it. Key, value and headers are in Base64: what they are is guessed there.</summary>
+internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Json)
+{
+    // What a header takes in memory besides its own bytes.
+    private const int HeaderBytesMin = 64;
+
+    /// <param name="partition">Where it is.</param>
+    /// <param name="batch">Its batch.</param>
+    /// <param name="record">It.</param>
+    /// <param name="fieldBytesMax">Key, value and headers are each cut there.</param>
+    public static FoundRecord Of(int partition, RecordBatchView batch, RecordView record, int fieldBytesMax)
+    {
+        List<JsonNode> headers = [];
+        long headerBytes = 0;
+        foreach (RecordHeaderView header in record.Headers)
+        {
+            headerBytes += HeaderBytesMin + header.Key.Length + header.Value.Length;
+            if (headerBytes > fieldBytesMax) break;
+            headers.Add(new JsonObject { ["key"] = Encoding.UTF8.GetString(header.Key), ["value"] = Cut(header.HasValue, header.Value) });
+        }
+
+        return new(record.Offset, record.TimestampMs, new JsonObject
+        {
+            ["partition"] = partition,
+            ["offset"] = record.Offset,
+            ["timestamp"] = record.TimestampMs,
+            ["key"] = Cut(record.HasKey, record.Key),
+            ["value"] = Cut(record.HasValue, record.Value),
+            ["headers"] = new JsonArray([.. headers]),
+            ["bytes"] = record.SizeInBytes,
+            ["isCut"] = Math.Max(headerBytes, Math.Max(record.Key.Length, record.Value.Length)) > fieldBytesMax,
+            ["compression"] = batch.Codec.ToString().ToLowerInvariant(),
+            ["producerId"] = batch.HasProducerId ? batch.ProducerId : null,
+            ["isTransactional"] = batch.IsTransactional,
+            ["isAbortMarker"] = batch.IsControl,
+        });
+
+        string? Cut(bool isThere, ReadOnlySpan<byte> bytes) =>
+            isThere ? Convert.ToBase64String(bytes[..Math.Min(bytes.Length, fieldBytesMax)]) : null;
+    }
+}

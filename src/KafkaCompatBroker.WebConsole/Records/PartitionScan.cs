@@ -1,0 +1,113 @@
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.WebConsole.Cluster;
+
+namespace KafkaCompatBroker.WebConsole.Records;
+
+/// <summary>Goes through a range of one partition, from either end, and holds the next few records that a search wants.</summary>
+internal sealed class PartitionScan(RecordSearch search, LedPartition partition, OffsetRange range, int heldMax)
+{
+    // Fetches begin small, since a page needs little of each partition, and grow while a search goes on.
+    private const int FetchBytesMin = 32 * 1024;
+    private const int FetchBytesMax = 1024 * 1024;
+
+    // Logs are read forwards only, so going back is reading one window of offsets after the other, of about so many bytes.
+    private const int WindowBytes = 8 * 1024 * 1024;
+    private const int WindowBytesMax = 8 * WindowBytes;
+
+    // Of one compressed batch.
+    private const int ExpandedBytesMax = 64 * 1024 * 1024;
+
+    private readonly LinkedList<FoundRecord> _held = [];
+    private OffsetRange _unread = range;
+    private long _windowOffsets = heldMax;
+    private int _fetchBytes = FetchBytesMin;
+
+    public int Index => partition.Index;
+
+    public FoundRecord? Next => (search.IsBackward ? _held.Last : _held.First)?.Value;
+
+    /// <summary>Whether it is not known yet what comes next.</summary>
+    public bool MustRead => _held.Count == 0 && _unread.Count > 0;
+
+    /// <summary>What was not given out; a later search goes on with it.</summary>
+    public OffsetRange Rest => Next is not { } next ? _unread
+        : search.IsBackward ? _unread with { End = next.Offset + 1 } : _unread with { Start = next.Offset };
+
+    public FoundRecord Take()
+    {
+        FoundRecord next = Next!;
+        _held.Remove(next);
+        return next;
+    }
+
+    /// <summary>Drops what a read has found that did not come to its end.</summary>
+    public void Forget() => _held.Clear();
+
+    /// <summary>Reads a bounded piece further.</summary>
+    public async Task ReadAsync()
+    {
+        if (search.IsBackward) await ReadWindowAsync().ConfigureAwait(false);
+        else _unread = _unread with { Start = await FetchAsync(_unread.Start).ConfigureAwait(false) };
+    }
+
+    private async Task ReadWindowAsync()
+    {
+        long start = _unread.End - Math.Min(_windowOffsets, _unread.Count);
+        long bytesBefore = search.BytesRead;
+        for (long offset = start; offset < _unread.End; offset = await FetchAsync(offset).ConfigureAwait(false))
+        {
+            if (search.BytesRead - bytesBefore <= WindowBytesMax || _windowOffsets <= heldMax) continue;
+            // Records are much larger or denser here than where the window grew.
+            Forget();
+            _windowOffsets = heldMax;
+            return;
+        }
+
+        bool isFull = _held.Count == heldMax;
+        if (!isFull && search.BytesRead - bytesBefore < WindowBytes) _windowOffsets = Math.Min(_windowOffsets, long.MaxValue / 2) * 2;
+        _unread = _unread with { End = isFull ? _held.First!.Value.Offset : start };
+    }
+
+    /// <summary>Looks through one fetch, and gives the offset to go on at.</summary>
+    private async Task<long> FetchAsync(long offset)
+    {
+        ReadOnlyMemory<byte> bytes = await search.FetchAsync(partition, offset, _fetchBytes).ConfigureAwait(false);
+        long next = offset;
+        while (RecordBatchView.TryRead(bytes.Span, out RecordBatchView batch) == RecordBatchStatus.Ok)
+        {
+            bytes = bytes[batch.SizeInBytes..];
+            next = Math.Max(next, Look(batch, offset));
+            if (next >= _unread.End || HasEnough) return Math.Min(next, _unread.End);
+        }
+
+        _fetchBytes = Math.Min(FetchBytesMax, _fetchBytes * 4);
+        if (next > offset) return next;
+        // Retention has taken the offset meanwhile, or nothing follows it.
+        long start = await search.FindStartAsync(partition).ConfigureAwait(false);
+        return start > offset ? Math.Min(start, _unread.End) : _unread.End;
+    }
+
+    private bool HasEnough => !search.IsBackward && _held.Count == heldMax;
+
+    private long Look(RecordBatchView batch, long from)
+    {
+        try
+        {
+            using RecordReader records = new(batch, ExpandedBytesMax);
+            while (records.MoveNext() && records.Current is var record && record.Offset < _unread.End)
+            {
+                if (record.Offset < from || !search.Filter.Matches(record)) continue;
+                if (batch.IsControl && ControlRecords.ReadType(record) != ControlRecordType.Abort) continue;
+                _held.AddLast(FoundRecord.Of(partition.Index, batch, record, search.FieldBytesMax));
+                if (_held.Count > heldMax) _held.RemoveFirst();
+                if (HasEnough) return record.Offset + 1;
+            }
+        }
+        catch (RecordFormatException)
+        {
+            search.HasSkipped = true;
+        }
+
+        return batch.NextOffset;
+    }
+}

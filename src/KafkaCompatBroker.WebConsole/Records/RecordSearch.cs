@@ -1,0 +1,88 @@
+using System.Net;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.WebConsole.Cluster;
+
+namespace KafkaCompatBroker.WebConsole.Records;
+
+/// <summary>
+/// One step through the records of a topic: its partitions merged by time, until a page is full or the time of a step is over. Nothing is
+/// kept between steps; the page sends back the ranges that are left.
+/// </summary>
+internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProvider time)
+{
+    private const int HeldMin = 2;
+
+    // Then the visitor sees progress and what was found, and can stop.
+    private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(500);
+
+    private readonly ReusedFrame _frame = new();
+    private bool _hasProgressed;
+    private bool _isInterrupted;
+
+    public TextFilter Filter => filter;
+
+    /// <summary>The newest first.</summary>
+    public bool IsBackward { get; init; }
+
+    /// <summary>Where keys, values and headers are cut.</summary>
+    public required int FieldBytesMax { get; init; }
+
+    public long BytesRead { get; private set; }
+
+    /// <summary>A batch was damaged, or too large when expanded.</summary>
+    public bool HasSkipped { get; set; }
+
+    public async Task<(List<FoundRecord> Found, List<PartitionScan> Scans)> RunAsync(
+        List<(LedPartition Partition, OffsetRange Range)> ranges, int limit)
+    {
+        int heldMax = Math.Max(HeldMin, limit / Math.Max(1, ranges.Count(static one => one.Range.Count > 0)));
+        List<PartitionScan> scans = ranges.ConvertAll(one => new PartitionScan(this, one.Partition, one.Range, heldMax));
+        List<FoundRecord> found = [];
+        long began = time.GetTimestamp();
+        while (found.Count < limit)
+        {
+            // Without a filter little is read, and the order is worth waiting for.
+            while (scans.Exists(static one => one.MustRead) && HasTime())
+            {
+                foreach (PartitionScan scan in scans.Where(one => one.MustRead && HasTime()))
+                    await ReadAsync(scan).ConfigureAwait(false);
+            }
+
+            IEnumerable<PartitionScan> ready = scans.Where(static one => one.Next is not null);
+            if ((IsBackward ? ready.MaxBy(TimeOfNext) : ready.MinBy(TimeOfNext)) is not { } first) break;
+            found.Add(first.Take());
+        }
+
+        return (found, scans);
+
+        bool HasTime() => !_isInterrupted && time.GetElapsedTime(began) < StepTime * (filter.IsEmpty ? 10 : 1);
+
+        static long TimeOfNext(PartitionScan scan) => scan.Next!.TimestampMs;
+    }
+
+    public async Task<ReadOnlyMemory<byte>> FetchAsync(LedPartition partition, long offset, int bytesMax)
+    {
+        ReadOnlyMemory<byte> bytes = await link.FetchAsync(partition, offset, bytesMax, _frame).ConfigureAwait(false);
+        BytesRead += bytes.Length;
+        return bytes;
+    }
+
+    public async Task<long> FindStartAsync(LedPartition partition) =>
+        (await link.FindRangesAsync([partition]).ConfigureAwait(false)).GetValueOrDefault(partition.Key)?.Start
+        ?? throw new IOException($"The leader of {partition.Key} does not answer.");
+
+    private async Task ReadAsync(PartitionScan scan)
+    {
+        try
+        {
+            await scan.ReadAsync().ConfigureAwait(false);
+            _hasProgressed = true;
+        }
+        catch (RefusedCallException cause) when (_hasProgressed && cause.Status == HttpStatusCode.ServiceUnavailable)
+        {
+            // A quota would stop every step at the same place. What lasts is told by the next one.
+            scan.Forget();
+            _isInterrupted = true;
+        }
+    }
+}

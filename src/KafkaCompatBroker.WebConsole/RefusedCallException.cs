@@ -1,0 +1,28 @@
+using System.Net;
+using KafkaCompatBroker.Protocol.Messages;
+
+namespace KafkaCompatBroker.WebConsole;
+
+/// <summary>A call of the console is not carried out; the message tells the visitor why.</summary>
+internal sealed class RefusedCallException(HttpStatusCode status, string message) : Exception(message)
+{
+    public HttpStatusCode Status { get; } = status;
+
+    public static RefusedCallException Invalid(string message) => new(HttpStatusCode.BadRequest, message);
+
+    public static RefusedCallException Forbidden(string message) => new(HttpStatusCode.Forbidden, message);
+
+    /// <summary>Passes on an error that the cluster answered.</summary>
+    public static void ThrowIfError(ErrorCode code, string? message = null)
+    {
+        if (code == ErrorCode.None) return;
+        HttpStatusCode status = code switch
+        {
+            ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed =>
+                HttpStatusCode.Forbidden,
+            ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.GroupIdNotFound => HttpStatusCode.NotFound,
+            _ => code.IsRetriable() ? HttpStatusCode.ServiceUnavailable : HttpStatusCode.BadRequest,
+        };
+        throw new RefusedCallException(status, string.IsNullOrEmpty(message) ? code.Message() : message);
+    }
+}
