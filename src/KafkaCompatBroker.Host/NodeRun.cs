@@ -1,5 +1,4 @@
 using System.Collections;
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
@@ -9,6 +8,7 @@ using KafkaCompatBroker.Host.Idle;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host;

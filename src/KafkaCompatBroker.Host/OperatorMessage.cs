@@ -1,7 +1,7 @@
 using System.Net.Sockets;
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Host;
 

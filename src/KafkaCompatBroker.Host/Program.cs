@@ -1,10 +1,10 @@
 using System.Reflection;
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Security.Kerberos;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools;
+using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Host;
 

@@ -81,7 +81,8 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
         return Task.CompletedTask;
     }
 
-    private static bool IsName(string name) => name.StartsWith(Prefix, StringComparison.Ordinal) && ObservationConfig.IsLabelName(Plain(name));
+    private static bool IsName(string name) =>
+        name.StartsWith(Prefix, StringComparison.Ordinal) && ObservationConfig.IsLabelName(Plain(name));
 
     private static string Plain(string name) => name.Replace('.', '_').Replace('-', '_');
 

@@ -170,7 +170,8 @@ public sealed class BrokerServer : IAsyncDisposable
             ? AddController(metadataLog, cluster, publisher, endpoints, quotas, controllers) : null;
         ActiveController controller = FindController(shell, endpoints, brokers, controllers);
         _controller = controller;
-        AdministrationHandlers administration = new(cluster, controller, new LoggerConfigs(NodeId, _loggerLevels), _observation.Clients, _time);
+        AdministrationHandlers administration = new(
+            cluster, controller, new LoggerConfigs(NodeId, _loggerLevels), _observation.Clients, _time);
         administration.Creation.Logger = _logger;
         administration.AddToBroker(brokers);
         if (shell is not null) administration.AddToController(controllers, new LocalController(shell));

@@ -1,9 +1,9 @@
 using System.Security.Authentication;
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Tools;
 

@@ -1,8 +1,8 @@
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker;

@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Node;
+using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
 

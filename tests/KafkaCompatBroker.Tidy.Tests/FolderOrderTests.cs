@@ -9,8 +9,7 @@ public sealed class FolderOrderTests
     {
         ["Broker"] =
         [
-            "Logging", "Timing", "Security", "Peers", "Quorum", "Image", "Serving", "Controller", "Partitions", "Coordinators",
-            "Membership", "Observability", "WebConsole", "Handlers", "Formatting",
+            "Logging", "Timing", "Quorum", "Image", "Serving", "Controller", "Partitions", "Coordinators", "Membership", "Handlers",
         ],
         ["Coordination"] =
         [
@@ -44,14 +43,10 @@ public sealed class FolderOrderTests
             select $"{file.Path}: {used}");
     }
 
-    /// <summary>Whoever composes the parts knows them, never the other way round.</summary>
+    /// <summary>A file outside the folders could use all of them and be used by all, which the order would not notice.</summary>
     [Fact]
-    public void No_part_of_the_broker_knows_the_whole() => Assert.Empty(
-        from file in Files("Broker")
-        where Folder(file.Path) is not null
-        from name in file.Nodes<IdentifierNameSyntax>()
-        where name.Identifier.Text == "BrokerServer"
-        select file.At(name));
+    public void Every_file_of_the_broker_is_in_a_folder() =>
+        Assert.Empty(Files("Broker").Where(file => Folder(file.Path) is null).Select(file => file.Path));
 
     private static IEnumerable<SourceFile> Files(string project) =>
         Repository.ProductSources.Where(file => file.Path.StartsWith($"src/KafkaCompatBroker.{project}/", StringComparison.Ordinal));

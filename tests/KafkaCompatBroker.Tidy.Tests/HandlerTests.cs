@@ -17,8 +17,7 @@ public sealed partial class HandlerTests
     public void Every_handler_is_registered() => Assert.Empty(
         from handler in Served()
         where !Repository.ProductSources.Any(file =>
-            file.Path.StartsWith("src/KafkaCompatBroker.Broker/", StringComparison.Ordinal)
-            && file.Path != handler.Path
+            file.Path != handler.Path
             && Regex.IsMatch(file.Text, $@"\bnew {handler.Type}\s*[(<]"))
         select handler.Type);
 

@@ -11,13 +11,19 @@ public sealed class ReferenceGraphTests
         ["Protocol"] = ["Protocol.Generator"],
         ["Network"] = [],
         ["Raft"] = [],
-        ["Storage"] = ["Protocol"],
+        ["Storage"] = ["Protocol", "Raft"],
         ["Coordination"] = ["Protocol"],
-        ["Broker"] = ["Protocol", "Network", "Storage", "Raft", "Coordination"],
-        ["Client"] = ["Protocol", "Coordination"],
-        ["Tools"] = ["Client", "Broker"],
-        ["Host"] = ["Broker", "Tools"],
-        ["KafkaCompatBroker"] = ["Broker"],
+        ["Configuration"] = ["Coordination", "Network", "Raft", "Storage"],
+        ["Security"] = ["Configuration", "Coordination"],
+        ["Client"] = ["Protocol", "Coordination", "Network", "Security"],
+        ["Http"] = ["Network"],
+        ["Broker"] = ["Protocol", "Network", "Storage", "Raft", "Coordination", "Configuration", "Security", "Client"],
+        ["Metrics"] = ["Broker", "Http"],
+        ["WebConsole"] = ["Client", "Http"],
+        ["Tools"] = ["Client", "Storage"],
+        ["Node"] = ["Broker", "Metrics", "WebConsole", "Tools"],
+        ["Host"] = ["Node", "Tools"],
+        ["KafkaCompatBroker"] = ["Node"],
     };
 
     /// <summary>Packages of pure projects at run time. The codecs are managed code without input or output of their own.</summary>
@@ -87,7 +93,7 @@ public sealed class ReferenceGraphTests
     [Fact]
     public void The_package_names_every_package_that_its_assemblies_need()
     {
-        string[] inside = [.. Allowed["Broker"], "Broker"];
+        IEnumerable<string> inside = Allowed.Keys.Except(["Protocol.Generator", "Host", "KafkaCompatBroker"]);
 
         Assert.Empty(
             inside.SelectMany(project => Items(project, "PackageReference")).Except(Items("KafkaCompatBroker", "PackageReference")));

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;

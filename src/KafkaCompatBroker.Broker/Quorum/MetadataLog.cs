@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Quorum;

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Metadata;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 

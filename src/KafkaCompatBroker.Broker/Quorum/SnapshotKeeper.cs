@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Storage.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Quorum;

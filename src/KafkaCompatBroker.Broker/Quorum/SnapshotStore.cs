@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Quorum;

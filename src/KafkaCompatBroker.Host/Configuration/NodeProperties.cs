@@ -1,8 +1,8 @@
 using System.Collections;
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Host.Configuration;
 

@@ -1,8 +1,8 @@
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Tools.Cluster;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using KafkaCompatBroker.Broker.Formatting;
 
 namespace KafkaCompatBroker.Tools.CommandLine;
 

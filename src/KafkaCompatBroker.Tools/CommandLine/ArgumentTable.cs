@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Broker.Formatting;
-
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>The other family of options, of a tool or of one of its commands: help on standard output, names may be shortened.</summary>

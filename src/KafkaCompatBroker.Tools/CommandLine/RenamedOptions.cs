@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Broker.Formatting;
-
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>Options that have another name by now: the old one works and says so, on standard output as Apache Kafka's tools do.</summary>

@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Broker.Formatting;
-
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>One command of a tool that has several.</summary>

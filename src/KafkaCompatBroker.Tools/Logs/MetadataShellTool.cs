@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;

@@ -1,5 +1,4 @@
 using System.Text;
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Measuring;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Tools.Cluster;

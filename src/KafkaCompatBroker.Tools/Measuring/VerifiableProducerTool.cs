@@ -1,5 +1,4 @@
 using System.Text;
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.Cluster;

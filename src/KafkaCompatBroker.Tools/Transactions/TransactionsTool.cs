@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;

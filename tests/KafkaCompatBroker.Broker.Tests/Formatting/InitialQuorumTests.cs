@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Broker.Tests.Formatting;
 

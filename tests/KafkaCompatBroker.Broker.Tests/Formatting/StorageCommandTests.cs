@@ -1,8 +1,9 @@
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Metadata;
+using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Broker.Tests.Formatting;
 

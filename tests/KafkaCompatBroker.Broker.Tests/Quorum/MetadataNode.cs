@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Broker.Formatting;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Protocol.Messages;
@@ -6,6 +5,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Quorum;

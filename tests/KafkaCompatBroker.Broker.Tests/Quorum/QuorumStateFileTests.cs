@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Tests.Formatting;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Metadata;
 
 namespace KafkaCompatBroker.Broker.Tests.Quorum;
 

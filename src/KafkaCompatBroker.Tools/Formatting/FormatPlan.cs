@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
 
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>What formatting gives a node.</summary>
 /// <param name="ClusterId">The cluster's id.</param>

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Storage.Checkpoints;
 
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>The command info: what the log directories hold and what is wrong with them.</summary>
 internal sealed class InfoCommand(TextWriter output)

@@ -1,12 +1,12 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
-namespace KafkaCompatBroker.Broker.Quorum;
+namespace KafkaCompatBroker.Storage.Metadata;
 
 /// <summary>
 /// The value of a record of the metadata log: frame version 1, record type and record version as varints, then the message.
 /// </summary>
-internal static class MetadataRecordFrame
+public static class MetadataRecordFrame
 {
     private const uint FrameVersion = 1;
 

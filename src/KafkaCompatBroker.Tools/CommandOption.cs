@@ -1,4 +1,4 @@
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools;
 
 /// <summary>An option of a storage command.</summary>
 /// <param name="Name">Long name without dashes.</param>

@@ -1,7 +1,6 @@
-
 using KafkaCompatBroker.Coordination.Image;
 
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>The feature levels that a new cluster begins with, from --release-version and --feature.</summary>
 /// <param name="MetadataVersion">Its metadata.version.</param>

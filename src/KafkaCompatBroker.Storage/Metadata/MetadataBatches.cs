@@ -3,10 +3,10 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
 
-namespace KafkaCompatBroker.Broker.Quorum;
+namespace KafkaCompatBroker.Storage.Metadata;
 
 /// <summary>Encodes the batches of the metadata log and of its snapshots.</summary>
-internal static class MetadataBatches
+public static class MetadataBatches
 {
     /// <summary>Version of the kraft.version feature with which voters stand in the log (KIP-853).</summary>
     public const short DynamicVotersVersion = 1;

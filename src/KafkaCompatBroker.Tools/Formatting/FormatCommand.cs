@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Raft;
 
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>The command format: what a cluster begins with, from the arguments, and the directories that get it.</summary>
 internal static class FormatCommand

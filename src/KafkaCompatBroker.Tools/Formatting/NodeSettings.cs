@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Configuration;
 
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>What the storage commands take from a node's properties.</summary>
 /// <param name="NodeId">node.id</param>

@@ -2,10 +2,10 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 
-namespace KafkaCompatBroker.Broker.Quorum;
+namespace KafkaCompatBroker.Storage.Metadata;
 
 /// <summary>A voter set as the record that holds it (KIP-853), and ids between the two projects.</summary>
-internal static class VoterRecords
+public static class VoterRecords
 {
     public static VotersRecord ToRecord(VoterSet voters) => new()
     {

@@ -1,12 +1,12 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Metadata;
 
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>
 /// Formats log directories. Everything is synced, and meta.properties, which says that a directory is formatted, comes last: a crash leaves

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Configuration;
 
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>
 /// Chooses the quorum with which a controller formats itself. Controllers that each format as standalone become separate clusters, so

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage;
 
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>
 /// The command line of bin/kafka-storage.sh: format, info, version-mapping, feature-dependencies, random-uuid, with Apache Kafka's options,

@@ -2,10 +2,10 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using KafkaCompatBroker.Raft;
 
-namespace KafkaCompatBroker.Broker.Quorum;
+namespace KafkaCompatBroker.Storage.Metadata;
 
 /// <summary>File names of snapshots: offset in 20 digits, epoch in 10.</summary>
-internal static class SnapshotName
+public static class SnapshotName
 {
     public const string Suffix = ".checkpoint";
 

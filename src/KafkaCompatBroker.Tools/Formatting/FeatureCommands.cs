@@ -1,7 +1,6 @@
-
 using KafkaCompatBroker.Coordination.Image;
 
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>The commands version-mapping and feature-dependencies.</summary>
 internal static class FeatureCommands

@@ -1,4 +1,4 @@
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools;
 
 /// <summary>
 /// The options that a storage command was given. Accepted are `--name VALUE`, `--name=VALUE`, `-n VALUE`, `-nVALUE` and unambiguous

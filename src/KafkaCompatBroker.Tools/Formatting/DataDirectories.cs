@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage;
 
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>Whether a node's directories are formatted, and formatting those that are empty for whoever runs the node.</summary>
 public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<string, string> properties)

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
 
-namespace KafkaCompatBroker.Broker;
+namespace KafkaCompatBroker.Broker.Membership;
 
 /// <summary>
 /// Refuses to open logs that Apache Kafka has moved in part to remote storage (KIP-405). This broker would record the first local offset as

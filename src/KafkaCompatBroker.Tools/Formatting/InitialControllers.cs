@@ -1,10 +1,10 @@
 using System.Globalization;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Metadata;
 
-namespace KafkaCompatBroker.Broker.Formatting;
+namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>The voters that --initial-controllers or --standalone name (KIP-853): id@host:port:directory,...</summary>
 internal static class InitialControllers

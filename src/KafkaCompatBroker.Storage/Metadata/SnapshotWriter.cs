@@ -3,13 +3,13 @@ using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Files;
 
-namespace KafkaCompatBroker.Broker.Quorum;
+namespace KafkaCompatBroker.Storage.Metadata;
 
 /// <summary>
 /// Writes snapshots of the metadata log (KIP-630). A snapshot gets its name only when it is complete and synced, so a crash leaves either a
 /// good one or a .part file that the next start removes.
 /// </summary>
-internal sealed class SnapshotWriter(IFileStore store, string directory, TimeProvider time)
+public sealed class SnapshotWriter(IFileStore store, string directory, TimeProvider time)
 {
     private const int BatchBytesMax = 512 * 1024;
 
