@@ -49,7 +49,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
     [
         new("names_no_epoch_after_a_stop", "LogDirectory.cs", "WasCleanShutdown ? _closedEpoch :", "WasCleanShutdown ? -1 :"),
         new("names_no_epoch_after_a_kill", "LogDirectory.cs", "run.ReadEpoch()", "-1"),
-        new("takes_a_loss_of_power_for_a_kill", "Checkpoints/RunRecord.cs", "== store.IdentityOf(_path)", "is not null"),
+        new("takes_a_loss_of_power_for_a_kill", "Checkpoints/RunRecord.cs", "store.IdentitiesOf(_path).Contains(place)", "true"),
         new("learns_no_producers_as_a_follower", "LogAppender.cs", "if (cursor.Current.HasProducerId)", "if (false)"),
         new("appends_repeated_batches", "LogAppender.cs", "verdict == ProducerVerdict.Duplicate", "false",
             "verdict != ProducerVerdict.Accepted", "verdict is not (ProducerVerdict.Accepted or ProducerVerdict.Duplicate)"),

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Testing;
@@ -118,6 +119,47 @@ public class RunRecordTests
         Assert.Equal(-1, Reopen(disk.Directory));
     }
 
+    // Each start of a container mounts its volume anew, while the host keeps the file system mounted.
+    [PowerCutFact]
+    public void Another_mount_of_a_file_system_that_stayed_mounted_is_no_loss_but_mounting_it_again_is()
+    {
+        using PowerCutDisk disk = new();
+        using var volume = new TestDirectory();
+        Write(disk.Directory);
+
+        Run("mount", "--bind", disk.Directory, volume.Path);
+        long epoch = Reopen(volume.Path);
+        Run("umount", "-l", volume.Path);
+        Assert.Equal(Epoch, epoch);
+
+        Run("sync", "-f", disk.Directory);
+        disk.Restore();
+        Assert.Equal(-1, Reopen(disk.Directory));
+    }
+
+    [MountFact]
+    public void A_record_that_names_the_mount_counts_on_that_mount_only()
+    {
+        using var home = new TestDirectory();
+        Write(home.Path);
+        string record = Path.Combine(home.Path, ".kafka_running");
+        string[] identities = FileIdentity.Of(record);
+
+        File.WriteAllText(record, File.ReadAllText(record).Replace(identities[0], identities[^1], StringComparison.Ordinal));
+        Assert.Equal(Epoch, Reopen(home.Path));
+
+        string otherMount = identities[^1].Insert(identities[^1].IndexOf(' ', StringComparison.Ordinal) + 1, "1");
+        File.WriteAllText(record, File.ReadAllText(record).Replace(identities[0], otherMount, StringComparison.Ordinal));
+        Assert.Equal(-1, Reopen(home.Path));
+    }
+
+    private static void Run(string program, params string[] arguments)
+    {
+        using var process = Process.Start(program, arguments);
+        process.WaitForExit();
+        Assert.Equal(0, process.ExitCode);
+    }
+
     // Leaves what a kill leaves: nothing is closed in order.
     private static void Write(string path)
     {
@@ -161,7 +203,7 @@ public class RunRecordTests
 public sealed class MountFactAttribute : FactAttribute
 {
     public MountFactAttribute() =>
-        Skip = FileIdentity.Of(AppContext.BaseDirectory) is null ? "the kernel does not tell mounts apart" : null;
+        Skip = FileIdentity.Of(Path.GetTempPath()) is [] ? "the kernel does not tell mounts apart" : null;
 }
 
 /// <summary>Needs loop devices and the right to mount.</summary>

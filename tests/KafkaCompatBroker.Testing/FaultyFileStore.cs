@@ -31,6 +31,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
     /// <summary>Called between the renaming of a file and the return to who asked for it.</summary>
     public Action<string>? AfterRename { get; set; }
 
+    /// <summary>Says how large and how full the volume is, in the place of the real one.</summary>
+    public Func<DiskSpace>? MeasureSpace { get; init; }
+
     public int Flushes { get; private set; }
 
     /// <summary>Side files that were read from one end to the other.</summary>
@@ -116,7 +119,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
 
     public long ModifiedMs(string path) => _inner.ModifiedMs(path);
 
-    public string? IdentityOf(string path) => _inner.IdentityOf(path);
+    public string[] IdentitiesOf(string path) => _inner.IdentitiesOf(path);
+
+    public DiskSpace? Space() => MeasureSpace is null ? _inner.Space() : MeasureSpace();
 
     public void SetModifiedMs(string path, long timestampMs) => _inner.SetModifiedMs(path, timestampMs);
 

@@ -7,7 +7,7 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Storage.Checkpoints;
 
 /// <summary>
-/// .kafka_running: what a process leaves behind that is killed. It names the broker epoch of the run, the machine's boot and the mount, and
+/// .kafka_running: what a process leaves behind that is killed. It names the broker epoch of the run, the boot and the file system, and
 /// sums up which logs there are and how far their segments go. While all of that is true, the page cache has everything that was written,
 /// and the next run may say that nothing was lost. Whatever cannot be said for certain is not said.
 /// </summary>
@@ -41,9 +41,10 @@ internal sealed class RunRecord(IFileStore store)
         {
             using JsonDocument document = JsonDocument.Parse(content);
             JsonElement root = document.RootElement;
+            string? place = root.GetProperty("place").GetString();
             lock (_gate)
             {
-                return root.GetProperty("logs").GetUInt64() == _logs && root.GetProperty("place").GetString() == store.IdentityOf(_path)
+                return root.GetProperty("logs").GetUInt64() == _logs && store.IdentitiesOf(_path).Contains(place)
                     ? root.GetProperty("brokerEpoch").GetInt64() : NoEpoch;
             }
         }
@@ -59,7 +60,7 @@ internal sealed class RunRecord(IFileStore store)
         lock (_gate)
         {
             store.WriteFrom(_path, 0, default);
-            _identity = store.IdentityOf(_path);
+            _identity = store.IdentitiesOf(_path).FirstOrDefault();
             if (_identity is null)
             {
                 store.Delete(_path);

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
-/// Tells whether a file is still the same one, on the same mount, in the same run of the machine: what was written before is in the page
-/// cache then, whatever became of the process that wrote it.
+/// Tells whether a file is still the same one, on a file system that has stayed mounted, in the same run of the machine: what was written
+/// before is in the page cache then, whatever became of the process that wrote it.
 /// </summary>
 internal static unsafe partial class FileIdentity
 {
@@ -13,27 +13,54 @@ internal static unsafe partial class FileIdentity
     private const uint Inode = 0x100;
     private const uint BirthTime = 0x800;
     private const uint UniqueMountId = 0x4000;
-    private const uint Wanted = Inode | BirthTime | UniqueMountId;
 
-    /// <summary>Text that no other file has or will have; null where the kernel cannot tell one mount from a later one.</summary>
-    public static string? Of(string path)
+    // Each has a directory in /sys/fs from its first mount to its last unmount. Btrfs has one too, but there a snapshot can take the place
+    // of a directory with the same inode numbers and birth times.
+    private static readonly string[] FileSystems = ["ext4", "xfs"];
+
+    /// <summary>
+    /// Texts that no other file has or will have, the one that lasts longest first; none where the kernel cannot tell one mount from a
+    /// later one. The first names the instance of the file system, which is the same in every mount namespace; the second names the mount,
+    /// which is another one in each start of a container.
+    /// </summary>
+    public static string[] Of(string path)
     {
-        if (!OperatingSystem.IsLinux() || !File.Exists(BootIdFile))
+        if (!OperatingSystem.IsLinux() || !File.Exists(BootIdFile) || StatusOf(path, Inode | BirthTime) is not { } status)
+            return [];
+
+        string boot = File.ReadAllText(BootIdFile).Trim();
+        string?[] mounts = [InstanceOf(status), (status.Mask & UniqueMountId) == 0 ? null : $"{status.MountId}"];
+        string file = $"{status.Inode} {status.BirthSeconds}.{status.BirthNanoseconds}";
+        return [.. mounts.OfType<string>().Select(mount => $"{boot} {mount} {file}")];
+    }
+
+    // Since Linux 5.5 sysfs never gives an inode number twice in one boot, so a file system that was mounted again has another one.
+    private static string? InstanceOf(in Status file)
+    {
+        string link = $"/sys/dev/block/{file.DeviceMajor}:{file.DeviceMinor}";
+        if (Environment.OSVersion.Version < new Version(5, 5) || Path.GetFileName(new DirectoryInfo(link).LinkTarget) is not { } device)
             return null;
 
+        foreach (string fileSystem in FileSystems)
+        {
+            if (StatusOf($"/sys/fs/{fileSystem}/{device}", Inode) is { } instance) return $"{fileSystem}-{instance.Inode}";
+        }
+
+        return null;
+    }
+
+    private static Status? StatusOf(string path, uint required)
+    {
         Status status = default;
         try
         {
-            if (GetStatus(WorkingDirectory, path, 0, Wanted, &status) != 0 || (status.Mask & Wanted) != Wanted)
-                return null;
+            bool isKnown = GetStatus(WorkingDirectory, path, 0, required | UniqueMountId, &status) == 0;
+            return isKnown && (status.Mask & required) == required ? status : null;
         }
         catch (EntryPointNotFoundException)
         {
             return null;
         }
-
-        string boot = File.ReadAllText(BootIdFile).Trim();
-        return $"{boot} {status.MountId} {status.Inode} {status.BirthSeconds}.{status.BirthNanoseconds}";
     }
 
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
@@ -54,6 +81,12 @@ internal static unsafe partial class FileIdentity
 
         [FieldOffset(88)]
         public uint BirthNanoseconds;
+
+        [FieldOffset(136)]
+        public uint DeviceMajor;
+
+        [FieldOffset(140)]
+        public uint DeviceMinor;
 
         [FieldOffset(144)]
         public ulong MountId;

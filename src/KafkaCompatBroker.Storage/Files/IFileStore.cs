@@ -64,10 +64,13 @@ public interface IFileStore
     void SyncDirectory(string path);
 
     /// <summary>
-    /// Text that stays the same as long as the file, its mount and the run of the machine do, and that comes never again; null where that
-    /// cannot be told.
+    /// Texts of which none outlasts the file, the mounting of its file system or the run of the machine, and none comes again; the one that
+    /// lasts longest is first. Empty where that cannot be told.
     /// </summary>
-    string? IdentityOf(string path);
+    string[] IdentitiesOf(string path);
+
+    /// <summary>Size and free space of the volume; null when the system does not say.</summary>
+    DiskSpace? Space();
 
     /// <summary>
     /// Runs work that flushes nothing and then makes all of it durable at once. False when this file system cannot; the work has not been

@@ -145,7 +145,9 @@ public sealed class MappedFileStore(string root) : IFileStore
     public long ModifiedMs(string path)
         => Run($"look at {path}", () => new DateTimeOffset(File.GetLastWriteTimeUtc(path)).ToUnixTimeMilliseconds());
 
-    public string? IdentityOf(string path) => Run($"look at {path}", () => FileIdentity.Of(path));
+    public string[] IdentitiesOf(string path) => Run($"look at {path}", () => FileIdentity.Of(path));
+
+    public DiskSpace? Space() => DiskSpace.Of(Root);
 
     public void SetModifiedMs(string path, long timestampMs) => Run(
         $"date {path}",

@@ -6,6 +6,8 @@ namespace KafkaCompatBroker.Simulation.Logs;
 /// <summary>The disk of one log directory, in memory.</summary>
 internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<long> nowMs) : IFileStore
 {
+    private const long VolumeBytes = 1L << 30;
+
     private static readonly string[] Passing = [".log.deleted", "index.deleted", ".cleaned", ".swap", "-delete"];
 
     private readonly DiskDirectory _root = new();
@@ -29,7 +31,9 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
         _boots++;
     }
 
-    public string? IdentityOf(string path) => Find(path) is { } file ? $"{_boots} {file.Number}" : null;
+    public string[] IdentitiesOf(string path) => Find(path) is { } file ? [$"{_boots} {file.Number}"] : [];
+
+    public DiskSpace? Space() => new DiskSpace(VolumeBytes, IsFull ? 0 : VolumeBytes);
 
     /// <summary>Another process finds nothing open.</summary>
     public void CloseAll()
