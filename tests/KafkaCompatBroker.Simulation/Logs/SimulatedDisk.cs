@@ -23,6 +23,8 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     /// <summary>The device answers the flush of a segment with an error.</summary>
     public bool FailsToSync { get; set; }
 
+    public CallFailures Failures { get; } = new(root);
+
     public IDisposable? TryLock() => new Unlocked();
 
     public void LosePower(SimulatedRandom random)
@@ -58,7 +60,7 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     public void CreateDirectory(string path)
     {
         if (path == root || DirectoryExists(path)) return;
-        Change(path, needsRoom: true);
+        Change(path, DiskCall.Allocate);
         _root.Put(Path.GetFileName(path), new DiskDirectory());
     }
 
@@ -74,7 +76,11 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
 
     public string[] DirectoryNames(string directory) => At(directory).Names<DiskDirectory>();
 
-    public byte[]? ReadAll(string path) => Find(path) is { } file ? file.Read(0, file.Length).ToArray() : null;
+    public byte[]? ReadAll(string path)
+    {
+        Failures.Before(DiskCall.Other, path);
+        return Find(path) is { } file ? file.Read(0, file.Length).ToArray() : null;
+    }
 
     public byte[]? ReadLastEntry(string path, int entryBytes) =>
         Find(path) is { Length: > 0 } file && file.Length % entryBytes == 0
@@ -90,7 +96,7 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     public void Write(string path, ReadOnlySpan<byte> content, bool durable)
     {
         DiskFile file = Create(path);
-        Change(path, needsRoom: true);
+        Change(path, DiskCall.Allocate);
         file.Truncate(0, nowMs());
         Change(path);
         file.Write(0, content, nowMs());
@@ -102,7 +108,7 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     public void WriteFrom(string path, long position, ReadOnlySpan<byte> content)
     {
         DiskFile file = Create(path);
-        Change(path, needsRoom: position + content.Length > file.Length);
+        Change(path, position + content.Length > file.Length ? DiskCall.Allocate : DiskCall.Other);
         file.Write((int)position, content, nowMs());
         file.Truncate((int)position + content.Length, nowMs());
     }
@@ -115,7 +121,7 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
 
     public void Rename(string from, string to)
     {
-        Change(from);
+        Change(from, DiskCall.ChangeName);
         DiskDirectory directory = At(Path.GetDirectoryName(from)!);
         if (directory.Find<object>(Path.GetFileName(from)) is null) throw Missing(from);
         directory.Rename(Path.GetFileName(from), Path.GetFileName(to));
@@ -124,7 +130,7 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     public void Delete(string path)
     {
         if (Find(path) is null) return;
-        Change(path);
+        Change(path, DiskCall.ChangeName);
         At(Path.GetDirectoryName(path)!).Put(Path.GetFileName(path), null);
     }
 
@@ -162,10 +168,11 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
         return new SimulatedSegmentFile(this, path);
     }
 
-    internal void Change(string path, bool needsRoom = false)
+    internal void Change(string path, DiskCall call = DiskCall.Other)
     {
         process.Change();
-        if (needsRoom && IsFull) throw new DiskFullException(path);
+        Failures.Before(call, path);
+        if (call == DiskCall.Allocate && IsFull) throw new DiskFullException(path);
     }
 
     internal long Now() => nowMs();
@@ -186,7 +193,7 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     private DiskFile Create(string path)
     {
         if (Find(path) is { } present) return present;
-        Change(path, needsRoom: true);
+        Change(path, DiskCall.Allocate);
         DiskFile file = new(++_files) { ModifiedMs = nowMs() };
         At(Path.GetDirectoryName(path)!).Put(Path.GetFileName(path), file);
         return file;

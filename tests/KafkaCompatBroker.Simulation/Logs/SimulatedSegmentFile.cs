@@ -17,15 +17,26 @@ internal sealed class SimulatedSegmentFile(SimulatedDisk disk, string path) : IS
     public void Write(int position, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest)
     {
         DiskFile file = Opened();
-        disk.Change(Path, needsRoom: true);
+        disk.Change(Path, DiskCall.Allocate);
         file.Write(position, head, disk.Now());
-        disk.Change(Path);
+        try
+        {
+            disk.Change(Path, DiskCall.Allocate);
+        }
+        catch (IOException)
+        {
+            // As the real one: nobody may find half a batch behind the end.
+            file.Truncate(position, disk.Now());
+            throw;
+        }
+
         file.Write(position + head.Length, rest, disk.Now());
     }
 
     public int ReadInto(int position, Span<byte> destination)
     {
         if (_isClosed) return 0;
+        disk.Failures.Before(DiskCall.Other, Path);
         ReadOnlySpan<byte> bytes = Opened().Read(position, destination.Length).Span;
         bytes.CopyTo(destination);
         return bytes.Length;
