@@ -7,8 +7,8 @@ namespace KafkaCompatBroker.Client;
 public static class PartitionOffsets
 {
     /// <summary>Instead of a time: the end, the start.</summary>
-    public const long Latest = -1;
-    public const long Earliest = -2;
+    public const long Latest = OffsetListing.Latest;
+    public const long Earliest = OffsetListing.Earliest;
 
     private const short MaxTimestampVersion = 7;
     private const string CallName = "listOffsets(api=LIST_OFFSETS)";
@@ -70,41 +70,17 @@ public static class PartitionOffsets
         ClusterClient client, IGrouping<int, TopicPartition> group, IReadOnlyDictionary<TopicPartition, long> times, bool committedOnly,
         Dictionary<TopicPartition, long> found, HashSet<TopicPartition> failed, Action<TopicPartition, ServerErrorException>? skipped)
     {
-        ListOffsetsRequest request = new()
-        {
-            ReplicaId = -1,
-            IsolationLevel = committedOnly ? (sbyte)1 : (sbyte)0,
-            TimeoutMs = client.Settings.RequestTimeoutMs,
-            Topics =
-            [
-                .. group.GroupBy(static one => one.Topic).Select(topic => new ListOffsetsRequest.ListOffsetsTopic
-                {
-                    Name = topic.Key,
-                    Partitions =
-                    [
-                        .. topic.Select(one => new ListOffsetsRequest.ListOffsetsPartition
-                        {
-                            PartitionIndex = one.Partition, Timestamp = times[one],
-                        }),
-                    ],
-                }),
-            ],
-        };
+        ListOffsetsRequest request = new OffsetListing { IsReadCommitted = committedOnly, TimeoutMs = client.Settings.RequestTimeoutMs }
+            .Request(group, partition => times[partition]);
         ServerConnection leader = client.Broker(group.Key);
         if (group.Any(one => times[one] < Earliest) && leader.VersionOf(ApiKey.ListOffsets) < MaxTimestampVersion)
             throw new ServerErrorException(ErrorCode.UnsupportedVersion);
-        foreach (ListOffsetsResponse.ListOffsetsTopicResponse topic in
-            leader.Call<ListOffsetsRequest, ListOffsetsResponse>(request).Topics)
+        foreach (ListedOffset result in OffsetListing.Results(leader.Call<ListOffsetsRequest, ListOffsetsResponse>(request)))
         {
-            foreach (ListOffsetsResponse.ListOffsetsPartitionResponse partition in topic.Partitions)
-            {
-                TopicPartition one = new(topic.Name, partition.PartitionIndex);
-
-                // A leader may hear of a new topic later than the broker that named it.
-                if (partition.ErrorCode == ErrorCode.UnknownTopicOrPartition) throw new ServerErrorException(ErrorCode.NotLeaderOrFollower);
-                if (partition.ErrorCode == ErrorCode.None) found[one] = partition.Offset;
-                else Fail(one, new ServerErrorException(partition.ErrorCode), failed, skipped);
-            }
+            // A leader may learn of a new topic later than the broker that named it as the leader.
+            if (result.Error == ErrorCode.UnknownTopicOrPartition) throw new ServerErrorException(ErrorCode.NotLeaderOrFollower);
+            if (result.Error == ErrorCode.None) found[result.Partition] = result.Offset;
+            else Fail(result.Partition, new ServerErrorException(result.Error), failed, skipped);
         }
     }
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
+using KafkaCompatBroker.Client.Connections;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
@@ -14,14 +15,8 @@ namespace KafkaCompatBroker.Client;
 /// </summary>
 public sealed class ServerConnection : IDisposable
 {
-    private const int LengthBytes = 4;
-    private const int FrameBytesMax = 256 * 1024 * 1024;
-    private const short ApiVersionsVersion = 3;
     private const short AllFeaturesVersion = 4;
-    private const short HandshakeVersion = 1;
-    private const short AuthenticateVersion = 2;
     private const string SoftwareName = "kafka-compat-tools";
-    private const string SoftwareVersion = "1";
     private const string ProtocolHint = "Does security.protocol fit its listener?";
 
     // A listener that wants a log-in answers ApiVersions and closes at the request after it.
@@ -33,10 +28,11 @@ public sealed class ServerConnection : IDisposable
     private readonly Socket _socket;
     private readonly Stream _stream;
     private readonly ClientSettings _settings;
-    private readonly byte[] _length = new byte[LengthBytes];
+    private readonly byte[] _length = new byte[ClientFrames.LengthBytes];
     private byte[] _lent = [];
     private int _lastCorrelationId;
-    private long _logInAgainMs = long.MaxValue;
+    private VersionNegotiation _versions = new(new ApiVersionsResponse());
+    private long _reauthenticateAtMs = long.MaxValue;
 
     private ServerConnection(DnsEndPoint address, Socket socket, Stream stream, ClientSettings settings)
     {
@@ -57,7 +53,7 @@ public sealed class ServerConnection : IDisposable
     internal Func<bool>? GivesUp { get; set; }
 
     /// <summary>What the server serves.</summary>
-    public ApiVersionsResponse Served { get; private set; } = new();
+    public ApiVersionsResponse Served => _versions.Response;
 
     /// <summary>Connects, logs in and asks what is served, with <paramref name="stepMs"/> for each step.</summary>
     /// <exception cref="IOException">The server cannot be reached, or is not who it should be.</exception>
@@ -73,10 +69,9 @@ public sealed class ServerConnection : IDisposable
                 WriteTimeout = settings.RequestTimeoutMs,
             };
             ServerConnection connection = new(address, socket, settings.Security?.Secure(stream, address.Host) ?? stream, settings);
-            connection.LogIn();
-            connection.Send(VersionsQuestion(), ApiVersionsVersion);
-            connection.Served = connection.Receive<ApiVersionsRequest, ApiVersionsResponse>(ApiVersionsVersion);
-            if (connection.Served.ErrorCode != ErrorCode.None) throw new ServerErrorException(connection.Served.ErrorCode);
+            connection.Authenticate();
+            connection._versions = new(connection.Exchange<ApiVersionsRequest, ApiVersionsResponse>(
+                VersionNegotiation.Request(SoftwareName), VersionNegotiation.FirstVersion));
             stream.ReadTimeout = settings.RequestTimeoutMs;
             return connection;
         }
@@ -100,51 +95,27 @@ public sealed class ServerConnection : IDisposable
     }
 
     /// <summary>Asks again in a newer version: the one that every server knows leaves out features whose lowest level is 0.</summary>
-    public ApiVersionsResponse AskFeatures() => Call<ApiVersionsRequest, ApiVersionsResponse>(VersionsQuestion(), AllFeaturesVersion);
+    public ApiVersionsResponse AskFeatures() =>
+        Call<ApiVersionsRequest, ApiVersionsResponse>(VersionNegotiation.Request(SoftwareName), AllFeaturesVersion);
 
-    public bool Serves(ApiKey api) => Find(api) is not null;
+    public bool Serves(ApiKey api) => _versions.Supports(api);
 
     /// <summary>The newest version that both sides know, not above <paramref name="highest"/>.</summary>
     /// <exception cref="ServerErrorException">There is none.</exception>
-    public short VersionOf(ApiKey api, short highest = short.MaxValue)
-    {
-        ApiInfo own = ApiTable.Find(api)!;
-        if (Find(api) is { } theirs)
-        {
-            short version = Math.Min(Math.Min(own.HighestStableVersion, theirs.MaxVersion), highest);
-            if (version >= Math.Max(own.LowestVersion, theirs.MinVersion)) return version;
-        }
-
-        throw new ServerErrorException(ErrorCode.UnsupportedVersion, $"The node does not support {api}");
-    }
+    public short VersionOf(ApiKey api, short highest = short.MaxValue) =>
+        _versions.Choose(api, highest) ?? throw new ServerErrorException(ErrorCode.UnsupportedVersion, $"The node does not support {api}");
 
     /// <summary>Sends a request and waits for its answer; nothing else may be under way.</summary>
     public TResponse Call<TRequest, TResponse>(TRequest request, short highest = short.MaxValue)
         where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse>
-    {
-        short version = VersionOf(TRequest.ApiKey, highest);
-        Send(request, version);
-        return Receive<TRequest, TResponse>(version);
-    }
+        where TResponse : IMessage<TResponse> => Exchange<TRequest, TResponse>(request, VersionOf(TRequest.ApiKey, highest));
 
     /// <summary>Sends a request.</summary>
     public void Send<TRequest>(TRequest request, short version)
         where TRequest : IRequest<TRequest>
     {
-        if (Environment.TickCount64 >= _logInAgainMs) LogIn();
-        RequestHeader header = new()
-        {
-            RequestApiKey = (short)TRequest.ApiKey,
-            RequestApiVersion = version,
-            CorrelationId = ++_lastCorrelationId,
-            ClientId = _settings.ClientId,
-        };
-        using WireBuffer buffer = new();
-        buffer.WriteInt32(0);
-        header.Write(buffer, ApiTable.RequestHeaderVersion(TRequest.ApiKey, version));
-        request.Write(buffer, version);
-        buffer.PatchInt32(0, buffer.Length - LengthBytes);
+        if (Environment.TickCount64 >= _reauthenticateAtMs) Authenticate();
+        using WireBuffer buffer = ClientFrames.Encode(request, version, ++_lastCorrelationId, _settings.ClientId);
         foreach (ReadOnlyMemory<byte> segment in buffer.Segments) _stream.Write(segment.Span);
     }
 
@@ -161,14 +132,12 @@ public sealed class ServerConnection : IDisposable
             AwaitAnswer(TRequest.ApiKey);
             _stream.ReadExactly(_length);
             int size = BinaryPrimitives.ReadInt32BigEndian(_length);
-            if (size is < LengthBytes or > FrameBytesMax)
+            if (!ClientFrames.IsResponseSize(size))
                 throw new IOException($"{Address.Host}:{Address.Port} sent a frame of {size} bytes. {ProtocolHint}");
             if (isBorrowed && _lent.Length < size) _lent = GC.AllocateUninitializedArray<byte>(size + (size / 4));
             Memory<byte> frame = isBorrowed ? _lent.AsMemory(0, size) : GC.AllocateUninitializedArray<byte>(size);
             _stream.ReadExactly(frame.Span);
-            WireReader reader = new(frame);
-            ResponseHeader.Read(ref reader, ApiTable.ResponseHeaderVersion(TRequest.ApiKey, version));
-            return TResponse.Read(ref reader, version);
+            return ClientFrames.Decode<TResponse>(frame, TRequest.ApiKey, version);
         }
         catch (IOException cause) when (cause.InnerException is SocketException
         {
@@ -207,18 +176,13 @@ public sealed class ServerConnection : IDisposable
         }
     }
 
-    private ApiVersionsResponse.ApiVersion? Find(ApiKey api)
+    private TResponse Exchange<TRequest, TResponse>(TRequest request, short version)
+        where TRequest : IRequest<TRequest>
+        where TResponse : IMessage<TResponse>
     {
-        foreach (ApiVersionsResponse.ApiVersion one in Served.ApiKeys)
-        {
-            if (one.ApiKey == (short)api) return one;
-        }
-
-        return null;
+        Send(request, version);
+        return Receive<TRequest, TResponse>(version);
     }
-
-    private static ApiVersionsRequest VersionsQuestion() =>
-        new() { ClientSoftwareName = SoftwareName, ClientSoftwareVersion = SoftwareVersion };
 
     private static Socket Connect(DnsEndPoint address, int timeoutMs)
     {
@@ -251,36 +215,19 @@ public sealed class ServerConnection : IDisposable
         throw new IOException($"{address.Host}:{address.Port}: {refusal?.Message ?? "no address"}", refusal);
     }
 
-    private void LogIn()
+    private void Authenticate()
     {
-        if (_settings.Security?.BeginLogIn(Address.Host) is not { } logIn) return;
-        _logInAgainMs = long.MaxValue;
-        Send(new SaslHandshakeRequest { Mechanism = logIn.Mechanism }, HandshakeVersion);
-        SaslHandshakeResponse handshake = Receive<SaslHandshakeRequest, SaslHandshakeResponse>(HandshakeVersion);
-        if (handshake.ErrorCode != ErrorCode.None)
+        if (_settings.Security?.BeginLogIn(Address.Host) is not { } mechanism) return;
+        _reauthenticateAtMs = long.MaxValue;
+        SaslAuthentication sasl = new(mechanism);
+        SaslAuthenticateRequest? request =
+            sasl.Next(Exchange<SaslHandshakeRequest, SaslHandshakeResponse>(sasl.Handshake, SaslAuthentication.HandshakeVersion));
+        while (request is not null)
         {
-            throw new ServerErrorException(
-                handshake.ErrorCode,
-                $"Client SASL mechanism '{logIn.Mechanism}' not enabled in the server, enabled mechanisms are "
-                + $"[{string.Join(", ", handshake.Mechanisms)}]");
+            request = sasl.Next(
+                Exchange<SaslAuthenticateRequest, SaslAuthenticateResponse>(request, SaslAuthentication.AuthenticateVersion));
         }
 
-        for (byte[]? message = logIn.First(); message is not null;)
-        {
-            Send(new SaslAuthenticateRequest { AuthBytes = message }, AuthenticateVersion);
-            SaslAuthenticateResponse answer = Receive<SaslAuthenticateRequest, SaslAuthenticateResponse>(AuthenticateVersion);
-            if (answer.ErrorCode != ErrorCode.None) throw new ServerErrorException(answer.ErrorCode, answer.ErrorMessage);
-
-            // Before the session is over: afterwards the server answers a request by closing the connection.
-            if (answer.SessionLifetimeMs > 0) _logInAgainMs = Environment.TickCount64 + (answer.SessionLifetimeMs / 10 * 9);
-            try
-            {
-                message = logIn.Next(answer.AuthBytes.Span);
-            }
-            catch (FormatException cause)
-            {
-                throw new ServerErrorException(ErrorCode.SaslAuthenticationFailed, $"{Address.Host}:{Address.Port}: {cause.Message}");
-            }
-        }
+        _reauthenticateAtMs = sasl.ReauthenticateAtMs(Environment.TickCount64);
     }
 }

@@ -1,8 +1,8 @@
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Metrics;
 
@@ -12,8 +12,6 @@ namespace KafkaCompatBroker.Metrics;
 /// </summary>
 internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, TimeProvider time) : IDisposable
 {
-    private const long LatestTimestamp = -1;
-    private const int ConsumerReplicaId = -1;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     public async Task<Dictionary<TopicPartition, PartitionEnd?>> FindAsync(IReadOnlyCollection<TopicPartition> partitions)
@@ -31,16 +29,9 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
         }
 
         ListOffsetsResponse[] answers = await Task.WhenAll(elsewhere.Select(one => AskAsync(one.Key, one.Value))).ConfigureAwait(false);
-        foreach (ListOffsetsResponse answer in answers)
+        foreach (ListedOffset end in answers.SelectMany(OffsetListing.Offsets))
         {
-            foreach (ListOffsetsResponse.ListOffsetsTopicResponse topic in answer.Topics)
-            {
-                foreach (ListOffsetsResponse.ListOffsetsPartitionResponse one in topic.Partitions)
-                {
-                    if (one.ErrorCode == ErrorCode.None)
-                        found[new TopicPartition(topic.Name, one.PartitionIndex)] = new PartitionEnd(one.Offset, null, nowMs);
-                }
-            }
+            found[end.Partition] = new PartitionEnd(end.Offset, null, nowMs);
         }
 
         return found;
@@ -50,23 +41,12 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
 
     private async Task<ListOffsetsResponse> AskAsync(int broker, List<TopicPartition> partitions)
     {
-        ListOffsetsRequest request = new()
-        {
-            ReplicaId = ConsumerReplicaId,
-            Topics = [.. partitions.GroupBy(static one => one.Topic).Select(static topic => new ListOffsetsRequest.ListOffsetsTopic
-            {
-                Name = topic.Key,
-                Partitions = [.. topic.Select(static one => new ListOffsetsRequest.ListOffsetsPartition
-                {
-                    PartitionIndex = one.Partition, CurrentLeaderEpoch = -1, Timestamp = LatestTimestamp,
-                })],
-            })],
-        };
+        ListOffsetsRequest request = new OffsetListing().Request(partitions, OffsetListing.Latest);
         try
         {
             return await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(broker, request, Patience).ConfigureAwait(false);
         }
-        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
+        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
             return new ListOffsetsResponse();
         }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Network;
@@ -41,7 +42,7 @@ internal sealed class ConsoleSite(IConsoleNode node) : IHttpSite, IDisposable
         {
             return await CallAsync(request.Path[ApiFolder.Length..], request, connection).ConfigureAwait(false);
         }
-        catch (Exception cause) when (cause is RefusedCallException || ClusterLink.IsUnreachable(cause))
+        catch (Exception cause) when (cause is RefusedCallException || RequestFailures.IsNoResponse(cause))
         {
             HttpStatusCode status = (cause as RefusedCallException)?.Status ?? HttpStatusCode.ServiceUnavailable;
             return Answer(new() { ["error"] = cause.Message }, status);

@@ -3,11 +3,11 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Client.Connections;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;
-using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Client.Peers;
 
@@ -19,18 +19,7 @@ namespace KafkaCompatBroker.Client.Peers;
 public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSecurity security, int receiveBufferBytes = -1)
     : IDisposable
 {
-    private const int LengthBytes = 4;
-    private const int CorrelationIdBytes = 4;
-    private const int FrameBytesMax = 256 * 1024 * 1024;
-    private const short ApiVersionsVersion = 3;
-    private const short HandshakeVersion = 1;
-    private const short AuthenticateVersion = 2;
-
-    // Of the time that a log-in is good: the rest is for a slow answer.
-    private const double RenewalShare = 0.8;
-
     private const string SoftwareName = "kafka-compat-broker";
-    private const string SoftwareVersion = "1";
 
     // A way that was cut for a while is found again by a new connection at once, by an old one only when its ever rarer attempts come
     // round.
@@ -40,9 +29,9 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     private readonly SemaphoreSlim _opening = new(1, 1);
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly ConcurrentDictionary<int, Waiter> _waiting = new();
-    private volatile Dictionary<short, ApiVersionRange>? _versions;
+    private volatile VersionNegotiation? _versions;
     private Stream? _stream;
-    private long _renewalMs = long.MaxValue;
+    private long _reauthenticateAtMs = long.MaxValue;
     private int _lastCorrelationId;
     private bool _hasTried;
     private volatile Socket? _socket;
@@ -57,13 +46,13 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     public EnvelopeRequest? Introduction { get; init; }
 
     // This node cannot log in again on a connection that is another's.
-    public bool IsBroken => _isBroken || (Introduction is not null && Environment.TickCount64 >= _renewalMs);
+    public bool IsBroken => _isBroken || (Introduction is not null && Environment.TickCount64 >= _reauthenticateAtMs);
 
     /// <summary>Counts requests and answers; null where nobody does.</summary>
     public PeerTraffic? Traffic { get; set; }
 
     /// <summary>The question for the versions and features of the other side, in this software's name.</summary>
-    public static ApiVersionsRequest WhatIsServed() => new() { ClientSoftwareName = SoftwareName, ClientSoftwareVersion = SoftwareVersion };
+    public static ApiVersionsRequest WhatIsServed() => VersionNegotiation.Request(SoftwareName);
 
     /// <summary>Sends a request in the newest version that both sides know and gives its answer.</summary>
     /// <exception cref="IOException">The connection failed, or the other side does not serve the API.</exception>
@@ -105,7 +94,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             throw new TimeoutException(
                 $"{api}: no answer from {Address.Host}:{Address.Port} in {timeout.TotalMilliseconds} ms.", cause);
         }
-        catch (Exception cause) when (cause is IOException or SocketException or ObjectDisposedException)
+        catch (Exception cause) when (cause is IOException or SocketException or ObjectDisposedException or ServerErrorException)
         {
             Break(cause);
             throw new IOException($"{api}: the connection to {Address.Host}:{Address.Port} failed: {cause.Message}", cause);
@@ -140,14 +129,11 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             }
         }
 
-        ApiVersionRange own = ApiVersionRange.Stable(api);
-        return _versions.TryGetValue((short)api, out ApiVersionRange theirs) && Math.Min(own.Highest, theirs.Highest) is var version
-            && version >= Math.Max(own.Lowest, theirs.Lowest)
-            ? version
-            : throw new IOException($"{Address.Host}:{Address.Port} does not serve {api} in a version that this node knows.");
+        return _versions.Choose(api)
+            ?? throw new IOException($"{Address.Host}:{Address.Port} does not serve {api} in a version that this node knows.");
     }
 
-    private async Task<Dictionary<short, ApiVersionRange>> ConnectAsync(CancellationToken token)
+    private async Task<VersionNegotiation> ConnectAsync(CancellationToken token)
     {
         // Those who waited for an attempt that failed or took too long do not repeat it.
         if (_isBroken || _hasTried) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
@@ -156,13 +142,10 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         NetworkStream plain = new(await ReachAsync(token).ConfigureAwait(false), ownsSocket: false);
         _stream = await security.SecureAsync(plain, Address.Host, token).ConfigureAwait(false);
         _ = ReceiveAsync(_stream);
-        await LogInAsync(token).ConfigureAwait(false);
+        await AuthenticateAsync(token).ConfigureAwait(false);
         if (Introduction is not null) await IntroduceAsync(Introduction, token).ConfigureAwait(false);
-        ApiVersionsResponse answer = await ExchangeAsync<ApiVersionsRequest, ApiVersionsResponse>(
-            WhatIsServed(), ApiVersionsVersion, frame: null, SendAsync, token).ConfigureAwait(false);
-        if (answer.ErrorCode != ErrorCode.None)
-            throw new IOException($"{Address.Host}:{Address.Port} answers {answer.ErrorCode} to ApiVersions.");
-        return answer.ApiKeys.ToDictionary(static api => api.ApiKey, static api => new ApiVersionRange(api.MinVersion, api.MaxVersion));
+        return new(await ExchangeAsync<ApiVersionsRequest, ApiVersionsResponse>(
+            WhatIsServed(), VersionNegotiation.FirstVersion, frame: null, SendAsync, token).ConfigureAwait(false));
     }
 
     private async Task IntroduceAsync(EnvelopeRequest user, CancellationToken token)
@@ -215,8 +198,10 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         try
         {
             if (Link is not null) await Task.WhenAny(Link.PassAsync(), answer.Task).WaitAsync(token).ConfigureAwait(false);
-            await send(Encode(request, version, correlationId), token).ConfigureAwait(false);
-            return Decode<TResponse>(await answer.Task.WaitAsync(token).ConfigureAwait(false), TRequest.ApiKey, version);
+            byte[] bytes;
+            using (WireBuffer buffer = ClientFrames.Encode(request, version, correlationId, clientId)) bytes = buffer.ToArray();
+            await send(bytes, token).ConfigureAwait(false);
+            return ClientFrames.Decode<TResponse>(await answer.Task.WaitAsync(token).ConfigureAwait(false), TRequest.ApiKey, version);
         }
         finally
         {
@@ -230,7 +215,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         try
         {
             if (_isBroken) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
-            if (Environment.TickCount64 >= _renewalMs) await LogInAsync(token).ConfigureAwait(false);
+            if (Environment.TickCount64 >= _reauthenticateAtMs) await AuthenticateAsync(token).ConfigureAwait(false);
             await WriteAsync(frame, token).ConfigureAwait(false);
             Traffic?.Sent(frame.Length);
         }
@@ -248,63 +233,41 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
 
     private Task WriteAsync(byte[] frame, CancellationToken token) => _stream!.WriteAsync(frame, token).AsTask();
 
-    /// <summary>Logs this node in where that is asked; only while nobody else sends.</summary>
-    private async Task LogInAsync(CancellationToken token)
+    /// <summary>Authenticates if the listener has SASL. No other request may be sent meanwhile.</summary>
+    private async Task AuthenticateAsync(CancellationToken token)
     {
-        if (await security.BeginLogInAsync(Address.Host, token).ConfigureAwait(false) is not { } client) return;
-        SaslHandshakeResponse handshake = await ExchangeAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
-            new SaslHandshakeRequest { Mechanism = client.Mechanism }, HandshakeVersion, frame: null, WriteAsync, token)
-                .ConfigureAwait(false);
-        if (handshake.ErrorCode != ErrorCode.None)
+        if (await security.BeginLogInAsync(Address.Host, token).ConfigureAwait(false) is not { } mechanism) return;
+        SaslAuthentication sasl = new(mechanism);
+        SaslAuthenticateRequest? request = sasl.Next(await ExchangeAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
+            sasl.Handshake, SaslAuthentication.HandshakeVersion, frame: null, WriteAsync, token).ConfigureAwait(false));
+        while (request is not null)
         {
-            throw new IOException(
-                $"{Address.Host}:{Address.Port} answers {handshake.ErrorCode} to a log-in by {client.Mechanism}; it has "
-                + $"{string.Join(", ", handshake.Mechanisms)}.");
+            request = sasl.Next(await ExchangeAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
+                request, SaslAuthentication.AuthenticateVersion, frame: null, WriteAsync, token).ConfigureAwait(false));
         }
 
-        for (byte[]? message = client.First(); message is not null;)
-        {
-            SaslAuthenticateResponse answer = await ExchangeAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
-                new SaslAuthenticateRequest { AuthBytes = message }, AuthenticateVersion, frame: null, WriteAsync, token)
-                    .ConfigureAwait(false);
-            if (answer.ErrorCode != ErrorCode.None)
-                throw new IOException($"{Address.Host}:{Address.Port} refuses the log-in of this node: {answer.ErrorMessage}");
-            message = Next(client, answer);
-            _renewalMs = answer.SessionLifetimeMs > 0
-                ? Environment.TickCount64 + (long)(answer.SessionLifetimeMs * RenewalShare) : long.MaxValue;
-        }
-    }
-
-    private byte[]? Next(ISaslClient client, SaslAuthenticateResponse answer)
-    {
-        try
-        {
-            return client.Next(answer.AuthBytes.Span);
-        }
-        catch (FormatException cause)
-        {
-            throw new IOException($"{Address.Host}:{Address.Port}: {cause.Message}", cause);
-        }
+        _reauthenticateAtMs = sasl.ReauthenticateAtMs(Environment.TickCount64);
     }
 
     private async Task ReceiveAsync(Stream stream)
     {
         try
         {
-            byte[] start = new byte[LengthBytes + CorrelationIdBytes];
+            byte[] start = new byte[ClientFrames.LengthBytes + ClientFrames.CorrelationIdBytes];
             while (true)
             {
                 await stream.ReadExactlyAsync(start).ConfigureAwait(false);
                 if (Link is not null) await Link.PassAsync().ConfigureAwait(false);
                 int size = BinaryPrimitives.ReadInt32BigEndian(start);
-                if (size is < CorrelationIdBytes or > FrameBytesMax)
+                if (!ClientFrames.IsResponseSize(size))
                     throw new IOException($"{Address.Host}:{Address.Port} sent a frame of {size} bytes.");
-                _ = _waiting.TryRemove(BinaryPrimitives.ReadInt32BigEndian(start.AsSpan(LengthBytes)), out Waiter? waiter);
+                int correlationId = BinaryPrimitives.ReadInt32BigEndian(start.AsSpan(ClientFrames.LengthBytes));
+                _ = _waiting.TryRemove(correlationId, out Waiter? waiter);
                 Memory<byte> frame = waiter?.Frame?.Room(size) ?? GC.AllocateUninitializedArray<byte>(size);
-                start.AsMemory(LengthBytes).CopyTo(frame);
+                start.AsMemory(ClientFrames.LengthBytes).CopyTo(frame);
                 try
                 {
-                    await stream.ReadExactlyAsync(frame[CorrelationIdBytes..]).ConfigureAwait(false);
+                    await stream.ReadExactlyAsync(frame[ClientFrames.CorrelationIdBytes..]).ConfigureAwait(false);
                 }
                 catch (Exception cause) when (cause is IOException or ObjectDisposedException)
                 {
@@ -312,7 +275,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
                     throw;
                 }
 
-                Traffic?.Received(LengthBytes + size);
+                Traffic?.Received(ClientFrames.LengthBytes + size);
                 waiter?.TrySetResult(frame);
             }
         }
@@ -332,33 +295,6 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     }
 
     private IOException Ended(Exception cause) => new($"The connection to {Address.Host}:{Address.Port} ended: {cause.Message}", cause);
-
-    private byte[] Encode<TRequest>(TRequest request, short version, int correlationId)
-        where TRequest : IRequest<TRequest>
-    {
-        RequestHeader header =
-            new()
-            {
-                RequestApiKey = (short)TRequest.ApiKey,
-                RequestApiVersion = version,
-                CorrelationId = correlationId,
-                ClientId = clientId,
-            };
-        using WireBuffer buffer = new();
-        buffer.WriteInt32(0);
-        header.Write(buffer, ApiTable.RequestHeaderVersion(TRequest.ApiKey, version));
-        request.Write(buffer, version);
-        buffer.PatchInt32(0, buffer.Length - LengthBytes);
-        return buffer.ToArray();
-    }
-
-    private static TResponse Decode<TResponse>(ReadOnlyMemory<byte> frame, ApiKey api, short version)
-        where TResponse : IMessage<TResponse>
-    {
-        WireReader reader = new(frame);
-        ResponseHeader.Read(ref reader, ApiTable.ResponseHeaderVersion(api, version));
-        return TResponse.Read(ref reader, version);
-    }
 
     private sealed class Waiter(ReusedFrame? frame)
         : TaskCompletionSource<ReadOnlyMemory<byte>>(TaskCreationOptions.RunContinuationsAsynchronously)

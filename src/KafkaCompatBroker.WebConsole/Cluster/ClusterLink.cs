@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -26,9 +27,6 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
         Shortcut = id => id == node.Config.NodeId && node.Endpoints.TryGetValue(listener.Name, out IPEndPoint? own) ? Reach(own) : null,
     };
 
-    public static bool IsUnreachable(Exception cause) =>
-        cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException;
-
     /// <summary>Asks a broker; this one when none is named.</summary>
     public Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, int? broker = null)
         where TRequest : IRequest<TRequest>
@@ -43,7 +41,7 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
         {
             return await _brokers.CallAsync<TRequest, TResponse>(broker, request, PartTimeout).ConfigureAwait(false);
         }
-        catch (Exception cause) when (IsUnreachable(cause))
+        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
             // Answers come in order: the late one would hold up all that follow.
             _brokers.Drop(broker);

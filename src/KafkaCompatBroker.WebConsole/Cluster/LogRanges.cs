@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -14,14 +15,13 @@ internal sealed record OffsetRange(long Start, long End)
 /// <summary>Asks all leaders at once for offsets. A partition whose leader does not tell is left out.</summary>
 internal static class LogRanges
 {
-    private const long Latest = -1;
-    private const long Earliest = -2;
+    private static readonly OffsetListing Listing = new() { TimeoutMs = ClusterLink.ChangeTimeoutMs };
 
     /// <summary>What consumers can read.</summary>
     public static async Task<Dictionary<TopicPartition, OffsetRange>> FindRangesAsync(this ClusterLink link, List<LedPartition> partitions)
     {
-        Dictionary<TopicPartition, long>[] both =
-            await Task.WhenAll(AskAsync(link, partitions, Earliest), AskAsync(link, partitions, Latest)).ConfigureAwait(false);
+        Dictionary<TopicPartition, long>[] both = await Task.WhenAll(
+            AskAsync(link, partitions, OffsetListing.Earliest), AskAsync(link, partitions, OffsetListing.Latest)).ConfigureAwait(false);
         return both[1].Where(end => both[0].ContainsKey(end.Key))
             .ToDictionary(static end => end.Key, end => new OffsetRange(Math.Min(both[0][end.Key], end.Value), end.Value));
     }
@@ -41,25 +41,12 @@ internal static class LogRanges
     {
         ListOffsetsResponse?[] answers = await Task.WhenAll(
             partitions.Where(static one => one.Leader >= 0).GroupBy(static one => one.Leader)
-                .Select(led => link.TryAskAsync<ListOffsetsRequest, ListOffsetsResponse>(Question(led, time), led.Key)))
+                .Select(led => link.TryAskAsync<ListOffsetsRequest, ListOffsetsResponse>(Request(led, time), led.Key)))
             .ConfigureAwait(false);
-        return new(
-            from topic in answers.SelectMany(static answer => answer?.Topics ?? [])
-            from one in topic.Partitions
-            where one.ErrorCode == ErrorCode.None
-            select KeyValuePair.Create(new TopicPartition(topic.Name, one.PartitionIndex), one.Offset));
+        return answers.OfType<ListOffsetsResponse>().SelectMany(OffsetListing.Offsets)
+            .ToDictionary(static result => result.Partition, static result => result.Offset);
     }
 
-    private static ListOffsetsRequest Question(IEnumerable<LedPartition> partitions, long time) => new()
-    {
-        ReplicaId = -1,
-        TimeoutMs = ClusterLink.ChangeTimeoutMs,
-        Topics =
-        [
-            .. partitions.GroupBy(
-                static one => one.Topic,
-                one => new ListOffsetsRequest.ListOffsetsPartition { PartitionIndex = one.Index, Timestamp = time },
-                static (topic, asked) => new ListOffsetsRequest.ListOffsetsTopic { Name = topic, Partitions = [.. asked] }),
-        ],
-    };
+    private static ListOffsetsRequest Request(IEnumerable<LedPartition> partitions, long time) =>
+        Listing.Request(partitions.Select(static partition => new TopicPartition(partition.Topic, partition.Index)), time);
 }

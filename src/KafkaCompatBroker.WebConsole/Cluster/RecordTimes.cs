@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Records;
@@ -29,7 +30,7 @@ internal sealed class RecordTimes(ClusterLink link)
                 ReadOnlyMemory<byte> bytes = await link.FetchAsync(partition, offset, 1, new ReusedFrame()).ConfigureAwait(false);
                 _known[(partition, offset)] = timeMs = TimeOf(bytes.Span);
             }
-            catch (Exception cause) when (cause is RefusedCallException || ClusterLink.IsUnreachable(cause))
+            catch (Exception cause) when (cause is RefusedCallException || RequestFailures.IsNoResponse(cause))
             {
                 return null;
             }

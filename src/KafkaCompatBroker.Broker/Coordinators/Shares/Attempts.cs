@@ -1,5 +1,5 @@
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
@@ -37,7 +37,7 @@ public sealed class Attempts(TimeProvider time)
             {
                 answer = await attempt().ConfigureAwait(false);
             }
-            catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
+            catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
             {
                 answer = unreachable;
             }

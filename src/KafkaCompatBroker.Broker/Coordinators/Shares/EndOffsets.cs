@@ -1,18 +1,15 @@
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
 /// <summary>Tells how far partitions can be read, here or on another broker. Any thread.</summary>
 public sealed class EndOffsets(PartitionHost host, PeerConnections peers, TimeSpan timeout)
 {
-    private const long LatestTimestamp = -1;
-    private const int ConsumerReplicaId = -1;
-
     /// <summary>The high watermark of a partition; null when its leader cannot say.</summary>
     public async Task<long?> FindAsync(TopicPartition name)
     {
@@ -25,7 +22,7 @@ public sealed class EndOffsets(PartitionHost host, PeerConnections peers, TimeSp
         {
             return await FindThereAsync(leader, name).ConfigureAwait(false);
         }
-        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
+        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
             return null;
         }
@@ -42,21 +39,9 @@ public sealed class EndOffsets(PartitionHost host, PeerConnections peers, TimeSp
 
     private async Task<long?> FindThereAsync(int leader, TopicPartition name)
     {
-        ListOffsetsRequest request = new()
-        {
-            ReplicaId = ConsumerReplicaId,
-            Topics =
-            [
-                new()
-                {
-                    Name = name.Topic,
-                    Partitions = [new() { PartitionIndex = name.Partition, CurrentLeaderEpoch = -1, Timestamp = LatestTimestamp }],
-                },
-            ],
-        };
+        ListOffsetsRequest request = new OffsetListing().Request([name], OffsetListing.Latest);
         ListOffsetsResponse response = await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leader, request, timeout)
             .ConfigureAwait(false);
-        return response.Topics.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { ErrorCode: ErrorCode.None } found
-            ? found.Offset : null;
+        return OffsetListing.Offsets(response).FirstOrDefault()?.Offset;
     }
 }

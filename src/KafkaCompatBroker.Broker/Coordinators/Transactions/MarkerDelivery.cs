@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
@@ -153,7 +153,7 @@ public sealed class MarkerDelivery(
                 .ToDictionary(static answer => answer.Item1, static answer => answer.ErrorCode);
             return [.. partitions.Select(partition => (partition, answers.GetValueOrDefault(partition, ErrorCode.UnknownServerError)))];
         }
-        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
+        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
             BrokerLog.MarkersDelayed(logger, brokerId, cause.Message);
             return [.. partitions.Select(static partition => (partition, ErrorCode.NetworkException))];

@@ -1,10 +1,10 @@
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -74,7 +74,7 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
             ErrorCode missing = response.ErrorCode != ErrorCode.None ? response.ErrorCode : ErrorCode.NetworkException;
             return [.. partitions.Select(partition => answers.GetValueOrDefault(partition, missing))];
         }
-        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
+        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
             return Same(partitions, ErrorCode.NetworkException);
         }

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Peers;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
@@ -14,8 +15,6 @@ namespace KafkaCompatBroker.Broker.Partitions.Following;
 /// </summary>
 internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, ReplicaFetchSite site)
 {
-    private const long LatestOffset = -1;
-    private const long EarliestOffset = -2;
 
     private readonly Lock _lock = new();
     private readonly OutgoingFetches _fetches = new(site.Limits);
@@ -146,7 +145,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
             _frame = frame;
             return !mustPause;
         }
-        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
+        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
             if (_isReachable && !_isStopped && cause is IOException) site.LostTouchWith?.Invoke(leaderId, site.Time);
             lock (_lock)
@@ -217,12 +216,12 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
 
     private async Task<ErrorCode> FindOffsetsAsync(FollowerCopy copy)
     {
-        ListOffsetsResponse.ListOffsetsPartitionResponse latest = await ListAsync(copy, LatestOffset).ConfigureAwait(false);
-        if (latest.ErrorCode != ErrorCode.None)
-            return latest.ErrorCode;
-        ListOffsetsResponse.ListOffsetsPartitionResponse earliest = await ListAsync(copy, EarliestOffset).ConfigureAwait(false);
-        if (earliest.ErrorCode != ErrorCode.None)
-            return earliest.ErrorCode;
+        ListedOffset latest = await ListAsync(copy, OffsetListing.Latest).ConfigureAwait(false);
+        if (latest.Error != ErrorCode.None)
+            return latest.Error;
+        ListedOffset earliest = await ListAsync(copy, OffsetListing.Earliest).ConfigureAwait(false);
+        if (earliest.Error != ErrorCode.None)
+            return earliest.Error;
 
         ErrorCode error = copy.MoveInside(earliest.Offset, latest.Offset, site.NowMs);
         if (error == ErrorCode.None)
@@ -230,24 +229,13 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
         return error;
     }
 
-    private async Task<ListOffsetsResponse.ListOffsetsPartitionResponse> ListAsync(FollowerCopy copy, long timestamp)
+    private async Task<ListedOffset> ListAsync(FollowerCopy copy, long timestamp)
     {
-        ListOffsetsRequest request = new()
-        {
-            ReplicaId = site.Limits.BrokerId,
-            Topics =
-            [
-                new()
-                {
-                    Name = copy.Topic,
-                    Partitions =
-                        [new() { PartitionIndex = copy.Id.Partition, CurrentLeaderEpoch = copy.LeaderEpoch, Timestamp = timestamp }],
-                },
-            ],
-        };
+        ListOffsetsRequest request = new OffsetListing { ReplicaId = site.Limits.BrokerId, LeaderEpoch = copy.LeaderEpoch }
+            .Request([new TopicPartition(copy.Topic, copy.Id.Partition)], timestamp);
         ListOffsetsResponse answer = await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leaderId, request, site.Timeout)
             .ConfigureAwait(false);
-        return answer.Topics is [{ Partitions: [var partition] }]
+        return OffsetListing.Results(answer).ToList() is [var partition]
             ? partition : throw new WireFormatException("The answer to ListOffsets is about something else.");
     }
 

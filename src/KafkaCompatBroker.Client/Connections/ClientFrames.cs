@@ -1,0 +1,46 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Wire;
+
+namespace KafkaCompatBroker.Client.Connections;
+
+/// <summary>Encodes the frames of requests and decodes those of responses.</summary>
+internal static class ClientFrames
+{
+    public const int LengthBytes = 4;
+    public const int CorrelationIdBytes = 4;
+
+    // A peer that speaks TLS or HTTP announces sizes above this with its first bytes.
+    private const int ResponseBytesMax = 256 * 1024 * 1024;
+
+    /// <summary>The frame of a request, its length included. The caller disposes it.</summary>
+    public static WireBuffer Encode<TRequest>(TRequest request, short version, int correlationId, string clientId)
+        where TRequest : IRequest<TRequest>
+    {
+        RequestHeader header = new()
+        {
+            RequestApiKey = (short)TRequest.ApiKey,
+            RequestApiVersion = version,
+            CorrelationId = correlationId,
+            ClientId = clientId,
+        };
+        WireBuffer buffer = new();
+        buffer.WriteInt32(0);
+        header.Write(buffer, ApiTable.RequestHeaderVersion(TRequest.ApiKey, version));
+        request.Write(buffer, version);
+        buffer.PatchInt32(0, buffer.Length - LengthBytes);
+        return buffer;
+    }
+
+    /// <summary>Whether a response can have the size that its first four bytes announce.</summary>
+    public static bool IsResponseSize(int size) => size is >= CorrelationIdBytes and <= ResponseBytesMax;
+
+    /// <summary>Decodes a response from the bytes after its length. The result refers to those bytes.</summary>
+    /// <exception cref="WireFormatException">They are not a response of that API and version.</exception>
+    public static TResponse Decode<TResponse>(ReadOnlyMemory<byte> frame, ApiKey api, short version)
+        where TResponse : IMessage<TResponse>
+    {
+        WireReader reader = new(frame);
+        ResponseHeader.Read(ref reader, ApiTable.ResponseHeaderVersion(api, version));
+        return TResponse.Read(ref reader, version);
+    }
+}
