@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Formatting;
 

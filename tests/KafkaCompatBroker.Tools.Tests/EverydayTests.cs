@@ -1,6 +1,4 @@
-using KafkaCompatBroker.Compatibility.Tests.Fixtures;
-
-namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>Topics, records, groups and configuration: what is typed every day.</summary>
 [Collection(nameof(ToolCluster))]

@@ -1,8 +1,7 @@
 using System.Text.Json;
 using Confluent.Kafka;
-using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
-namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>The tools as members of groups, among themselves and beside another client.</summary>
 [Collection(nameof(ToolCluster))]

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
-namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>The tools for applications of Kafka Streams delete what is the application's own, and nothing else.</summary>
 [Collection(nameof(ToolCluster))]

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>Two brokers in this process, with groups that answer quickly.</summary>
 public sealed class ToolCluster : IAsyncLifetime

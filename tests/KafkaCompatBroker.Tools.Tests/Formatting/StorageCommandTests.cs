@@ -5,13 +5,13 @@ using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;
 using KafkaCompatBroker.Tools.Formatting;
 
-namespace KafkaCompatBroker.Broker.Tests.Formatting;
+namespace KafkaCompatBroker.Tools.Tests.Formatting;
 
 /// <summary>Expected texts and exit codes are those of kafka-storage.sh of Apache Kafka 4.4.0.</summary>
 public sealed class StorageCommandTests : IDisposable
 {
     private const string ClusterId = "5L6g3nShT-eMCtK--X86sw";
-    private readonly TemporaryDirectory _root = new();
+    private readonly ScratchDirectory _root = new();
     private readonly StringWriter _output = new();
     private readonly StringWriter _error = new();
     private readonly Dictionary<string, string> _properties;

@@ -1,4 +1,4 @@
-namespace KafkaCompatBroker.Tools;
+namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>
 /// The options that a storage command was given. Accepted are `--name VALUE`, `--name=VALUE`, `-n VALUE`, `-nVALUE` and unambiguous

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Tools.Formatting;
 
-namespace KafkaCompatBroker.Broker.Tests.Formatting;
+namespace KafkaCompatBroker.Tools.Tests.Formatting;
 
 public sealed class InitialQuorumTests
 {
@@ -29,7 +29,7 @@ public sealed class InitialQuorumTests
     [Fact]
     public void A_refused_controller_formats_nothing_but_a_member_of_a_quorum_may_format_a_new_data_directory()
     {
-        using var scratch = new TemporaryDirectory();
+        using var scratch = new ScratchDirectory();
         Dictionary<string, string> properties = Node("controller.quorum.bootstrap.servers=localhost:9094", $"log.dirs={scratch["a"]}");
         Assert.Contains("KAFKA_INITIAL_CONTROLLERS", Assert.Throws<FormatFailure>(() => Format(properties, null)).Message);
         properties["initial.controllers"] = Voters;

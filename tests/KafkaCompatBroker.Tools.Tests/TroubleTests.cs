@@ -1,11 +1,9 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
-using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.Storage.Checkpoints;
-using KafkaCompatBroker.Tools;
 
-namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>The tools while a broker is away or silent, or a reader is slow.</summary>
 public sealed class TroubleTests : IAsyncLifetime

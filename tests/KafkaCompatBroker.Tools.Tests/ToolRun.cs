@@ -1,9 +1,8 @@
 using System.Text;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.Storage.Checkpoints;
-using KafkaCompatBroker.Tools;
 
-namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>One of the folder's tools on a thread of this process; stopped when disposed.</summary>
 internal sealed class ToolRun : IAsyncDisposable

@@ -1,6 +1,6 @@
-namespace KafkaCompatBroker.Tools;
+namespace KafkaCompatBroker.Tools.CommandLine;
 
-/// <summary>An option of a storage command.</summary>
+/// <summary>An option of a command.</summary>
 /// <param name="Name">Long name without dashes.</param>
 /// <param name="Letter">Short name; 0 for none.</param>
 /// <param name="Help">One line on what it is for.</param>

@@ -1,8 +1,7 @@
 using KafkaCompatBroker.Broker.Tests.Security;
-using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>--command-config against listeners with TLS and log-ins.</summary>
 public sealed class SecuredToolTests : IAsyncLifetime, IDisposable

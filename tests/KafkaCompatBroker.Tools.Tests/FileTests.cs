@@ -1,7 +1,6 @@
 using System.Text;
-using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
-namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>Files as editors and spreadsheets save them, and the files of brokers.</summary>
 [Collection(nameof(ToolCluster))]
