@@ -20,7 +20,6 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     private readonly ResponseQueue _responses;
     private readonly Lock _gate = new();
     private ConnectionWatch _watch;
-    private RoutineWatch _routine;
     private ReaderState _reader = ReaderState.Running;
     private PauseCause _pause;
     private ReceiveBuffer? _dispatching;
@@ -115,13 +114,6 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         buffer.AddReference();
         return _responses.Open(buffer, _dispatchingBytes);
     }
-
-    /// <summary>
-    /// The frame being handled is one that this peer sends at long intervals, and on whose answer nobody waits. When nothing else comes for
-    /// a while, the next frame may be served some milliseconds late, together with those of others. Only inside <see
-    /// cref="IConnectionHandler.OnFrame"/>.
-    /// </summary>
-    public void MarkRoutine() => _routine.Mark(_services.NowMs());
 
     /// <summary>
     /// Takes only frames up to a size, as long as little is known of the peer; null lifts that. Only while a frame is handled.
@@ -285,7 +277,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
             StopReading();
             return false;
         }
-        if (!_transport.WaitReadable(_routine.IsExpected)) return false;
+        if (!_transport.WaitReadable()) return false;
         lock (_gate) _reader = ReaderState.Running;
         return true;
     }
@@ -368,7 +360,6 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         bool taken = _handler.OnFrame(this, frame);
         _dispatching = null;
         if (!taken) return false;
-        _routine.Served();
         _frames.Skip(frame.Length);
         Volatile.Write(ref _frameCount, _frameCount + 1);
         return true;

@@ -15,7 +15,6 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
     private readonly Lock _gate = new();
     private readonly SafeSocketHandle _handle = socket.SafeHandle;
     private ITransportEvents? _events;
-    private ReadinessLoop? _home;
     private ReadinessLoop? _loop;
     private ReadOnlyMemory<byte> _unsent;
     private int _reading;
@@ -35,8 +34,14 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
     {
         socket.Blocking = false;
         _events = events;
-        _home = loops.Prompt();
-        MoveTo(_home);
+        ReadinessLoop? loop = loops.Next();
+        lock (_gate)
+        {
+            if (_isDisposed) return;
+            _loop = loop is not null && loop.TryAdd(this, _handle) ? loop : null;
+            // The broker stops, or the kernel has no room: nobody would ever look at this socket again.
+            _isUnwatched = _loop is null;
+        }
     }
 
     public TransferStatus Receive(Span<byte> destination, out int bytes)
@@ -53,13 +58,8 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
         }
     }
 
-    public bool WaitReadable(bool isPatient)
-    {
-        // Its edge may have been one with that of the last bytes, so there is none to wait for.
-        if (_hasEnded) return true;
-        ReadinessLoop? loop = isPatient ? loops.Patient() : _home;
-        return loop == _loop ? !TryWait(ref _reading) : !TryWaitAt(loop);
-    }
+    // After the end of the stream there is no edge to wait for: it may have come together with that of the last bytes.
+    public bool WaitReadable() => _hasEnded || _isUnwatched || !TryWait(ref _reading);
 
     public TransferStatus Send(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes)
     {
@@ -120,18 +120,6 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
         if (SendWaiting(_unsent, out int bytes, out TransferStatus status)) _events!.OnSent(bytes, status);
     }
 
-    /// <summary>Goes over to another loop, which looks at the socket at once: this thread has others to serve. True: waits there.</summary>
-    private bool TryWaitAt(ReadinessLoop? loop)
-    {
-        while (!TryWait(ref _reading))
-        {
-            if (_isDisposed) return false;
-        }
-
-        MoveTo(loop);
-        return !_isUnwatched || !TryWake(ref _reading);
-    }
-
     /// <summary>True: waits from now on. False: told of something meanwhile, or over.</summary>
     private bool TryWait(ref int direction)
     {
@@ -155,16 +143,4 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
     }
 
     private static bool TryWake(ref int direction) => Interlocked.CompareExchange(ref direction, Idle, Waiting) == Waiting;
-
-    private void MoveTo(ReadinessLoop? loop)
-    {
-        lock (_gate)
-        {
-            if (_isDisposed || _isUnwatched) return;
-            _loop?.Remove(Token, _handle);
-            _loop = loop is not null && loop.TryAdd(this, _handle) ? loop : null;
-            // The broker stops, or the kernel has no room: nobody would ever look at this socket again.
-            _isUnwatched = _loop is null;
-        }
-    }
 }

@@ -30,10 +30,10 @@ internal sealed class LinkedTransport(ITransport inner, NetworkLink link) : ITra
         return _wasReadingHeld ? TransferStatus.WouldBlock : inner.Receive(destination, out bytes);
     }
 
-    public bool WaitReadable(bool isPatient)
+    public bool WaitReadable()
     {
         // The socket does not tell again of bytes that were left in it.
-        if (!_wasReadingHeld) return inner.WaitReadable(isPatient);
+        if (!_wasReadingHeld) return inner.WaitReadable();
         _ = ReadLaterAsync();
         return false;
     }

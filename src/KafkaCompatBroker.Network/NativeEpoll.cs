@@ -23,7 +23,6 @@ internal static unsafe partial class NativeEpoll
     private const int CloseOnExec = 0x80000;
     private const int NonBlocking = 0x800;
     private const int OperationAdd = 1;
-    private const int OperationDelete = 2;
     private const int InterruptedError = 4;
 
     public static bool IsSupported { get; } =
@@ -53,13 +52,6 @@ internal static unsafe partial class NativeEpoll
         WriteMask(description, Readable | Writable | PeerStoppedSending | EdgeTriggered);
         BinaryPrimitives.WriteInt64LittleEndian(new Span<byte>(description + TokenAt, sizeof(long)), token);
         return TryControl(epoll, OperationAdd, socket, description);
-    }
-
-    /// <summary>Stops watching. A socket that is closed is not watched any more either.</summary>
-    public static void Remove(SafeHandle epoll, SafeHandle socket)
-    {
-        byte* description = stackalloc byte[16];
-        TryControl(epoll, OperationDelete, socket, description);
     }
 
     /// <summary>Waits until there are events.</summary>

@@ -44,7 +44,7 @@ internal sealed class PlaintextTransport : ITransport
         }
     }
 
-    public bool WaitReadable(bool isPatient)
+    public bool WaitReadable()
     {
         try
         {

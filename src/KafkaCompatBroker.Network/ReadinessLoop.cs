@@ -4,10 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Network;
 
-/// <summary>
-/// A thread that waits until sockets are ready and tells their transports, which do all work of a request there and then. One that rests
-/// between two looks finds what has come meanwhile together: a wake-up and cold caches cost more than a small request.
-/// </summary>
+/// <summary>A thread that waits until sockets are ready and calls their transports, which do all work of a request on it.</summary>
 internal sealed class ReadinessLoop
 {
     private const int EventsAtOnce = 256;
@@ -17,7 +14,6 @@ internal sealed class ReadinessLoop
     private readonly SafeFileHandle _bell = NativeEpoll.OpenBell();
     private readonly Lock _gate = new();
     private readonly Stack<int> _free = [];
-    private readonly int _restMs;
     private EpollTransport?[] _transports = new EpollTransport?[16];
     private uint _generation;
     private long _busyTicks;
@@ -26,10 +22,8 @@ internal sealed class ReadinessLoop
     private volatile bool _isStopped;
 
     /// <param name="name">Name of the thread.</param>
-    /// <param name="restMs">How long it rests after each look, in milliseconds; 0 when somebody waits for every answer.</param>
-    public ReadinessLoop(string name, int restMs)
+    public ReadinessLoop(string name)
     {
-        _restMs = restMs;
         for (int slot = _transports.Length; slot-- > 0;) _free.Push(slot);
         NativeEpoll.TryAdd(_epoll, _bell, BellToken);
         new Thread(Run) { IsBackground = true, Name = name }.Start();
@@ -56,13 +50,6 @@ internal sealed class ReadinessLoop
         if (NativeEpoll.TryAdd(_epoll, socket, token)) return true;
         Forget(token);
         return false;
-    }
-
-    /// <summary>Watches no more; the socket stays open.</summary>
-    public void Remove(long token, SafeHandle socket)
-    {
-        NativeEpoll.Remove(_epoll, socket);
-        Forget(token);
     }
 
     /// <summary>The socket is closed.</summary>
@@ -110,7 +97,6 @@ internal sealed class ReadinessLoop
 
             _wokenTicks = 0;
             Volatile.Write(ref _busyTicks, _busyTicks + Stopwatch.GetTimestamp() - wokenTicks);
-            if (_restMs > 0) Thread.Sleep(_restMs);
         }
 
         _epoll.Dispose();

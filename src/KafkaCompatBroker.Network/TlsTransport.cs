@@ -66,7 +66,7 @@ internal sealed class TlsTransport : ITransport
         }
     }
 
-    public bool WaitReadable(bool isPatient)
+    public bool WaitReadable()
     {
         lock (_gate)
         {

@@ -1,12 +1,9 @@
-using System.Collections.Concurrent;
 using System.Net.Sockets;
 
 namespace KafkaCompatBroker.Network.Tests;
 
 public sealed class ReadinessTests
 {
-    private const byte Routine = 1;
-
     [Fact]
     public async Task A_thread_tells_for_how_long_a_handler_has_held_it()
     {
@@ -30,56 +27,6 @@ public sealed class ReadinessTests
         await UntilAsync(() => server.Network.Threads.Any(static thread => thread.Working.TotalMilliseconds > 20));
         released.Set();
         await UntilAsync(() => server.Network.Threads.All(static thread => thread == default));
-    }
-
-    [Fact]
-    public async Task A_connection_of_routine_moves_to_the_patient_thread_and_back()
-    {
-        var time = new ManualTime();
-        var threads = new ConcurrentQueue<string?>();
-        await using var server = new TestServer((connection, frame) => Served(connection, frame, threads), time: time);
-        using RawClient client = server.Connect();
-        foreach (byte kind in (byte[])[Routine, Routine, Routine, 2, Routine, Routine])
-        {
-            Exchange(client, kind);
-            time.Advance(3_000);
-        }
-
-        Assert.Equal(["prompt", "prompt", "patient", "patient", "prompt", "prompt"], threads);
-    }
-
-    [Fact]
-    public async Task Routine_without_pauses_stays_prompt()
-    {
-        var time = new ManualTime();
-        var threads = new ConcurrentQueue<string?>();
-        await using var server = new TestServer((connection, frame) => Served(connection, frame, threads), time: time);
-        using RawClient client = server.Connect();
-        for (int i = 0; i < 10; i++)
-        {
-            Exchange(client, Routine);
-            time.Advance(500);
-        }
-
-        Assert.DoesNotContain("patient", threads);
-    }
-
-    [Fact]
-    public async Task Frames_that_arrive_in_pieces_on_the_patient_thread_are_whole()
-    {
-        var time = new ManualTime();
-        var threads = new ConcurrentQueue<string?>();
-        await using var server = new TestServer((connection, frame) => Served(connection, frame, threads), time: time);
-        using RawClient client = server.Connect();
-        for (int i = 0; i < 20; i++)
-        {
-            byte[] body = [Routine, .. Enumerable.Repeat((byte)i, 2_000)];
-            foreach (byte[] piece in RawClient.Frame(body).Chunk(700)) client.Send(piece);
-            Assert.Equal(body, client.ReadFrame());
-            time.Advance(2_000);
-        }
-
-        Assert.Contains("patient", threads);
     }
 
     [Fact]
@@ -177,13 +124,6 @@ public sealed class ReadinessTests
             Assert.Equal(large, client.ReadFrame());
             Exchange(client, 5);
         }
-    }
-
-    private static bool Served(Connection connection, ReadOnlyMemory<byte> frame, ConcurrentQueue<string?> threads)
-    {
-        if (frame.Span[0] == Routine) connection.MarkRoutine();
-        threads.Enqueue(Thread.CurrentThread.Name == "network-patient" ? "patient" : "prompt");
-        return TestServer.Echo(connection, frame);
     }
 
     private static void Exchange(RawClient client, byte kind)

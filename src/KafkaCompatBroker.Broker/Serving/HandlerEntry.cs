@@ -16,8 +16,6 @@ internal abstract class HandlerEntry(ApiKey key, ApiVersionRange versions, bool 
 
     public bool IsAdvertised { get; } = isAdvertised;
 
-    public virtual bool IsRoutine => false;
-
     /// <summary>Nodes of the cluster ask it of each other; quotas of clients do not apply.</summary>
     public bool IsClusterAction { get; } = key is ApiKey.WriteTxnMarkers
         or ApiKey.Vote or ApiKey.BeginQuorumEpoch or ApiKey.EndQuorumEpoch or ApiKey.FetchSnapshot or ApiKey.UpdateRaftVoter
@@ -57,8 +55,6 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
     where TRequest : class, IRequest<TRequest>
     where TResponse : class?, IMessage?
 {
-    public override bool IsRoutine { get; } = handler.IsRoutine;
-
     /// <summary>Looks at the client's rights; null when everybody may ask.</summary>
     public Guard<TRequest, TResponse>? Guard { get; init; }
 

@@ -27,12 +27,6 @@ public interface IRequestHandler<TRequest, TResponse>
     /// </summary>
     bool MayOverlap => false;
 
-    /// <summary>
-    /// True for what a client sends at long intervals without anybody waiting for the answer: see <see
-    /// cref="KafkaCompatBroker.Network.Connection.MarkRoutine"/>.
-    /// </summary>
-    bool IsRoutine => false;
-
     /// <param name="context">Who asks, in which version, when.</param>
     /// <param name="request">The decoded request.</param>
     /// <param name="token">Cancelled when the connection ends.</param>

@@ -45,7 +45,6 @@ public sealed class RequestDispatcher(
             if (entry is null && Introduction.TryTake(connection, head, table.Rights?.Authorizer, logger)) return true;
             if (entry is null || !entry.Versions.Contains(head.Version)) return Refuse(connection, head, entry);
             if (connection.OpenRequests > 0 && (!entry.MayOverlap || session.InService != entry.Key)) return false;
-            if (entry.IsRoutine) connection.MarkRoutine();
             Start(connection, session, entry, head, frame);
         }
         catch (WireFormatException exception)

@@ -14,8 +14,6 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 public sealed class ConsumerGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>
 {
-    public bool IsRoutine => true;
-
     public async ValueTask<ConsumerGroupHeartbeatResponse> HandleAsync(
         RequestContext context, ConsumerGroupHeartbeatRequest request, CancellationToken token)
     {

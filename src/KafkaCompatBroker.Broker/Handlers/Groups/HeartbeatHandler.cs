@@ -11,8 +11,6 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 /// </summary>
 public sealed class HeartbeatHandler(CoordinatorRuntime<GroupShard> groups) : IRequestHandler<HeartbeatRequest, HeartbeatResponse>
 {
-    public bool IsRoutine => true;
-
     public ValueTask<HeartbeatResponse> HandleAsync(RequestContext context, HeartbeatRequest request, CancellationToken token)
     {
         GroupClient client = context.Client();

@@ -14,8 +14,6 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class ShareGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>
 {
-    public bool IsRoutine => true;
-
     public async ValueTask<ShareGroupHeartbeatResponse> HandleAsync(
         RequestContext context, ShareGroupHeartbeatRequest request, CancellationToken token)
     {

@@ -21,8 +21,6 @@ public sealed class StreamsGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> 
 {
     private const int RefusalsTold = 3;
 
-    public bool IsRoutine => true;
-
     public async ValueTask<StreamsGroupHeartbeatResponse> HandleAsync(
         RequestContext context, StreamsGroupHeartbeatRequest request, CancellationToken token)
     {
