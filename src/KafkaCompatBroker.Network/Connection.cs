@@ -87,6 +87,9 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     /// <summary>Bytes of answers that the peer has not taken.</summary>
     public long UnsentBytes => _responses.UnsentBytes;
 
+    /// <inheritdoc cref="ResponseQueue.MemoryBytes"/>
+    internal long ResponseMemoryBytes => _responses.MemoryBytes;
+
     /// <summary>When the timer last saw that something had gone over the connection.</summary>
     internal long ActiveMs => _watch.ActiveMs;
 
@@ -371,7 +374,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         return !_isMuted && !_isDraining && !_responses.IsClosing
             && _responses.OpenCount < options.RequestsInFlightMax
             && _responses.OpenBytes < options.RequestBytesInFlightMax
-            && _responses.UnsentBytes < options.UnsentBytesMax;
+            && Math.Max(_responses.UnsentBytes, _responses.MemoryBytes) < options.UnsentBytesMax;
     }
 
     private bool CanResume(PauseCause cause) => cause switch

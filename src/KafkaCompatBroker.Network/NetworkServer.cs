@@ -172,8 +172,9 @@ public sealed class NetworkServer : IAsyncDisposable
         }
     }
 
-    // Records stay in their files but for the piece that is being sent.
-    private static long HeldBytes(Connection connection) => Math.Min(connection.UnsentBytes, SentAtOnceBytes);
+    // Records that are sent from their files take memory only for the piece that is being sent.
+    private static long HeldBytes(Connection connection) =>
+        connection.ResponseMemoryBytes + Math.Clamp(connection.UnsentBytes - connection.ResponseMemoryBytes, 0, SentAtOnceBytes);
 
     /// <summary>Closes those clients' connections that were quiet the longest.</summary>
     private void MakeRoom(int count)

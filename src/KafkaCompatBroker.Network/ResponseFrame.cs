@@ -32,6 +32,12 @@ public sealed class ResponseFrame
     /// <summary>Who wants to know when it leaves; null for nobody.</summary>
     public IResponseWatch? Watch { get; set; }
 
+    /// <summary>Bytes of the pieces that are not in a file. They stay in memory until the whole frame is sent.</summary>
+    internal long MemoryBytes { get; private set; }
+
+    /// <summary>The queue that counts <see cref="MemoryBytes"/> until the release.</summary>
+    internal ResponseQueue? Queue { get; set; }
+
     internal ResponseFrame? Next { get; set; }
 
     internal int PieceCount => _first.IsEmpty ? 0 : 1 + (_others?.Count ?? 0);
@@ -51,6 +57,7 @@ public sealed class ResponseFrame
     {
         if (piece.IsEmpty) return;
         Length += piece.Length;
+        if (!FileBytes.TryGet(piece, out _, out _)) MemoryBytes += piece.Length;
         if (_first.IsEmpty) _first = piece;
         else (_others ??= []).Add(piece);
     }
@@ -68,6 +75,7 @@ public sealed class ResponseFrame
     {
         if (_released) return;
         _released = true;
+        Queue?.OnReleased(this);
         Watch?.OnSent();
         _firstLease?.Dispose();
         if (_otherLeases is null) return;

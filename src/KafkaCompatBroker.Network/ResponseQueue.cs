@@ -25,6 +25,7 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
     private ConnectionEnd? _closeWhenSent;
     private ConnectionEnd? _drainEnd;
     private long _unsentBytes;
+    private long _memoryBytes;
     private bool _isCorked;
     private bool _isSending;
     private volatile bool _isClosing;
@@ -38,6 +39,9 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
     /// <summary>Bytes of answers, in turn, that the peer has not taken.</summary>
     public long UnsentBytes => Volatile.Read(ref _unsentBytes);
 
+    /// <summary>Memory of the completed responses that are not sent in full, also of those that wait behind an open request.</summary>
+    public long MemoryBytes => Volatile.Read(ref _memoryBytes);
+
     /// <summary>A close was ordered after the answers so far: no further request may start.</summary>
     public bool IsClosing => _isClosing;
 
@@ -50,6 +54,12 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
 
     public void Complete(ResponseSlot slot, ResponseFrame? frame, ConnectionEnd? closeAfter)
     {
+        if (frame is not null)
+        {
+            frame.Queue = this;
+            Interlocked.Add(ref _memoryBytes, frame.MemoryBytes);
+        }
+
         bool send, drop;
         lock (_gate)
         {
@@ -62,6 +72,8 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
         if (send) SendAll();
         owner.OnResponsesAdvanced();
     }
+
+    public void OnReleased(ResponseFrame frame) => Interlocked.Add(ref _memoryBytes, -frame.MemoryBytes);
 
     public void Cork()
     {

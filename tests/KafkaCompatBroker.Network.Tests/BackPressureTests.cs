@@ -92,7 +92,7 @@ public sealed class BackPressureTests
                 connection.OpenSlot().Complete(new ResponseFrame(new byte[frame.Length * 1024 * 1024]));
                 return true;
             },
-            new NetworkOptions { SendBufferBytes = 64 * 1024, UnreadBytesMax = 1_500_000 },
+            new NetworkOptions { SendBufferBytes = 64 * 1024, UnreadBytesMax = 12_000_000 },
             time);
         using RawClient first = server.Connect(receiveBufferBytes: 64 * 1024);
         first.SendFrame(new byte[8]);
