@@ -7,6 +7,9 @@ namespace KafkaCompatBroker.Storage;
 internal readonly record struct AssignedBatches(
     ErrorCode Error, string? Message, int SizeBytes, long FirstOffset, long LastOffset, long MaxTimestampMs)
 {
+    /// <summary>Whether any batch is no control batch.</summary>
+    public bool HasRecords { get; private init; }
+
     /// <summary>Checks checksums and order; a partial batch at the end does not count.</summary>
     public static AssignedBatches Of(ReadOnlySpan<byte> bytes, long logEndOffset)
     {
@@ -14,6 +17,7 @@ internal readonly record struct AssignedBatches(
         long firstOffset = -1;
         long next = logEndOffset;
         long maxTimestampMs = -1;
+        bool hasRecords = false;
         while (RecordBatchView.TryRead(bytes[size..], out RecordBatchView batch) is var status && status != RecordBatchStatus.NeedMoreBytes)
         {
             if (status == RecordBatchStatus.Corrupt || !batch.IsCrcValid())
@@ -29,10 +33,11 @@ internal readonly record struct AssignedBatches(
             firstOffset = firstOffset < 0 ? batch.BaseOffset : firstOffset;
             next = batch.NextOffset;
             maxTimestampMs = Math.Max(maxTimestampMs, batch.MaxTimestamp);
+            hasRecords |= !batch.IsControl;
             size += batch.SizeInBytes;
         }
 
-        return new AssignedBatches(ErrorCode.None, null, size, firstOffset, next - 1, maxTimestampMs);
+        return new AssignedBatches(ErrorCode.None, null, size, firstOffset, next - 1, maxTimestampMs) { HasRecords = hasRecords };
     }
 
     /// <summary>

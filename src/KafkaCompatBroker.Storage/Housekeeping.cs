@@ -51,6 +51,7 @@ internal sealed class Housekeeping(
         {
             ForEachLog(TakeDue(nowMs), "housekeeping", nowMs, log => log.Tick(nowMs, options.IdleMs));
             DeleteDirectories(nowMs);
+            MeasureSpace(nowMs);
         }
 
         if (IsDue(ref _nextRetentionMs, options.RetentionCheckMs, nowMs))
@@ -124,6 +125,15 @@ internal sealed class Housekeeping(
         if (!WriteRecoveryPoints(directory))
         {
             throw directory.Failure ?? (IOException)new DiskFullException(directory.Path);
+        }
+    }
+
+    // A directory that only holds the metadata log has nobody to refuse.
+    private void MeasureSpace(long nowMs)
+    {
+        foreach (LogDirectory directory in directories)
+        {
+            if (!directory.IsOffline && (directory.LogCount > 0 || directory.Reserve.IsReached)) directory.Reserve.Tick(nowMs);
         }
     }
 

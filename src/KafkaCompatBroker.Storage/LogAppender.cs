@@ -38,6 +38,7 @@ internal sealed class LogAppender
             }
         }
 
+        _log.Environment.Reserve.AdmitAppend(_log.TopicPartition, admitted.Bytes.Length, isMarker: view.IsControl);
         long lastOffset = baseOffset + admitted.RecordCount - 1;
         Segment segment = RollIfNeeded(admitted.Bytes.Length, admitted.MaxTimestampMs, baseOffset, lastOffset, context.NowMs);
         segment.Append(admitted, baseOffset, context.LeaderEpoch);
@@ -62,6 +63,7 @@ internal sealed class LogAppender
         }
 
         ReadOnlySpan<byte> bytes = batches.Span[..facts.SizeBytes];
+        _log.Environment.Reserve.AdmitAppend(_log.TopicPartition, bytes.Length, isMarker: !facts.HasRecords);
         Segment segment = RollIfNeeded(bytes.Length, facts.MaxTimestampMs, facts.FirstOffset, facts.LastOffset, nowMs);
         segment.Append(bytes);
         segment.LastUsedMs = nowMs;

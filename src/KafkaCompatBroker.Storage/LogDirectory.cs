@@ -16,10 +16,10 @@ public sealed class LogDirectory : IDisposable
     private IDisposable? _lock;
     private long _closedEpoch = -1;
 
-    internal LogDirectory(IFileStore store, IStorageLane lane, ILogger logger)
+    internal LogDirectory(IFileStore store, IStorageLane lane, ILogger logger, long? reserveBytes)
     {
         _lane = lane;
-        Environment = new LogEnvironment(store, lane, logger);
+        Environment = new LogEnvironment(store, lane, logger, reserveBytes);
     }
 
     public string Path => Environment.Store.Root;
@@ -35,6 +35,8 @@ public sealed class LogDirectory : IDisposable
     public bool IsOffline => Environment.Failure is not null;
 
     public StorageException? Failure => Environment.Failure;
+
+    public DiskReserve Reserve => Environment.Reserve;
 
     /// <summary>How many logs of partitions it holds.</summary>
     public int LogCount => Environment.LogCount;
@@ -65,21 +67,15 @@ public sealed class LogDirectory : IDisposable
         Meta = meta;
     }
 
-    /// <summary>Whether the volume has more free space than a few batches would take.</summary>
+    /// <summary>Whether the volume has more free space than its reserve, and than a few batches would take.</summary>
     internal bool HasRoom()
     {
         const long EnoughBytes = 16 * 1024 * 1024;
         const int EnoughShareOfVolume = 50;
-        try
-        {
-            DriveInfo volume = new(Path);
-            return volume.AvailableFreeSpace >= Math.Min(EnoughBytes, volume.TotalSize / EnoughShareOfVolume);
-        }
-        catch (Exception cause) when (FileErrors.IsFileFailure(cause) || cause is ArgumentException)
-        {
-            // Only a write can tell.
-            return true;
-        }
+
+        // Where the system does not say, only a write can tell.
+        return !Reserve.IsReached
+            && (Store.Space() is not { } space || space.FreeBytes >= Math.Min(EnoughBytes, space.TotalBytes / EnoughShareOfVolume));
     }
 
     /// <exception cref="DirectoryInUseException">Another broker uses the directory.</exception>

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>What the logs of one log directory share.</summary>
-public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger? logger = null)
+public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger? logger = null, long? reserveBytes = null)
 {
     private StorageException? _failure;
     private int _logCount;
@@ -18,6 +18,8 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     public IStorageLane Lane { get; } = lane;
 
     public ILogger Logger { get; } = logger ?? NullLogger.Instance;
+
+    public DiskReserve Reserve { get; } = new(store, reserveBytes, logger ?? NullLogger.Instance);
 
     /// <summary>What the next process learns of this one if it is killed.</summary>
     internal RunRecord Run { get; } = new(store);

@@ -87,7 +87,7 @@ public sealed class LogStore : IDisposable
         {
             foreach (string path in options.Directories)
             {
-                var directory = new LogDirectory(makeFileStore(path), makeLane(path), logger);
+                var directory = new LogDirectory(makeFileStore(path), makeLane(path), logger, options.ReserveBytes);
                 directories.Add(directory);
                 directory.Open();
             }

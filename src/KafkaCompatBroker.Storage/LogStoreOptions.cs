@@ -9,6 +9,9 @@ public sealed record LogStoreOptions
     /// <summary>Lets a test say that no log can grow, without filling a disk; null elsewhere.</summary>
     public Func<bool>? IsDiskFull { get; init; }
 
+    /// <summary>log.dir.reserve.bytes; null for 256 MiB or 2 % of the volume, whichever is less.</summary>
+    public long? ReserveBytes { get; init; }
+
     /// <summary>num.recovery.threads.per.data.dir</summary>
     public int RecoveryThreads { get; init; } = 2;
 

@@ -380,6 +380,7 @@ public sealed class PartitionLog : IDisposable
         catch (DiskFullException)
         {
             StorageLog.DiskFull(_log.Environment.Logger, LogDirectory, operation, DirectoryPath);
+            return AppendOutcome.Refused(ErrorCode.KafkaStorageError, DiskReserve.RefusalMessage, logStartOffset: LogStartOffset);
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {

@@ -30,6 +30,10 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: Less than 15 % of a disk is free. }
+      - alert: KafkaDiskFull
+        expr: kafka_log_directory_full > 0
+        labels: { severity: critical }
+        annotations: { summary: A log directory refuses records until space is freed. }
       - alert: KafkaNodeDown
         expr: up{job="kafka"} == 0
         for: 1m

@@ -156,6 +156,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
                     ReadOnlySpan<byte> bytes = cleaner.Clean(batch, out AbortedTransaction? aborted);
                     if (!bytes.IsEmpty)
                     {
+                        log.Environment.Reserve.AdmitCompaction(bytes.Length);
                         cleaned.Append(bytes);
                     }
 

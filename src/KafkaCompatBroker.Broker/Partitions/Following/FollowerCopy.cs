@@ -66,6 +66,9 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
                 }
 
                 message = outcome.Message;
+                // A copy without space still has to learn what it may delete.
+                if (outcome.Error == ErrorCode.KafkaStorageError && !log.IsOffline)
+                    TakeOver(log, state, answer);
                 if (outcome.Error != ErrorCode.None)
                     return outcome.Error;
                 if (outcome.LastOffset < 0)
