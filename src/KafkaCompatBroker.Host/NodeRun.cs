@@ -53,7 +53,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
             HostLog.Started(logger, config.NodeId);
             var notice = new ServiceNotice(environment["NOTIFY_SOCKET"] as string, logger);
             notice.Ready();
-            using var idle = IdleMemory.Watch(time);
+            using var idle = IdleHeap.Watch(time);
             await Task.WhenAny(signals.First, server.Failure);
             if (server.Failure.IsCompleted)
             {

@@ -16,12 +16,6 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
     private const string ConfluentPath = "/metrics/confluent";
     private const string ClientsPath = "/metrics/clients";
     private const int PartitionsNamedMax = 10;
-    private const int IdleBytesMax = 2 * 1024 * 1024;
-
-    // The heap of an application that embeds a node is that application's business.
-    private static readonly bool OwnsProcess = AppContext.TryGetSwitch("KafkaCompatBroker.OwnsProcess", out bool owns) && owns;
-
-    private long _allocatedBytes;
 
     /// <summary>The answer that can be given at once; null for the pages of <see cref="MakeAsync"/>.</summary>
     public HttpAnswer? Find(HttpRequest request) => request.Path switch
@@ -51,13 +45,8 @@ internal sealed class NodePages(NodeHealth health, IQuorumView quorum, NodeMetri
         };
     }
 
-    private async Task<HttpAnswer> WriteAsync(HttpRequest request, MetricNaming naming, Func<MetricsWriter, Task> write)
-    {
-        if (OwnsProcess && GC.GetTotalAllocatedBytes() - Volatile.Read(ref _allocatedBytes) < IdleBytesMax) IdleHeap.Collect();
-        HttpAnswer page = await MetricsText.AnswerAsync(request, metrics.Config, naming, write).ConfigureAwait(false);
-        Volatile.Write(ref _allocatedBytes, GC.GetTotalAllocatedBytes());
-        return page;
-    }
+    private Task<HttpAnswer> WriteAsync(HttpRequest request, MetricNaming naming, Func<MetricsWriter, Task> write) =>
+        MetricsText.AnswerAsync(request, metrics.Config, naming, write);
 
     private async Task<HttpAnswer> MayStopAsync(bool acceptsUnavoidable)
     {
