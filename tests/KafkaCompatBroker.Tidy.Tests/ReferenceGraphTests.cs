@@ -29,7 +29,7 @@ public sealed class ReferenceGraphTests
     /// <summary>Packages of pure projects at run time. The codecs are managed code without input or output of their own.</summary>
     private static readonly Dictionary<string, string[]> PurePackages = new()
     {
-        ["Protocol"] = ["K4os.Compression.LZ4", "Snappier", "ZstdSharp.Port"],
+        ["Protocol"] = ["K4os.Compression.LZ4", "Snappier", "System.IO.Hashing", "ZstdSharp.Port"],
         ["Raft"] = [],
         ["Coordination"] = [],
     };

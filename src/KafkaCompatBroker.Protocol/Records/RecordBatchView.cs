@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 
 namespace KafkaCompatBroker.Protocol.Records;
 
@@ -121,7 +122,7 @@ public readonly ref struct RecordBatchView
     /// <summary>The checksum that the bytes have: CRC-32C from the attributes on for magic 2, CRC-32 from the magic on before.</summary>
     public uint ComputeCrc() =>
         IsLegacy
-            ? Crc32.Compute(_bytes[RecordBatchLayout.Magic..])
+            ? Crc32.HashToUInt32(_bytes[RecordBatchLayout.Magic..])
             : Crc32C.Compute(_bytes[RecordBatchLayout.Attributes..]);
 
     /// <summary>

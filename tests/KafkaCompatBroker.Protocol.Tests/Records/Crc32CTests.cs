@@ -1,4 +1,3 @@
-using System.Text;
 using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Protocol.Tests.Records;
@@ -11,7 +10,6 @@ public class Crc32CTests
     public void Check_value_of_the_polynomial()
     {
         Assert.Equal(0xE3069283u, Crc32C.Compute("123456789"u8));
-        Assert.Equal(0xCBF43926u, Crc32.Compute(Encoding.ASCII.GetBytes("123456789")));
         Assert.Equal(0u, Crc32C.Compute([]));
     }
 

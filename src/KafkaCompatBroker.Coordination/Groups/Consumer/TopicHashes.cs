@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using KafkaCompatBroker.Coordination.Image;
 
@@ -24,7 +25,7 @@ internal sealed class TopicHashes
         List<byte> bytes = [];
         foreach (string name in topics.Order(StringComparer.Ordinal))
             if (image.Topic(name) is { } topic) Append(bytes, (long)OfTopic(topic, image));
-        return bytes.Count == 0 ? 0 : (long)XxHash3.Hash(CollectionsMarshal.AsSpan(bytes));
+        return bytes.Count == 0 ? 0 : (long)XxHash3.HashToUInt64(CollectionsMarshal.AsSpan(bytes));
     }
 
     private ulong OfTopic(TopicImage topic, MetadataImage image)
@@ -47,7 +48,7 @@ internal sealed class TopicHashes
             }
         }
 
-        return _known[topic.Name] = XxHash3.Hash(CollectionsMarshal.AsSpan(bytes));
+        return _known[topic.Name] = XxHash3.HashToUInt64(CollectionsMarshal.AsSpan(bytes));
     }
 
     private static void Append(List<byte> bytes, int value)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.IO.Hashing;
 
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
@@ -108,7 +109,7 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
         var block = Take(source, (int)size);
         if (_hasBlockChecksums)
         {
-            if (BinaryPrimitives.ReadUInt32LittleEndian(Take(source, sizeof(uint))) != XxHash32.Compute(block))
+            if (BinaryPrimitives.ReadUInt32LittleEndian(Take(source, sizeof(uint))) != XxHash32.HashToUInt32(block))
                 throw new RecordFormatException("The checksum of an LZ4 block is wrong.");
         }
 

@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
 /// <summary>The parts of the LZ4 frame format that Kafka uses.</summary>
@@ -32,5 +34,5 @@ internal static class Lz4Frame
         return (flags & ContentSizeFlag) != 0 ? 10 : 2;
     }
 
-    internal static byte DescriptorChecksum(ReadOnlySpan<byte> descriptor) => (byte)(XxHash32.Compute(descriptor) >> 8);
+    internal static byte DescriptorChecksum(ReadOnlySpan<byte> descriptor) => (byte)(XxHash32.HashToUInt32(descriptor) >> 8);
 }
