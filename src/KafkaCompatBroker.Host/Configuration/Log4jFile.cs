@@ -1,11 +1,13 @@
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage.Checkpoints;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
 
 namespace KafkaCompatBroker.Host.Configuration;
 
 /// <summary>
-/// The levels in the file that configured Apache Kafka's log: YAML in blocks, or properties of log4j 1 or 2. Appenders and layouts are
+/// The levels in the file that configured Apache Kafka's log: YAML, or properties of log4j 1 or 2. Appenders and layouts are
 /// left aside, and so is a file that cannot be read: that never kept Kafka from starting.
 /// </summary>
 /// <param name="javaOptions">Name the file, and give values to ${sys:NAME} in it.</param>
@@ -32,9 +34,10 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
         try
         {
             return Path.GetExtension(path) is ".yaml" or ".yml"
-                ? OfYaml(File.ReadAllLines(path)) : OfProperties(JavaProperties.ReadFile(path));
+                ? OfYaml(File.ReadAllText(path)) : OfProperties(JavaProperties.ReadFile(path));
         }
-        catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or FormatException or ArgumentException)
+        catch (Exception cause)
+            when (cause is IOException or UnauthorizedAccessException or FormatException or ArgumentException or YamlException)
         {
             return [];
         }
@@ -59,10 +62,10 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
         return levels;
     }
 
-    private List<(string, string)> OfYaml(string[] lines)
+    private List<(string, string)> OfYaml(string text)
     {
         List<(string, string)> levels = [];
-        foreach (var (_, kind, values) in Mappings(lines))
+        foreach (var (kind, values) in Mappings(text))
         {
             var name = kind is "root" or "asyncroot" ? KafkaLoggers.Root : values.GetValueOrDefault("name", "");
             if (kind is "property") _own[name] = values.GetValueOrDefault("value", "");
@@ -72,29 +75,41 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
         return levels;
     }
 
-    private static List<Mapping> Mappings(string[] lines)
+    private static List<Mapping> Mappings(string text)
     {
-        List<Mapping> all = [new(-1, "", [])];
-        var open = new Stack<Mapping>(all);
-        foreach (var line in lines)
+        List<Mapping> mappings = [];
+        Parser parser = new(new StringReader(text));
+
+        // The mappings and sequences that are open. The items of a sequence stand under the key of the sequence.
+        Stack<(string Key, Mapping? Mapping)> open = new([("", null)]);
+        string? key = null;
+        while (parser.MoveNext())
         {
-            var entry = line.TrimStart(' ', '-');
-            if (entry.StartsWith('#') || entry.Split(" #")[0].Split(':', 2, StringSplitOptions.TrimEntries) is not [var key, var value])
-                continue;
-            var column = line.Length - entry.Length;
-            while (open.Peek().Column >= column) open.Pop();
-            if (line.AsSpan(0, column).Contains('-')) Begin(open.Pop() with { Values = [] });
-            if (value.Length == 0) Begin(new(column, key.ToLowerInvariant(), []));
-            else open.Peek().Values[key.ToLowerInvariant()] = value.Trim('"', '\'');
+            var (outerKey, outer) = open.Peek();
+            switch (parser.Current)
+            {
+                case Scalar name when outer is not null && key is null:
+                    key = name.Value.ToLowerInvariant();
+                    continue;
+                case Scalar value when outer is not null:
+                    outer.Values[key!] = value.Value;
+                    break;
+                case MappingStart:
+                    mappings.Add(new Mapping(key ?? outerKey, []));
+                    open.Push((key ?? outerKey, mappings[^1]));
+                    break;
+                case SequenceStart:
+                    open.Push((key ?? outerKey, null));
+                    break;
+                case MappingEnd or SequenceEnd:
+                    open.Pop();
+                    break;
+            }
+
+            key = null;
         }
 
-        return all;
-
-        void Begin(Mapping mapping)
-        {
-            all.Add(mapping);
-            open.Push(mapping);
-        }
+        return mappings;
     }
 
     private string Resolve(string text)
@@ -107,5 +122,5 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
     }
 
     /// <summary>The plain values under a key, or of one item of the list under it.</summary>
-    private sealed record Mapping(int Column, string Key, Dictionary<string, string> Values);
+    private sealed record Mapping(string Key, Dictionary<string, string> Values);
 }

@@ -35,6 +35,11 @@ public sealed class Log4jFileTests
               level: "${env:LEVEL:-INFO}"
         """;
 
+    private const string FlowYaml = """
+        Configuration:
+          Loggers: { Root: { level: WARN }, Logger: [{ name: kafka.server, level: debug }, { name: "a.B$C", level: ERROR }] }
+        """;
+
     private const string Second = """
         rootLogger.level = ${sys:missing:-WARN}
         rootLogger.appenderRef.out.level = TRACE
@@ -55,6 +60,7 @@ public sealed class Log4jFileTests
 
     [Theory]
     [InlineData("log4j2.configurationFile=", "log4j2.yaml", Yaml)]
+    [InlineData("log4j2.configurationFile=", "log4j2.yml", FlowYaml)]
     [InlineData("log4j.configurationFile=/missing.yaml,file://", "log4j2.properties", Second)]
     [InlineData("log4j.configuration=file:", "log4j.properties", First)]
     public void The_levels_of_the_file_come_before_those_of_the_property(string option, string name, string text)
