@@ -5,9 +5,3 @@ public interface IStorageLane
 {
     void Post(Action work);
 }
-
-/// <summary>Runs posted work at once; for tests and tools.</summary>
-public sealed class InlineLane : IStorageLane
-{
-    public void Post(Action work) => work();
-}

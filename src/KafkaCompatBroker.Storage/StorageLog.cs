@@ -30,9 +30,6 @@ internal static partial class StorageLog
     [LoggerMessage(15, LogLevel.Warning, "Log {Path} is stray: it is not served, and takes up room until you delete it")]
     public static partial void StrayLog(ILogger logger, string path);
 
-    [LoggerMessage(8, LogLevel.Error, "Log {Path} could not be loaded: {Reason}")]
-    public static partial void LoadFailed(ILogger logger, string path, string reason);
-
     [LoggerMessage(9, LogLevel.Information, "Deleted {Count} segments of {Log}; it starts at {LogStartOffset} now")]
     public static partial void SegmentsDeleted(ILogger logger, int count, string log, long logStartOffset);
 

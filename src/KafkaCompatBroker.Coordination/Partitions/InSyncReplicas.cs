@@ -13,8 +13,6 @@ internal sealed class InSyncReplicas(int localId)
     /// <summary>Whether no follower can hold the high watermark back.</summary>
     public bool IsAlone { get; private set; } = true;
 
-    public bool HasProposal => _proposal is not null;
-
     /// <summary>Members that are decided or proposed.</summary>
     public int MaximalCount
     {

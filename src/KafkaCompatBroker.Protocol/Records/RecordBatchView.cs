@@ -25,9 +25,6 @@ public readonly ref struct RecordBatchView
     /// </summary>
     public long BaseOffset => ReadInt64(RecordBatchLayout.BaseOffset);
 
-    /// <summary>Bytes that follow the length field.</summary>
-    public int BatchLength => ReadInt32(RecordBatchLayout.Length);
-
     /// <summary>Bytes of the whole batch.</summary>
     public int SizeInBytes => _bytes.Length;
 

@@ -24,8 +24,6 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
 
     public Segment Segment => segment;
 
-    public int EndPosition => endPosition;
-
     /// <summary>For a search on a thread that serves others too: it reads little, and only what is in memory.</summary>
     public bool IsHurried { get; init; }
 
