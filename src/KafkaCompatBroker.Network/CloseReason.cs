@@ -15,6 +15,8 @@ public enum CloseReason
     RequestMemoryExhausted,
     ProtocolViolation,
     AuthenticationFailed,
+    AuthenticationTimeout,
+    UnauthenticatedLimit,
     HandlerFailed,
     AnswerUnreadable,
     ClosedByHandler,

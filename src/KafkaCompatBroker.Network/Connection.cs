@@ -43,6 +43,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         _frames = new FrameReader(
             origin.Listener.FrameBytesMax ?? services.Options.FrameBytesMax, services.Memory, origin.Listener.Framing);
         _responses = new ResponseQueue(transport, this, services.SendBuffers);
+        if (origin.Unauthenticated is { } others) Authentication = new ConnectionAuthentication(this, others, _frames, services);
     }
 
     private enum PauseCause
@@ -63,6 +64,9 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
 
     /// <summary>The certificate of the peer; null when it has shown none.</summary>
     public X509Certificate2? PeerCertificate => _transport.PeerCertificate;
+
+    /// <summary>Null on a listener without <see cref="ListenerOptions.Unauthenticated"/>.</summary>
+    public ConnectionAuthentication? Authentication { get; }
 
     /// <summary>The handler's own state for this connection (client software, principal, ...); the network never looks at it.</summary>
     public object? State { get; set; }
@@ -89,6 +93,9 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
 
     /// <inheritdoc cref="ResponseQueue.MemoryBytes"/>
     internal long ResponseMemoryBytes => _responses.MemoryBytes;
+
+    /// <summary>The receive buffer, and the requests that are not completed.</summary>
+    internal long HeldRequestBytes => (_frames.Buffer?.Bytes.Length ?? 0) + _responses.OpenBytes;
 
     /// <summary>When the timer last saw that something had gone over the connection.</summary>
     internal long ActiveMs => _watch.ActiveMs;
@@ -118,17 +125,6 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         return _responses.Open(buffer, _dispatchingBytes);
     }
 
-    /// <summary>
-    /// Takes only frames up to a size, as long as little is known of the peer; null lifts that. Only while a frame is handled.
-    /// </summary>
-    public void LimitFrames(int? bytesMax)
-    {
-        int usual = Origin.Listener.FrameBytesMax ?? _services.Options.FrameBytesMax;
-        _frames.FrameBytesMax = bytesMax is { } limit ? Math.Min(limit, usual) : usual;
-        // A step of a log-in may have nothing to say.
-        _frames.FrameBytesMin = bytesMax is null ? 1 : 0;
-    }
-
     /// <summary>Starts no further request until <see cref="Unmute"/>; answers still leave (KIP-219 throttling).</summary>
     public void Mute() => _isMuted = true;
 
@@ -156,6 +152,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         _transport.Dispose();
         _responses.Close();
         if (releaseFrames) _frames.Release();
+        Authentication?.End();
         closedSource?.Cancel();
         _services.Events.OnClosed(this, reason, detail);
         _handler.OnClosed(this, reason);
@@ -177,6 +174,8 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
 
     void ITransportEvents.OnSent(int bytes, TransferStatus status) => _responses.OnSent(bytes, status);
 
+    void ITransportEvents.OnHandshakeCompleted() => Authentication?.OnHandshakeCompleted();
+
     void IResponseQueueOwner.OnBytesSent(int bytes)
     {
         Interlocked.Add(ref _sentBytes, bytes);
@@ -185,6 +184,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
 
     void IResponseQueueOwner.OnResponsesAdvanced()
     {
+        Authentication?.AccountMemory();
         // Pairs with the fence of the lock in TryPause: either this thread sees the pause or the reader sees the room.
         Interlocked.MemoryBarrier();
         if (_reader == ReaderState.Paused) ResumeIfPossible();
@@ -195,6 +195,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     internal void Start()
     {
         _handler.OnOpened(this);
+        Authentication?.Begin();
         _transport.Start(this);
         _services.Events.OnOpened(this);
         Read(dispatchFirst: false);
@@ -214,6 +215,12 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     internal CloseReason? Check(long nowMs)
     {
         ReaderState reader = _reader;
+        // A paused reader does not see the end, and the work for an unauthenticated peer should stop with it.
+        if (reader == ReaderState.Paused && Authentication is { IsPending: true } && _transport.HasPeerClosed)
+        {
+            return CloseReason.PeerClosed;
+        }
+
         var sample = new ConnectionSample(
             Volatile.Read(ref _receivedBytes),
             Volatile.Read(ref _sentBytes),
@@ -223,7 +230,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
             _responses.OpenCount,
             reader == ReaderState.Waiting,
             _waitsForMemory);
-        return _watch.Check(sample, nowMs, _services.Options);
+        return _watch.Check(sample, nowMs, _services.Options) ?? Authentication?.Check(sample, nowMs);
     }
 
     private void Read(bool dispatchFirst)
@@ -271,6 +278,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     private bool TryWait()
     {
         _frames.Park();
+        Authentication?.AccountMemory();
         lock (_gate)
         {
             if (!_isClosed) _reader = ReaderState.Waiting;
@@ -307,6 +315,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
             _frames.Commit(bytes);
             Volatile.Write(ref _receivedBytes, _receivedBytes + bytes);
             _services.Metrics.BytesReceived.Add(bytes);
+            Authentication?.AccountMemory();
         }
         else if (status == TransferStatus.Closed)
         {
@@ -328,13 +337,15 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
                 TryPause(PauseCause.Window);
                 return false;
             }
+            // Read before the frame's size is judged: the request in progress may complete the authentication, which lifts the limit.
+            bool mayAuthenticate = Authentication is { IsPending: true } && _responses.OpenCount > 0;
             FrameStatus status = _frames.TryPeek(out ReadOnlyMemory<byte> frame);
             if (status == FrameStatus.Incomplete)
             {
                 _responses.Uncork();
                 return true;
             }
-            if (status != FrameStatus.Complete)
+            if (status != FrameStatus.Complete && !mayAuthenticate)
             {
                 _responses.Uncork();
                 Close(status == FrameStatus.TooLarge ? CloseReason.FrameTooLarge : CloseReason.FrameSizeInvalid);
@@ -347,7 +358,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
                 if (TryPause(PauseCause.Window)) return false;
                 _responses.Cork();
             }
-            else if (!TryHandle(frame))
+            else if (status != FrameStatus.Complete || !TryHandle(frame))
             {
                 _responses.Uncork();
                 if (TryPause(PauseCause.EarlierRequests)) return false;

@@ -14,6 +14,7 @@ internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics m
     private readonly LogThrottle _rejections = new(LinesPerSecondMax);
     private readonly LogThrottle _refusals = new(LinesPerSecondMax);
     private readonly LogThrottle _acceptFailures = new(1);
+    private readonly LogThrottle _pauses = new(LinesPerSecondMax);
 
     public int OpenCount => _open.Count;
 
@@ -80,12 +81,15 @@ internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics m
         if (_acceptFailures.TryPass(nowMs(), out long suppressed)) NetworkLog.AcceptFailed(logger, listener, error, suppressed);
     }
 
-    public void OnAcceptingPaused(string listener, AdmissionStatus reason) => NetworkLog.AcceptingPaused(logger, listener, reason);
+    public void OnAcceptingPaused(string listener, AdmissionStatus reason)
+    {
+        if (_pauses.TryPass(nowMs(), out _)) NetworkLog.AcceptingPaused(logger, listener, reason);
+    }
 
     private static bool IsRemarkable(CloseReason reason) => reason is CloseReason.FrameSizeInvalid or CloseReason.FrameTooLarge
         or CloseReason.FrameTooSlow or CloseReason.WriteStalled or CloseReason.RequestMemoryExhausted or CloseReason.ProtocolViolation
         or CloseReason.AnswerUnreadable
-        or CloseReason.AuthenticationFailed;
+        or CloseReason.AuthenticationFailed or CloseReason.AuthenticationTimeout or CloseReason.UnauthenticatedLimit;
 
     private sealed class ListenerCounts
     {

@@ -12,6 +12,7 @@ internal enum AdmissionStatus
     ListenerLimit,
     BrokerLimit,
     CreationRate,
+    UnauthenticatedLimit,
 }
 
 /// <summary>
@@ -24,8 +25,10 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, int> _byListener = [];
     private readonly Dictionary<string, RateWindow> _rateByListener = [];
+    private readonly Dictionary<string, (Tally Tally, UnauthenticatedConnections Connections)> _unauthenticated = [];
     private readonly Tally _brokers = new();
     private readonly Tally _controllers = new();
+    private readonly Tally _auxiliary = new();
     private NetworkOptions _options = initial;
     private Dictionary<IPAddress, int> _overrides = ByAddress(initial.ConnectionsPerAddressOverrides);
     private Dictionary<IPAddress, int> _ratesOfAddresses = ByAddress(initial.ConnectionsPerSecondByAddress);
@@ -52,7 +55,36 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
         Released?.Invoke();
     }
 
+    /// <summary>Gives the budget of a new listener for its unauthenticated connections; null where nobody authenticates.</summary>
+    public UnauthenticatedConnections? AddListener(ListenerOptions listener)
+    {
+        if (listener.Unauthenticated is null) return null;
+        var connections = new UnauthenticatedConnections(listener.Unauthenticated);
+        lock (_gate) _unauthenticated[listener.Name] = (TallyOf(listener), connections);
+        return connections;
+    }
+
+    /// <summary>A connection that has not used its time to authenticate gives way to the new one, whichever count is in the way.</summary>
     public AdmissionStatus TryAdmit(ConnectionOrigin origin, long nowMs)
+    {
+        if (origin.Unauthenticated is { IsFull: true } full && !full.TryEvict(nowMs)) return AdmissionStatus.UnauthenticatedLimit;
+        AdmissionStatus status = TryCount(origin, nowMs);
+        bool hasEvicted = status switch
+        {
+            AdmissionStatus.ListenerLimit => origin.Unauthenticated?.TryEvict(nowMs) == true,
+            AdmissionStatus.BrokerLimit => Array.Exists(CountedWith(origin.Listener), connections => connections.TryEvict(nowMs)),
+            _ => false,
+        };
+        return hasEvicted ? TryCount(origin, nowMs) : status;
+    }
+
+    private UnauthenticatedConnections[] CountedWith(ListenerOptions listener)
+    {
+        Tally tally = TallyOf(listener);
+        lock (_gate) return [.. _unauthenticated.Values.Where(entry => entry.Tally == tally).Select(static entry => entry.Connections)];
+    }
+
+    private AdmissionStatus TryCount(ConnectionOrigin origin, long nowMs)
     {
         IPAddress address = Plain(origin.Remote.Address);
         ListenerOptions listener = origin.Listener;
@@ -64,13 +96,14 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
             ListenerLimits ofThisListener = _options.LimitsOfListeners.GetValueOrDefault(
                 listener.Name, new ListenerLimits(listener.ConnectionsMax, listener.ConnectionsPerSecondMax));
             if (ofAddress >= AddressLimit(address)) return AdmissionStatus.AddressLimit;
-            if (!listener.IsProtected && tally.Total >= _options.ConnectionsMax) return AdmissionStatus.BrokerLimit;
+            bool isExempt = listener.IsProtected || listener.IsAuxiliary;
+            if (!isExempt && tally.Total >= _options.ConnectionsMax) return AdmissionStatus.BrokerLimit;
             if (ofListener >= ofThisListener.ConnectionsMax) return AdmissionStatus.ListenerLimit;
             if (!_rateByListener.TryGetValue(listener.Name, out RateWindow? listenerRate))
             {
                 _rateByListener[listener.Name] = listenerRate = new RateWindow();
             }
-            if (!tally.Rate.HasRoom(nowMs, listener.IsProtected ? int.MaxValue : _options.ConnectionsPerSecondMax)
+            if (!tally.Rate.HasRoom(nowMs, isExempt ? int.MaxValue : _options.ConnectionsPerSecondMax)
                 || !listenerRate.HasRoom(nowMs, ofThisListener.ConnectionsPerSecondMax))
             {
                 return AdmissionStatus.CreationRate;
@@ -99,7 +132,8 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
         Released?.Invoke();
     }
 
-    private Tally TallyOf(ListenerOptions listener) => listener.IsOfController ? _controllers : _brokers;
+    private Tally TallyOf(ListenerOptions listener) =>
+        listener.IsAuxiliary ? _auxiliary : listener.IsOfController ? _controllers : _brokers;
 
     /// <summary>One client must not get a second allowance by the other spelling of its address.</summary>
     private static IPAddress Plain(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;

@@ -30,6 +30,8 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
 
     public bool SendsFiles => true;
 
+    public bool HasPeerClosed => _hasEnded;
+
     public void Start(ITransportEvents events)
     {
         socket.Blocking = false;

@@ -33,6 +33,9 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
     private int _end;
     private int _provenBytes;
 
+    /// <summary>Where further buffers are counted.</summary>
+    public MemoryBudget Budget { get; set; } = budget;
+
     /// <summary>The largest frame that is taken.</summary>
     public int FrameBytesMax { get; set; } = frameBytesMax;
 
@@ -82,7 +85,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
         if (_buffer is null || (buffered == 0 && !TryRewind()))
         {
             _buffer?.Release();
-            _buffer = ReceiveBuffer.Rent(BaseBytes, budget);
+            _buffer = ReceiveBuffer.Rent(BaseBytes, Budget);
             _start = _end = 0;
         }
         else if (buffered > 0 && _start + needed > _buffer.Bytes.Length && !TryMakeRoom(needed))
@@ -103,7 +106,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
         if (_buffer is null) return;
         if (BufferedBytes == 0) Release();
         else if (BufferedBytes <= ParkedBytesMax && _buffer.Bytes.Length > 2 * ParkedBytesMax)
-            MoveTo(ReceiveBuffer.Rent(ParkedBytesMax, budget));
+            MoveTo(ReceiveBuffer.Rent(ParkedBytesMax, Budget));
     }
 
     public void Release()
@@ -173,10 +176,10 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
         }
         if (target <= BaseBytes)
         {
-            MoveTo(ReceiveBuffer.Rent(BaseBytes, budget));
+            MoveTo(ReceiveBuffer.Rent(BaseBytes, Budget));
             return true;
         }
-        if (ReceiveBuffer.TryRent(target, budget) is not { } larger) return false;
+        if (ReceiveBuffer.TryRent(target, Budget) is not { } larger) return false;
         MoveTo(larger);
         return true;
     }

@@ -19,6 +19,11 @@ public interface ITransportEvents
     void OnReadable();
 
     void OnSent(int bytes, TransferStatus status);
+
+    /// <summary>A transport with a handshake has completed it; before the first bytes can be received.</summary>
+    void OnHandshakeCompleted()
+    {
+    }
 }
 
 /// <summary>
@@ -35,6 +40,9 @@ public interface ITransport : IDisposable
 
     /// <summary>Whether it sends pieces that are <see cref="FileBytes"/> without reading them.</summary>
     bool SendsFiles => false;
+
+    /// <summary>Whether the peer is known to have closed, also while nothing is being read. False where that cannot be told.</summary>
+    bool HasPeerClosed => false;
 
     void Start(ITransportEvents events);
 

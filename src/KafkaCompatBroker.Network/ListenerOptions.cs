@@ -29,6 +29,15 @@ public sealed record ListenerOptions
     /// </summary>
     public bool IsProtected { get; init; }
 
+    /// <summary>
+    /// Whether its connections stand outside <see cref="NetworkOptions.ConnectionsMax"/>, as those of HTTP do: they take no room from
+    /// clients or controllers, and a shutdown does not wait for them.
+    /// </summary>
+    public bool IsAuxiliary { get; init; }
+
+    /// <summary>Limits of its connections until they have authenticated; null where nobody authenticates.</summary>
+    public UnauthenticatedLimits? Unauthenticated { get; init; }
+
     /// <summary>Connections of this listener (<c>listener.name.NAME.max.connections</c>).</summary>
     public int ConnectionsMax { get; init; } = int.MaxValue;
 

@@ -111,7 +111,9 @@ public sealed class NetworkServer : IAsyncDisposable
 
             // Other nodes keep requests waiting at a controller, and have no other until this one has gone.
             foreach (Connection connection in _services.Events.Open)
-                if (connection.Origin.Listener.IsOfController) connection.Close(CloseReason.Shutdown);
+            {
+                if (connection.Origin.Listener is { IsOfController: true } or { IsAuxiliary: true }) connection.Close(CloseReason.Shutdown);
+            }
         }
 
         if (ConnectionCount > 0) NetworkLog.ShutdownCut(_logger, ConnectionCount);
@@ -181,7 +183,8 @@ public sealed class NetworkServer : IAsyncDisposable
     {
         Connection[] quietest =
         [
-            .. _services.Events.Open.Where(static connection => connection.Origin.Listener is { IsProtected: false, IsOfController: false })
+            .. _services.Events.Open
+                .Where(static connection => connection.Origin.Listener is { IsProtected: false, IsOfController: false, IsAuxiliary: false })
                 .OrderBy(static connection => connection.ActiveMs).Take(count),
         ];
         foreach (Connection connection in quietest) connection.Close(CloseReason.MadeRoom);

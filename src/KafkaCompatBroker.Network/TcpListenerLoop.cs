@@ -16,6 +16,7 @@ public sealed class TcpListenerLoop
     private readonly IConnectionHandler _handler;
     private readonly ILogger _logger;
     private readonly Func<long> _nextConnectionId;
+    private readonly UnauthenticatedConnections? _unauthenticated;
     private readonly Socket _socket;
     private readonly SocketAsyncEventArgs _accept = new(unsafeSuppressExecutionContextFlow: true);
     private readonly Lock _gate = new();
@@ -39,6 +40,8 @@ public sealed class TcpListenerLoop
         _logger = logger;
         _nextConnectionId = nextConnectionId;
         _socket = Bind(listener, services.Options);
+        _unauthenticated = limits.AddListener(listener);
+        _unauthenticated?.Released += Retry;
         LocalEndPoint = (IPEndPoint)_socket.LocalEndPoint!;
         _accept.Completed += (_, _) => AcceptAll(alreadyAccepted: true);
     }
@@ -171,7 +174,7 @@ public sealed class TcpListenerLoop
             Drop(socket);
             return true;
         }
-        var origin = new ConnectionOrigin(_listener, (IPEndPoint)socket.LocalEndPoint!, remote);
+        var origin = new ConnectionOrigin(_listener, (IPEndPoint)socket.LocalEndPoint!, remote) { Unauthenticated = _unauthenticated };
         AdmissionStatus status = _limits.TryAdmit(origin, _services.NowMs());
         switch (status)
         {

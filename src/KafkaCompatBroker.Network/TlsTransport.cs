@@ -35,7 +35,7 @@ internal sealed class TlsTransport : ITransport
         _socket = socket;
         _remote = remote;
         _factory = factory;
-        _wire = new TlsWire(socket);
+        _wire = new TlsWire(socket) { HandshakeQueue = factory.HandshakeQueue };
         _stream = new SslStream(_wire);
     }
 
@@ -137,6 +137,8 @@ internal sealed class TlsTransport : ITransport
         {
             using CancellationTokenSource deadline = new(_factory.HandshakeTimeMax);
             await _stream.AuthenticateAsServerAsync(_factory.Options(), deadline.Token).ConfigureAwait(false);
+            _wire.HandshakeQueue = null;
+            events.OnHandshakeCompleted();
             isOpen = true;
         }
         catch (OperationCanceledException)

@@ -22,6 +22,8 @@ public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> opt
     /// <summary>How long a closed connection may take to say so.</summary>
     internal TimeSpan FarewellTimeMax { get; } = TimeSpan.FromSeconds(1);
 
+    internal AuthenticationQueue HandshakeQueue { get; } = new();
+
     internal Func<SslServerAuthenticationOptions> Options { get; } = options;
 
     public ITransport Create(Socket socket, EndPoint remote) => new TlsTransport(socket, remote, this);

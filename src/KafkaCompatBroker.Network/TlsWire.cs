@@ -18,6 +18,10 @@ internal sealed class TlsWire(Socket socket) : NetworkStream(socket, ownsSocket:
     private Memory<byte> _unread;
     private byte[]? _collected;
     private int _collectedBytes;
+    private bool _hasReceived;
+
+    /// <summary>Where received bytes are processed while the handshake lasts; null afterwards.</summary>
+    public AuthenticationQueue? HandshakeQueue { get; set; }
 
     public bool HasUnread => !_unread.IsEmpty;
 
@@ -53,8 +57,17 @@ internal sealed class TlsWire(Socket socket) : NetworkStream(socket, ownsSocket:
     private async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken token)
     {
         await Socket.ReceiveAsync(Memory<byte>.Empty, token).ConfigureAwait(false);
+        if (HandshakeQueue is { } queue)
+        {
+            await queue;
+            token.ThrowIfCancellationRequested();
+        }
+
         _received = ArrayPool<byte>.Shared.Rent(BufferBytes);
         _unread = _received.AsMemory(0, await Socket.ReceiveAsync(_received, token).ConfigureAwait(false));
+        // A client that has left after its hello gets no signature. Later, requests may come together with the end.
+        if (!_hasReceived && Socket.Poll(0, SelectMode.SelectRead) && Socket.Available == 0) _unread = default;
+        _hasReceived = true;
         return Read(buffer.Span);
     }
 

@@ -316,7 +316,8 @@ public sealed class BrokerServer : IAsyncDisposable
         {
             HandlerTable table = listener.IsController ? controllers : brokers;
             ListenerIdentity identity = _protection.Of(listener);
-            return http.Join(identity, new(
+            return http.Join(new(
+                identity,
                 new RequestDispatcher(table, identity, _time, metrics, quotas, _loggers.CreateLogger<RequestDispatcher>()),
                 identity.Tls is { } tls ? new TlsTransportFactory(tls.Options, _time, _loggers.CreateLogger<NetworkServer>()) : null));
         }

@@ -25,8 +25,9 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
     private ObservationConfig Config => node.Config.Observation;
 
     /// <summary>Is told of every listener of Kafka before it is bound, and gives what is to answer there.</summary>
-    public ListenerService Join(ListenerIdentity listener, ListenerService kafka)
+    public ListenerService Join(ListenerService kafka)
     {
+        ListenerIdentity listener = kafka.Identity;
         if (listener.Kind != ApiListeners.Broker || !IsWanted) return kafka;
         node.Add(listener);
         return Config.Console.IsOnKafkaListeners && listener is { Sasl: null, Tls: null }
@@ -46,7 +47,8 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
             Host = Config.Host,
             Port = port,
             Framing = Framing.Http,
-            IsOfController = true,
+            IsAuxiliary = true,
+            Unauthenticated = new(AuthenticationPoint.Never) { ConnectionsMax = 1024, GraceMs = 0 },
             Transports = tls is null ? null : new TlsTransportFactory(tls.Options, node.Time, node.Logger),
         };
         try

@@ -3,11 +3,13 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Broker.Serving.LogIn;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Security.Listeners;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
@@ -172,10 +174,12 @@ internal sealed class NodeListeners(
                 && config.Listeners.Count(static one => !one.IsController) > 1,
             Framing = service.Framing,
             Transports = service.Transports,
+            Unauthenticated = AuthenticationLimits.Of(service.Identity),
         };
         return network.Bind(options, service.Handler);
     }
 }
 
 /// <summary>What answers on a listener, and what puts its connections behind TLS; null for plain text.</summary>
-internal sealed record ListenerService(IConnectionHandler Handler, ITransportFactory? Transports, Framing Framing = Framing.Sized);
+internal sealed record ListenerService(
+    ListenerIdentity Identity, IConnectionHandler Handler, ITransportFactory? Transports, Framing Framing = Framing.Sized);

@@ -26,11 +26,12 @@ public sealed class RequestDispatcher(
     // A parked request must pin its own few bytes, not the receive buffer that it shares with many others.
     private const int CopiedFrameBytesMax = 2 * 1024;
 
+    private readonly AuthenticationQueue _saslSteps = new();
+
     public void OnOpened(Connection connection)
     {
-        SaslLogIn? logIn = listener.Sasl is { } sasl ? new SaslLogIn(sasl, time) : null;
+        SaslLogIn? logIn = listener.Sasl is { } sasl ? new SaslLogIn(sasl, _saslSteps, time) : null;
         connection.State = new ClientSession(connection.Closed) { LogIn = logIn };
-        if (logIn is not null) connection.LimitFrames(listener.Sasl!.MessageBytesMax);
     }
 
     public bool OnFrame(Connection connection, ReadOnlyMemory<byte> frame)

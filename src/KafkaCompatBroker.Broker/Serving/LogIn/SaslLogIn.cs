@@ -25,9 +25,15 @@ internal enum FrameFate
 /// The log-in of one connection, first and repeated (KIP-43, KIP-152, KIP-368): until it is done only ApiVersions, SaslHandshake and
 /// SaslAuthenticate are served. Touched by one frame at a time.
 /// </summary>
-internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
+internal sealed class SaslLogIn(SaslListener listener, AuthenticationQueue queue, TimeProvider time)
 {
     private const long RepeatPauseMs = 1000;
+
+    // A client repeats ApiVersions only to fall back to a version that the broker has.
+    private const int VersionRequestsMax = 8;
+
+    // The error response names each topic or key of the request, and costs many times its size.
+    private const int RefusedBodyBytesMax = 16 * 1024;
     private const short TokensInRequestsVersion = 1;
     private const short FirstVersionWithSoftware = 3;
 
@@ -36,6 +42,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
     private string? _mechanism;
     private string? _firstMechanism;
     private short? _versionsAsked;
+    private int _versionRequests;
     private long _repeatedMs;
     private long _endsMs = long.MaxValue;
 
@@ -54,6 +61,8 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
     /// <exception cref="WireFormatException">It is no request.</exception>
     public FrameFate Receive(Connection connection, ClientSession session, ReadOnlyMemory<byte> frame)
     {
+        // Read before the stage, which a step in the queue changes before it completes its slot.
+        bool isBusy = connection.OpenRequests > 0;
         if (_stage == Stage.LoggedIn)
         {
             bool isHandshake = frame.Length >= sizeof(short)
@@ -61,7 +70,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
             if (isHandshake ? !MayRepeat() : _endsMs == long.MaxValue || NowMs() < _endsMs) return FrameFate.Serve;
         }
 
-        if (connection.OpenRequests > 0) return FrameFate.Wait;
+        if (isBusy) return FrameFate.Wait;
         if (_stage == Stage.Refused) return FrameFate.Taken;
         if (frame.Length > listener.MessageBytesMax)
         {
@@ -88,7 +97,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         }
 
         bool wasAnswered = _versionsAsked is { } version && (version < FirstVersionWithSoftware || session.HasSoftware);
-        if (_stage == Stage.New && head.Key == ApiKey.ApiVersions && !wasAnswered)
+        if (_stage == Stage.New && head.Key == ApiKey.ApiVersions && !wasAnswered && _versionRequests++ < VersionRequestsMax)
         {
             _versionsAsked = head.Version;
             return FrameFate.Serve;
@@ -122,7 +131,12 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         }
 
         _mechanism = mechanism;
-        if (IsRepeated) _repeatedMs = NowMs();
+        if (IsRepeated)
+        {
+            _repeatedMs = NowMs();
+            connection.Authentication!.Begin();
+        }
+
         _stage = head.Version < TokensInRequestsVersion ? Stage.BareTokens : Stage.TokensInRequests;
         connection.OpenSlot().Complete(Frame(answer, head));
     }
@@ -138,7 +152,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         }
 
         _stage = Stage.Refused;
-        IMessage? refusal = SaslStateErrors.To(head.Key, head.Version, body);
+        IMessage? refusal = body.Length > RefusedBodyBytesMax ? null : SaslStateErrors.To(head.Key, head.Version, body);
         connection.OpenSlot().CompleteAndClose(
             refusal is null ? null : Frame(refusal, head), CloseReason.AuthenticationFailed, $"{head.Key} during the log-in");
         return FrameFate.Taken;
@@ -155,16 +169,44 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         }
 
         ResponseSlot slot = connection.OpenSlot();
-        Task prepared = listener.PrepareFor(_mechanism!, token.Span);
-        if (prepared.IsCompleted) Answer(connection, session, slot, _exchange!.Take(token.Span), head);
-        else _ = AnswerLaterAsync(token.ToArray());
+        byte[] message = token.ToArray();
+        slot.ReleaseFrame();
+        _ = EvaluateAsync();
 
         // No other frame is looked at while the slot is open.
-        async Task AnswerLaterAsync(byte[] message)
+        async Task EvaluateAsync()
         {
-            await prepared.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            Answer(connection, session, slot, _exchange!.Take(message), head);
+            SaslStep? step;
+            try
+            {
+                step = await EvaluateInQueueAsync(connection, message).ConfigureAwait(false);
+            }
+            catch (Exception cause) when (cause is not OutOfMemoryException)
+            {
+                // Nobody awaits this task, so the failure of a mechanism has to end the connection here.
+                _stage = Stage.Refused;
+                slot.CompleteAndClose(null, CloseReason.AuthenticationFailed, $"{_mechanism} failed: {cause}");
+                return;
+            }
+
+            if (step is null) slot.Complete(null);
+            else Answer(connection, session, slot, step.Value, head);
         }
+    }
+
+    /// <summary>Null when the client has left before its turn.</summary>
+    private async Task<SaslStep?> EvaluateInQueueAsync(Connection connection, byte[] message)
+    {
+        await queue;
+        if (connection.IsClosed) return null;
+        Task prepared = listener.PrepareFor(_mechanism!, message);
+        if (!prepared.IsCompleted)
+        {
+            await prepared.WaitAsync(connection.Closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await queue;
+        }
+
+        return connection.IsClosed ? null : _exchange!.Take(message);
     }
 
     private void Answer(
@@ -188,7 +230,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
 
         long lifetimeMs = step.Identity is null ? 0 : LogIn(session, step.Identity);
         SaslAuthenticateResponse answer = new() { ErrorMessage = null, AuthBytes = step.Answer, SessionLifetimeMs = lifetimeMs };
-        if (step.Identity is not null) connection.LimitFrames(null);
+        if (step.Identity is not null) connection.Authentication!.Complete(lifetimeMs);
         // Among bare tokens, the last of Kerberos has no answer, not even an empty one.
         bool isSilent = step.Identity is not null && _mechanism == SaslMechanisms.Kerberos;
         slot.Complete(head is not null ? Frame(answer, head.Value) : isSilent ? null : new ResponseFrame(step.Answer));
@@ -219,7 +261,6 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
     /// <summary>Whoever guesses passwords has to wait for each answer.</summary>
     private async Task RefuseLaterAsync(ResponseSlot slot, ResponseFrame? answer, string reason)
     {
-        slot.ReleaseFrame();
         if (listener.FailureDelay > TimeSpan.Zero) await Task.Delay(listener.FailureDelay, time).ConfigureAwait(false);
         slot.CompleteAndClose(answer, CloseReason.AuthenticationFailed, reason);
     }

@@ -1,0 +1,28 @@
+using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Security.Listeners;
+
+namespace KafkaCompatBroker.Broker.Serving.LogIn;
+
+/// <summary>What the connections of a Kafka listener may use before they have authenticated.</summary>
+public static class AuthenticationLimits
+{
+    // A handshake holds memory inside the TLS library, which no budget of ours sees.
+    private const int TlsConnectionsMax = 1024;
+
+    // So many of the largest messages fit in any case.
+    private const long MessagesMin = 8;
+
+    /// <summary>Null for a listener where nobody authenticates.</summary>
+    public static UnauthenticatedLimits? Of(ListenerIdentity listener)
+    {
+        if (listener is { Sasl: null, Tls: null }) return null;
+        UnauthenticatedLimits limits = new(listener.Sasl is null ? AuthenticationPoint.TlsHandshake : AuthenticationPoint.Handler);
+        if (listener.Tls is not null) limits = limits with { ConnectionsMax = TlsConnectionsMax };
+        return listener.Sasl is not { } sasl ? limits : limits with
+        {
+            FrameBytesMax = sasl.MessageBytesMax,
+            MemoryBytesMax = Math.Max(limits.MemoryBytesMax, MessagesMin * sasl.MessageBytesMax),
+            TimeoutMs = limits.TimeoutMs + (long)sasl.FailureDelay.TotalMilliseconds,
+        };
+    }
+}

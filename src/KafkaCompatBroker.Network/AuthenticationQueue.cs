@@ -1,0 +1,53 @@
+using System.Runtime.CompilerServices;
+
+namespace KafkaCompatBroker.Network;
+
+/// <summary>
+/// Runs the costly steps of authentication (signatures, password hashes, parsing of tokens) in arrival order on a few pool threads. Peers
+/// that have not authenticated so cannot occupy the threads that serve sockets, nor more than half of the processors.
+/// <c>await queue</c> moves the code up to its next wait into the queue. A connection has at most one step here.
+/// </summary>
+public sealed class AuthenticationQueue : INotifyCompletion, IThreadPoolWorkItem
+{
+    private readonly int _threadsMax = Math.Max(1, Environment.ProcessorCount / 2);
+    private readonly Queue<Action> _steps = [];
+    private int _threads;
+
+    public bool IsCompleted => false;
+
+    public AuthenticationQueue GetAwaiter() => this;
+
+    public void GetResult()
+    {
+        // Awaiting only changes the thread.
+    }
+
+    public void OnCompleted(Action continuation)
+    {
+        lock (_steps)
+        {
+            _steps.Enqueue(continuation);
+            if (_threads == _threadsMax) return;
+            _threads++;
+        }
+
+        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+
+    // One step a work item, so that other work of the pool gets its turn.
+    void IThreadPoolWorkItem.Execute()
+    {
+        Action? step;
+        lock (_steps)
+        {
+            if (!_steps.TryDequeue(out step))
+            {
+                _threads--;
+                return;
+            }
+        }
+
+        step();
+        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+}

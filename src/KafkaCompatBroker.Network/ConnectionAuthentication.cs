@@ -1,0 +1,95 @@
+namespace KafkaCompatBroker.Network;
+
+/// <summary>
+/// Whether one connection has authenticated, and so which limits apply to it: its listener's <see cref="UnauthenticatedLimits"/> or the
+/// usual ones. The handler calls it while no later request of the connection can start.
+/// </summary>
+public sealed class ConnectionAuthentication
+{
+    private readonly Connection _connection;
+    private readonly UnauthenticatedConnections _unauthenticated;
+    private readonly FrameReader _frames;
+    private readonly ConnectionServices _services;
+    private readonly int _usualFrameBytesMax;
+    private volatile bool _isPending;
+    private long _deadlineMs;
+    private long _expiresMs = long.MaxValue;
+    private (long FrameCount, bool IsHandling)? _phase;
+
+    internal ConnectionAuthentication(
+        Connection connection, UnauthenticatedConnections unauthenticated, FrameReader frames, ConnectionServices services)
+    {
+        _connection = connection;
+        _unauthenticated = unauthenticated;
+        _frames = frames;
+        _services = services;
+        _usualFrameBytesMax = frames.FrameBytesMax;
+    }
+
+    internal bool IsPending => _isPending;
+
+    private UnauthenticatedLimits Limits => _unauthenticated.Limits;
+
+    /// <summary>Puts the connection under the limits for unauthenticated ones: when it opens, and again when it re-authenticates.</summary>
+    public void Begin()
+    {
+        long nowMs = _services.NowMs();
+        Volatile.Write(ref _deadlineMs, nowMs + Limits.TimeoutMs);
+        _frames.Budget = _unauthenticated.Memory;
+        _frames.FrameBytesMax = Math.Min(Limits.FrameBytesMax ?? int.MaxValue, _usualFrameBytesMax);
+        // A step of SASL may be empty.
+        _frames.FrameBytesMin = Limits.EndsAt == AuthenticationPoint.Handler ? 0 : 1;
+        _isPending = true;
+        _unauthenticated.Add(_connection, nowMs);
+    }
+
+    /// <summary>The peer has authenticated: the usual limits apply from now on.</summary>
+    /// <param name="lifetimeMs">After this time it may not send large frames until it has re-authenticated; 0 for never.</param>
+    public void Complete(long lifetimeMs)
+    {
+        long nowMs = _services.NowMs();
+        Volatile.Write(ref _expiresMs, lifetimeMs > 0 ? nowMs + Math.Min(lifetimeMs, long.MaxValue - nowMs) : long.MaxValue);
+        _frames.Budget = _services.Memory;
+        _frames.FrameBytesMax = _usualFrameBytesMax;
+        _frames.FrameBytesMin = 1;
+        End();
+    }
+
+    internal void OnHandshakeCompleted()
+    {
+        if (Limits.EndsAt == AuthenticationPoint.TlsHandshake) Complete(0);
+    }
+
+    internal void AccountMemory()
+    {
+        if (_isPending) _unauthenticated.Account(_connection);
+    }
+
+    internal void End()
+    {
+        _isPending = false;
+        _unauthenticated.Remove(_connection);
+    }
+
+    /// <summary>From the timer: the reason to close the connection, if there is one.</summary>
+    internal CloseReason? Check(in ConnectionSample sample, long nowMs)
+    {
+        if (!_isPending)
+        {
+            // The handler would refuse this frame once it is complete; until then it would hold the memory of authenticated clients.
+            bool isReceivingLargeFrame = sample is { IsReading: true, OpenRequests: 0 } && sample.PartialFrameBytes > Limits.FrameBytesMax;
+            return isReceivingLargeFrame && nowMs > Volatile.Read(ref _expiresMs) ? CloseReason.AuthenticationTimeout : null;
+        }
+
+        if (Limits.EndsAt != AuthenticationPoint.Never)
+        {
+            return nowMs > Volatile.Read(ref _deadlineMs) ? CloseReason.AuthenticationTimeout : null;
+        }
+
+        bool isIdle = sample is { PartialFrameBytes: 0, OpenRequests: 0, UnsentBytes: 0 };
+        (long, bool)? phase = isIdle ? null : (sample.FrameCount, sample.OpenRequests > 0);
+        if (isIdle || phase != _phase) _deadlineMs = nowMs + Limits.TimeoutMs;
+        _phase = phase;
+        return nowMs <= _deadlineMs ? null : sample.UnsentBytes > 0 ? CloseReason.WriteStalled : CloseReason.FrameTooSlow;
+    }
+}
