@@ -19,18 +19,33 @@ public sealed class StreamsHeartbeatTests
 
     public StreamsHeartbeatTests() => _run.SetTopic("in", 4);
 
-    [Fact]
-    public void Tasks_come_when_the_internal_topics_are_as_wide_as_what_fills_them()
+    [Theory]
+    [InlineData("0", 2)]
+    [InlineData("9", 4)]
+    [InlineData("10", 4)]
+    [InlineData("11", 2)]
+    public void A_new_repartition_topic_is_sized_by_the_writer_that_Kafka_visits_first(string narrowId, int partitions)
     {
-        _run.SetTopic("narrow", 2);
-        StreamsThread thread = new(_run, "m", "p")
-        {
-            Topology = [Part("0", "narrow", sink: "a"), Part("1", "in", sink: "b"), Part("2", from: "b", sink: "a"), Part("3", from: "a")],
-        };
+        StreamsThread thread = TwoWriters(narrowId);
 
         Assert.Equal((sbyte)StreamsStatus.MissingInternalTopics, Assert.Single(thread.Beat().Status!).StatusCode);
-        Assert.Equal([2, 4, 4, 4], thread.Beat().ActiveTasks!.Select(static part => part.Partitions.Length));
+        Assert.Equal(partitions, thread.Beat().ActiveTasks!.Single(static part => part.SubtopologyId == "3").Partitions.Length);
         Assert.Null(thread.Beat().ActiveTasks);
+    }
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(4, true)]
+    [InlineData(3, false)]
+    public void A_repartition_topic_that_Kafka_or_an_earlier_release_made_is_accepted(int partitions, bool isAccepted)
+    {
+        _run.SetTopic("a", partitions);
+        _run.SetTopic("b", 4);
+
+        StreamsGroupHeartbeatResponse response = TwoWriters("0").Beat();
+
+        Assert.Equal(
+            isAccepted ? [] : [(sbyte)StreamsStatus.IncorrectlyPartitionedTopics], response.Status!.Select(status => status.StatusCode));
     }
 
     [Theory]
@@ -92,6 +107,16 @@ public sealed class StreamsHeartbeatTests
         StreamsThread thread = new(_run, "m", "p") { Topology = [.. Enumerable.Range(0, 500).Select(id => Part($"{id}", "wide"))] };
 
         Assert.Equal(ErrorCode.StreamsInvalidTopology, thread.Beat().ErrorCode);
+    }
+
+    private StreamsThread TwoWriters(string narrowId)
+    {
+        _run.SetTopic("narrow", 2);
+        return new(_run, "m", "p")
+        {
+            Topology =
+                [Part(narrowId, "narrow", sink: "a"), Part("1", "in", sink: "b"), Part("2", from: "b", sink: "a"), Part("3", from: "a")],
+        };
     }
 
     private static Subtopology Part(string id, string? source = null, string? from = null, string? sink = null) => new()

@@ -18,17 +18,30 @@ internal sealed class TopologyResolver
 
     private readonly StreamsGroupTopologyValue _topology;
     private readonly MetadataImage _image;
+    private readonly bool _isKafkasRule;
+    private readonly Subtopology[] _parts;
 
     // Partition counts of topics that are made for the application.
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
 
-    private TopologyResolver(StreamsGroupTopologyValue topology, MetadataImage image) => (_topology, _image) = (topology, image);
+    private TopologyResolver(StreamsGroupTopologyValue topology, MetadataImage image, bool isKafkasRule)
+    {
+        (_topology, _image, _isKafkasRule) = (topology, image, isKafkasRule);
+        _parts = isKafkasRule ? RepartitionCounts.InKafkasOrder(topology.Subtopologies) : topology.Subtopologies;
+    }
 
     private IEnumerable<TopicInfo> RepartitionTopics =>
         _topology.Subtopologies.SelectMany(static part => part.RepartitionSourceTopics);
 
-    public static ResolvedTopology Resolve(StreamsGroupTopologyValue topology, MetadataImage image) =>
-        new TopologyResolver(topology, image).Resolve();
+    public static ResolvedTopology Resolve(StreamsGroupTopologyValue topology, MetadataImage image)
+    {
+        ResolvedTopology resolved = new TopologyResolver(topology, image, isKafkasRule: true).Resolve();
+        if (!HasWrongCounts(resolved)) return resolved;
+        ResolvedTopology earlier = new TopologyResolver(topology, image, isKafkasRule: false).Resolve();
+        return HasWrongCounts(earlier) ? resolved : earlier;
+    }
+
+    private static bool HasWrongCounts(ResolvedTopology resolved) => resolved.Problem?.Status == StreamsStatus.IncorrectlyPartitionedTopics;
 
     private static ResolvedTopology Unequal(string detail) => ResolvedTopology.Failed(StreamsStatus.IncorrectlyPartitionedTopics, detail);
 
@@ -96,10 +109,7 @@ internal sealed class TopologyResolver
 
     private int TaskCount(Subtopology part) => part.Sources().Select(CountOf).Max() ?? 0;
 
-    /// <summary>
-    /// A repartition topic has the number of partitions that the application wants, or as many as the widest topic that is read to fill it,
-    /// which may be a repartition topic itself.
-    /// </summary>
+    /// <summary>A repartition topic has the number of partitions that the application wants, or one from its sources.</summary>
     /// <returns>What is wrong with the topology; null when all is well.</returns>
     private string? CountRepartitionTopics()
     {
@@ -116,22 +126,8 @@ internal sealed class TopologyResolver
                 + "as a sink topic.";
         }
 
-        ILookup<string, Subtopology> readers = _topology.Subtopologies
-            .SelectMany(static part => part.Sources(), static (part, topic) => (topic, part))
-            .ToLookup(static read => read.topic, static read => read.part, StringComparer.Ordinal);
-        HashSet<Subtopology> seen = new(ReferenceEqualityComparer.Instance);
-
-        // The widest topic lies on top: the first number that reaches a repartition topic is its greatest.
-        Stack<string> counted = new(readers.Select(static read => read.Key).Where(topic => !open.Contains(topic)).OrderBy(CountOf));
-        while (counted.TryPop(out string? source))
-        {
-            foreach (string sink in readers[source].Where(seen.Add).SelectMany(part => part.RepartitionSinkTopics).Where(open.Remove))
-            {
-                _counts[sink] = CountOf(source) ?? 0;
-                counted.Push(sink);
-            }
-        }
-
+        if (_isKafkasRule) RepartitionCounts.ByFirstWriter(_parts, open, _counts, CountOf);
+        else RepartitionCounts.ByWidestSource(_parts, open, _counts, CountOf);
         return open.Count == 0 ? null
             : "Failed to compute number of partitions for all repartition topics. There may be loops in the topology that cannot be "
                 + "resolved.";
@@ -154,7 +150,7 @@ internal sealed class TopologyResolver
     private string? EqualizeJoined()
     {
         HashSet<string> wished = [.. RepartitionTopics.Where(static topic => topic.Partitions > 0).Select(static topic => topic.Name)];
-        foreach (Subtopology part in _topology.Subtopologies)
+        foreach (Subtopology part in _parts)
         {
             foreach (CopartitionGroup group in part.CopartitionGroups)
             {
@@ -165,7 +161,9 @@ internal sealed class TopologyResolver
                 else if (leading.DistinctBy(CountOf).Count() > 1) return Differing(leading);
                 if (leading.Length == 0) continue;
 
-                int count = leading.Max(CountOf) ?? 0;
+                // Among repartition topics alone, Kafka goes by those that exist.
+                int count = leading.Max(topic => _isKafkasRule && !wished.Contains(topic)
+                    ? _image.Topic(topic)?.Partitions.Length ?? CountOf(topic) : CountOf(topic)) ?? 0;
                 foreach (string topic in made)
                 {
                     if (wished.Contains(topic) && CountOf(topic) != count)
