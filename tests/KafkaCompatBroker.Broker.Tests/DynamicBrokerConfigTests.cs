@@ -22,15 +22,17 @@ public sealed class DynamicBrokerConfigTests
     }
 
     [Fact]
-    public async Task A_broker_whose_directories_are_all_cordoned_gets_no_new_replicas()
+    public async Task Placement_agrees_with_the_cordon_that_DescribeLogDirs_shows()
     {
-        await using TestBroker broker = await TestBroker.StartAsync(
-            new Dictionary<string, string> { ["broker.heartbeat.interval.ms"] = "50" });
+        await using TestBroker broker = await TestBroker.StartAsync();
         using TestClient admin = await broker.ConnectAsync();
-        await AlterAsync(admin, "cordoned.log.dirs", "*");
-        await UntilAsync(async () => await CreateAsync(admin) == ErrorCode.InvalidReplicationFactor);
-        await AlterAsync(admin, "cordoned.log.dirs", "");
-        await UntilAsync(async () => await CreateAsync(admin) == ErrorCode.None);
+        foreach (bool isCordoned in (bool[])[true, false, true, false])
+        {
+            await AlterAsync(admin, "cordoned.log.dirs", isCordoned ? "*" : "");
+            await UntilAsync(async () =>
+                (await admin.CallAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new(), 5)).Results[0].IsCordoned == isCordoned);
+            Assert.Equal(isCordoned ? ErrorCode.InvalidReplicationFactor : ErrorCode.None, await CreateAsync(admin));
+        }
     }
 
     [Fact]

@@ -27,6 +27,7 @@ public sealed class DataHandlers(
         .Add(new OffsetForLeaderEpochHandler(host))
         .Add(new DeleteRecordsHandler(host, timers))
         .Add(new DescribeProducersHandler(host))
-        .Add(new DescribeLogDirsHandler(logs, host.DataDirectories, directory => host.Directories.IsCordoned(host.Image, directory)))
+        .Add(new DescribeLogDirsHandler(
+            logs, host.DataDirectories, directory => host.Directories.IsRecordedAsCordoned(host.Image, directory)))
         .Add(new AlterReplicaLogDirsHandler(host, logs));
 }

@@ -126,12 +126,15 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
 
     /// <summary>
     /// Sends heartbeats ahead of their time: to a new controller, which watches over those that it has heard, and while another broker
-    /// may not stop before this one has said that it knows.
+    /// may not stop before this one has said that it knows, and when its cordoned directories may have changed.
     /// </summary>
     public void Follow(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
     {
-        if (after.Epoch != before.Epoch || after.Brokers.Values.Any(static other => other.IsInControlledShutdown && !other.IsFenced))
+        if (after.Epoch != before.Epoch || after.Brokers.Values.Any(static other => other.IsInControlledShutdown && !other.IsFenced)
+            || changes.HasFeatureChanges || changes.ChangedConfigs.Contains(ConfigResource.Broker(cluster.NodeId)))
+        {
             _ = publisher.AppliedAsync(after.Offset).ContinueWith(_ => Volatile.Read(ref _early).TrySetResult(), TaskScheduler.Default);
+        }
     });
 
     /// <summary>Gives up leadership before the broker stops; completes when the controller lets it go, or cannot be asked.</summary>

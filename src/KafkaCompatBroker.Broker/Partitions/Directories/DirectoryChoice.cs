@@ -24,7 +24,12 @@ public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
         if (_wishes.Count < WishesMax || _wishes.ContainsKey(name)) _wishes[name] = directory.Path;
     }
 
-    /// <summary>Whether a directory takes no new replicas.</summary>
+    /// <summary>Whether the controller has recorded a directory as cordoned. It places replicas by that, so clients see that.</summary>
+    public bool IsRecordedAsCordoned(MetadataImage image, LogDirectory directory) =>
+        image.Brokers.GetValueOrDefault(config.NodeId) is { CordonedLogDirs.IsDefaultOrEmpty: false } broker
+        && broker.CordonedLogDirs.Contains(directory.Id);
+
+    /// <summary>Whether a directory takes no new replicas by this broker's properties, which the next heartbeat reports.</summary>
     public bool IsCordoned(MetadataImage image, LogDirectory directory)
     {
         if (!RecordVersions.KeepsCordons(image.MetadataVersion)) return false;
