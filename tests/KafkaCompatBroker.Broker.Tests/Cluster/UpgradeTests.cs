@@ -55,6 +55,21 @@ public class UpgradeTests
             (await admin.CallAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new(), 5)).Results[0].IsCordoned;
     }
 
+    [Theory]
+    [InlineData("3.6", ErrorCode.UnsupportedVersion)]
+    [InlineData("3.7-IV0", ErrorCode.None)]
+    public async Task A_controller_describes_the_cluster_only_where_controllers_register(string release, ErrorCode expected)
+    {
+        await using TestBroker node = TestBroker.Prepare(
+            new Dictionary<string, string> { ["controller.quorum.voters"] = "1@127.0.0.1:0" }, quorum: ["--release-version", release]);
+        await node.RunAsync();
+        using TestClient admin = await TestClient.ConnectAsync(node.Server.Endpoints["CONTROLLER"].Port);
+
+        var response = await admin.CallAsync<DescribeClusterRequest, DescribeClusterResponse>(new() { EndpointType = 2 }, 1);
+
+        Assert.Equal(expected, response.ErrorCode);
+    }
+
     private static int Mentions(string log, Uuid id)
     {
         byte[] wanted = new byte[16];

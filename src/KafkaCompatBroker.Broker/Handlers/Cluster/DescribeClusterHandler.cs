@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 /// <summary>
 /// DescribeCluster (60): brokers of the cluster, or its controllers on a controller's listener (KIP-700, KIP-919). v1+: the kind
 /// that the client wants; MISMATCHED_ENDPOINT_TYPE on the other kind of listener, UNSUPPORTED_ENDPOINT_TYPE for an unknown one.
-/// v2+: fenced brokers when asked for (KIP-1073).
+/// v2+: fenced brokers when asked for (KIP-1073). UNSUPPORTED_VERSION from a controller before metadata.version 3.7-IV0.
 /// </summary>
 public sealed class DescribeClusterHandler(ClusterView cluster) : IRequestHandler<DescribeClusterRequest, DescribeClusterResponse>
 {
@@ -29,6 +29,13 @@ public sealed class DescribeClusterHandler(ClusterView cluster) : IRequestHandle
         }
 
         MetadataImage image = cluster.Image;
+        // Controllers do not register then, and a client that gets an empty list retries until its timeout.
+        if (here == Controllers && image.MetadataVersion > 0 && !RecordVersions.KeepsControllers(image.MetadataVersion))
+        {
+            return ValueTask.FromResult(Refuse(
+                ErrorCode.UnsupportedVersion, "Direct-to-controller communication is not supported with the current MetadataVersion."));
+        }
+
         return ValueTask.FromResult(new DescribeClusterResponse
         {
             ErrorMessage = null,
