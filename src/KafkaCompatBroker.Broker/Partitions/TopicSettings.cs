@@ -29,7 +29,7 @@ public sealed record TopicSettings(
         (CompressionType? codec, int? level) = Compression(values);
         LogConfig log = new()
         {
-            SegmentBytes = values.Int("segment.bytes"),
+            SegmentBytes = values.IntOrNull("internal.segment.bytes") ?? values.Int("segment.bytes"),
             SegmentMs = values.Long("segment.ms"),
             SegmentJitterMs = values.Long("segment.jitter.ms"),
             IndexBytesMax = values.Int("segment.index.bytes"),

@@ -69,7 +69,7 @@ public sealed record MetadataLogOptions
             StaticVoters = QuorumAddresses.ParseVoters(values.List("controller.quorum.voters")),
             Log = standard.Log with
             {
-                SegmentBytes = values.Int("metadata.log.segment.bytes"),
+                SegmentBytes = values.IntOrNull("internal.metadata.log.segment.bytes") ?? values.Int("metadata.log.segment.bytes"),
                 SegmentMs = values.Long("metadata.log.segment.ms"),
             },
             SnapshotPieceBytesMax = values.Int("controller.quorum.fetch.snapshot.max.bytes"),
