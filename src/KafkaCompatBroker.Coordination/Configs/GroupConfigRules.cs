@@ -67,11 +67,10 @@ public static class GroupConfigRules
             (int from, int to) = (broker.Int(least), broker.Int(most));
             if (group.Int(name) < from || group.Int(name) > to)
             {
-                // Kafka 4.3 names the bound, 4.4 tells its value: operators need both, and scripts look for either.
-                string bound = group.Int(name) < from ? $"greater than or equal to {least}" : $"less than or equal to {most}";
-                return ConfigProblem.Config($"{name} must be {bound}: {name} must be in the range {from} to {to} inclusive.");
+                return ConfigProblem.Config($"{name} must be in the range {from} to {to} inclusive.");
             }
         }
+
         foreach ((string shorter, string longer) in Ordered)
         {
             if ((configs.ContainsKey(shorter) || configs.ContainsKey(longer)) && group.Int(shorter) >= group.Int(longer))
@@ -81,7 +80,7 @@ public static class GroupConfigRules
         foreach ((string name, string most) in Most)
         {
             if (configs.ContainsKey(name) && group.Int(name) > broker.Int(most))
-                return ConfigProblem.Config($"{name} must be less than or equal to {most}, which is {broker.Int(most)}");
+                return ConfigProblem.Config($"{name} must be less than or equal to {broker.Int(most)}");
         }
 
         int taskOffsetMs = broker.Int("group.streams.min.task.offset.interval.ms");

@@ -128,8 +128,7 @@ public class ConfigRulesTests
                 new Dictionary<string, string> { ["consumer.session.timeout.ms"] = "61000" }, _resolver, DynamicBrokerConfigs.None));
         // Tools print the text as it comes.
         Assert.Equal(
-            "consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms: "
-                + "consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive.",
+            "consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive.",
             GroupConfigRules.Check(
                 new Dictionary<string, string> { ["consumer.session.timeout.ms"] = "1000" }, _resolver, DynamicBrokerConfigs.None)
             ?.Message);
