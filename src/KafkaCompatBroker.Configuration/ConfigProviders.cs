@@ -1,15 +1,14 @@
 using System.Collections;
 using System.Text.RegularExpressions;
-using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage.Checkpoints;
 
-namespace KafkaCompatBroker.Host.Configuration;
+namespace KafkaCompatBroker.Configuration;
 
 /// <summary>
 /// Puts values from outside into a node's properties, as Kafka's config providers do: <c>${NAME:PATH:KEY}</c> with the providers that
-/// config.providers names. What a provider does not know stays as it is written. Values that clients send are never looked up.
+/// config.providers names. What a provider does not know stays as it is written.
 /// </summary>
-internal static class ConfigProviders
+public static class ConfigProviders
 {
     private const string Names = "config.providers";
     private const string Package = "org.apache.kafka.common.config.provider.";
@@ -36,6 +35,21 @@ internal static class ConfigProviders
         }
 
         return resolved;
+    }
+
+    /// <summary>Whether a value has a variable of one of the providers that the properties name.</summary>
+    internal static bool HasVariable(string text, IReadOnlyDictionary<string, string> properties) =>
+        text.Contains("${", StringComparison.Ordinal) && properties.GetValueOrDefault(Names, "").Split(',', StringSplitOptions.TrimEntries)
+            .Any(name => name.Length > 0 && text.Contains($"${{{name}:", StringComparison.Ordinal));
+
+    /// <summary>Resolves one value with the providers that the properties name.</summary>
+    /// <exception cref="BrokerConfigException">A provider fails or has no value; a variable must not become a password.</exception>
+    internal static string ResolveAll(string text, IReadOnlyDictionary<string, string> properties, IDictionary environment)
+    {
+        var providers = Providers(properties, environment);
+        return Regex.Replace(text, Variable, found => !providers.TryGetValue(found.Groups[1].Value, out var provider) ? found.Value
+            : provider(found.Groups[2].Value, found.Groups[3].Value)
+                ?? throw new BrokerConfigException($"the config provider has no value for {found.Value}"));
     }
 
     private static Dictionary<string, Func<string, string, string?>> Providers(

@@ -11,9 +11,10 @@ public sealed class ConfigResolver
     private ConfigValues? _staticValues;
 
     /// <param name="staticConfigs">The properties file as read; unknown names are allowed.</param>
-    public ConfigResolver(IReadOnlyDictionary<string, string> staticConfigs) => _static = WithBothIds(staticConfigs);
+    public ConfigResolver(IReadOnlyDictionary<string, string> staticConfigs) =>
+        _static = WithBothIds(staticConfigs.ToDictionary(pair => pair.Key, pair => ConfigText.Trim(pair.Value), StringComparer.Ordinal));
 
-    /// <summary>The properties file.</summary>
+    /// <summary>The properties file, with its values trimmed.</summary>
     public IReadOnlyDictionary<string, string> StaticConfigs => _static;
 
     /// <summary>Every property of a broker with its value, source and synonyms.</summary>

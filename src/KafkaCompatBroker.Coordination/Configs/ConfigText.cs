@@ -12,7 +12,7 @@ public static class ConfigText
     /// <returns>Null when parsed, else the reason.</returns>
     public static string? TryParse(ConfigType type, string text, out object? value)
     {
-        string trimmed = text.Trim();
+        string trimmed = Trim(text);
         value = null;
         switch (type)
         {
@@ -47,6 +47,13 @@ public static class ConfigText
                 value = trimmed;
                 return null;
         }
+    }
+
+    /// <summary>Trims as Java does, and so as Kafka trims every value: blanks and control characters, but no other white space.</summary>
+    public static string Trim(string text)
+    {
+        int first = text.AsSpan().IndexOfAnyExceptInRange('\0', ' ');
+        return first < 0 ? "" : text[first..(text.AsSpan().LastIndexOfAnyExceptInRange('\0', ' ') + 1)];
     }
 
     /// <summary>Splits at commas; blanks around an item do not count; the empty text is the empty list.</summary>

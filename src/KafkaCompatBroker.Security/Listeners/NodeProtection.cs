@@ -22,6 +22,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     private const string ControllersLogIn = "sasl.mechanism.controller.protocol";
 
     private readonly ConcurrentDictionary<string, ListenerIdentity> _made = new(StringComparer.Ordinal);
+    private readonly ProvidedConfigs _provided = new(config.Resolver.StaticConfigs, time, refused);
 
     /// <summary>How it reaches other brokers.</summary>
     public NodeSecurity AtBrokers() => At(config.InterBrokerListener, BrokersLogIn, mayBeAlone: true);
@@ -36,7 +37,10 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     /// <summary>Why the listeners could not be protected with other dynamic properties; null when they could. Reads files.</summary>
     /// <param name="changed">All dynamic properties as they would be.</param>
     /// <param name="names">Those that an operator sets, perhaps to what they were because their files are new.</param>
-    public string? FindProblem(DynamicBrokerConfigs changed, IReadOnlyList<string> names)
+    public string? FindProblem(DynamicBrokerConfigs changed, IReadOnlyList<string> names) =>
+        _provided.FindProblem(changed, names, resolved => FindProblemOfResolved(resolved, names));
+
+    private string? FindProblemOfResolved(DynamicBrokerConfigs changed, IReadOnlyList<string> names)
     {
         try
         {
@@ -117,7 +121,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         mayBeAlone);
 
     private ListenerProperties PropertiesOf(string listener) =>
-        new(listener, config.Resolver, () => image().DynamicConfigsOf(config.NodeId));
+        new(listener, config.Resolver, () => _provided.Current(image().DynamicConfigsOf(config.NodeId)));
 
     private bool AsksForProof(ListenerConfig listener)
     {

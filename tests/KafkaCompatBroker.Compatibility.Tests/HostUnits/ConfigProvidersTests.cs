@@ -1,7 +1,6 @@
 using System.Collections;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Host.Configuration;
 
 namespace KafkaCompatBroker.Compatibility.Tests.HostUnits;
 
