@@ -14,7 +14,7 @@ internal sealed class LogReader(SegmentList segments)
     /// most <paramref name="bytesMax"/> bytes; with <paramref name="atLeastOneBatch"/> the first one even if it is larger. With
     /// <paramref name="isToSend"/> the limit alone ends the bytes, a part of a batch may be the last of them, and many stay in the file.
     /// </summary>
-    public LogSlice Read(long offset, int bytesMax, long endOffset, bool atLeastOneBatch, bool isToSend, bool isHurried = false)
+    public LogSlice Read(long offset, int bytesMax, long endOffset, bool atLeastOneBatch, bool isToSend, bool onlyCached = false)
     {
         while (true)
         {
@@ -23,13 +23,13 @@ internal sealed class LogReader(SegmentList segments)
             bool isFound = false;
             for (int at = Math.Max(0, SegmentList.Floor(all, offset)); at < all.Length && all[at].BaseOffset < endOffset && !isFound; at++)
             {
-                if (isHurried && !all[at].AreIndexesLoaded)
+                if (onlyCached && !all[at].AreIndexesLoaded)
                 {
                     return LogSlice.Cold;
                 }
 
                 SegmentEnd end = all[at].End;
-                using var walk = new BatchWalk(all[at], end.SizeBytes) { IsHurried = isHurried };
+                using var walk = new BatchWalk(all[at], end.SizeBytes) { OnlyCached = onlyCached };
                 isFound = TryRead(walk, end, offset, bytesMax, endOffset, atLeastOneBatch, isToSend, out slice);
                 if (walk.IsCold)
                 {
@@ -105,14 +105,17 @@ internal sealed class LogReader(SegmentList segments)
         }
 
         stop = Math.Min(stop, segment.Damage.NextFrom(start));
-        if (stop - start > bytesMax)
+        int available = stop - start;
+        if (available > bytesMax)
         {
+            if (walk.OnlyCached && !isToSend && !walk.TryCache(start, bytesMax)) return true;
+
             int whole = firstSize >= bytesMax ? start : isToSend
                 ? start + bytesMax : SegmentSearch.WholeBatchesEnd(segment, start, start + bytesMax);
             stop = whole > start ? whole : atLeastOneBatch || firstSize == bytesMax ? Math.Min(stop, start + firstSize) : start;
         }
 
-        if (isToSend && stop - start >= SentFromFileMin && walk.TryReach(start, stop - start)
+        if (isToSend && stop - start >= SentFromFileMin && walk.TryCache(start, stop - start)
             && segment.TryHold(out SafeFileHandle file, out SegmentLease held))
         {
             slice = new LogSlice(ReadStatus.Ok, default, held, segment.BaseOffset, start) { File = file, Length = stop - start };
@@ -122,6 +125,7 @@ internal sealed class LogReader(SegmentList segments)
             slice = new LogSlice(ReadStatus.Ok, bytes, lease, segment.BaseOffset, start);
         }
 
+        slice = slice with { AvailableBytes = available, Segment = segment };
         return true;
     }
 }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
 using Microsoft.Win32.SafeHandles;
 
@@ -35,6 +36,11 @@ public readonly record struct LogSlice(
     /// <summary>How many bytes there are, wherever.</summary>
     public int Length { get; init; } = Memory.Length;
 
+    /// <summary>How many bytes of the segment the read would have returned without its limit of bytes.</summary>
+    public int AvailableBytes { get; init; }
+
+    internal Segment? Segment { get; init; }
+
     internal static LogSlice Empty { get; } = new(ReadStatus.Ok, default, SegmentLease.None, -1, -1);
 
     internal static LogSlice Corrupt { get; } = new(ReadStatus.Corrupt, default, SegmentLease.None, -1, -1);
@@ -44,4 +50,27 @@ public readonly record struct LogSlice(
     internal static LogSlice Failed { get; } = new(ReadStatus.Failed, default, SegmentLease.None, -1, -1);
 
     internal static LogSlice OutOfRange { get; } = new(ReadStatus.OutOfRange, default, SegmentLease.None, -1, -1);
+
+    /// <summary>
+    /// An offset above all records of a slice that is not empty. As in Kafka it is that of the next index entry, or the end of the segment.
+    /// </summary>
+    /// <param name="onlyCached">The caller must not wait for the device, and takes the end of the segment instead.</param>
+    public long UpperBound(bool onlyCached)
+    {
+        Segment segment = Segment ?? throw new InvalidOperationException("The slice is empty.");
+        SegmentEnd end = segment.End;
+        try
+        {
+            // A damaged entry that is too low would hide aborted transactions from the consumer.
+            using var walk = new BatchWalk(segment, end.SizeBytes) { OnlyCached = onlyCached };
+            return segment.AreIndexesLoaded
+                && segment.Indexes.Offsets.AtOrAbovePosition(Position + Length) is { } entry
+                && (!segment.IndexesWritten || SegmentIndexes.Confirms(walk, entry))
+                    ? entry.LastOffset : end.NextOffset;
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            return end.NextOffset;
+        }
+    }
 }

@@ -16,6 +16,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
     /// <summary>Every read of a segment fails as on a broken device.</summary>
     public bool FailsRead { get; set; }
 
+    /// <summary>While it is set no byte of a segment is in the page cache, and it is called before every read from the device.</summary>
+    public Action? DuringDeviceRead { get; set; }
+
     /// <summary>Every write to a segment fails as on a broken device.</summary>
     public bool FailsWrite { get; set; }
 
@@ -185,8 +188,15 @@ public sealed class FaultyFileStore(string root) : IFileStore
         public int ReadInto(int position, Span<byte> destination)
         {
             store.ThrowIf(store.FailsRead, "read");
+            store.DuringDeviceRead?.Invoke();
             return inner.ReadInto(position, destination);
         }
+
+        public bool TryReadCached(int position, Span<byte> destination) =>
+            !store.FailsRead && store.DuringDeviceRead is null && inner.TryReadCached(position, destination);
+
+        public bool IsCached(int position, int length) =>
+            !store.FailsRead && store.DuringDeviceRead is null && inner.IsCached(position, length);
 
         public bool TryHold(out SafeFileHandle file, out SegmentLease lease) => inner.TryHold(out file, out lease);
 

@@ -20,6 +20,12 @@ public interface ISegmentFile : IDisposable
     /// <summary>Copies bytes out; returns fewer at the end of the file, and none once it is closed for good.</summary>
     int ReadInto(int position, Span<byte> destination);
 
+    /// <summary>Fills the destination without waiting for the device or opening the file; false when that is not possible.</summary>
+    bool TryReadCached(int position, Span<byte> destination);
+
+    /// <summary>Whether the file is open and the bytes can be read without waiting for the device; false when that is not known.</summary>
+    bool IsCached(int position, int length);
+
     /// <summary>Keeps the file open for whoever sends bytes of it, until the lease is disposed; false once it is closed for good.</summary>
     bool TryHold(out SafeFileHandle file, out SegmentLease lease);
 

@@ -4,30 +4,73 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Files;
 
-/// <summary>Whether bytes of a file can be had without waiting for the device, and making it so.</summary>
+/// <summary>Asks the kernel whether bytes of a file can be read without waiting for the device, and loads them.</summary>
 internal static unsafe partial class PageCache
 {
-    // Pages come and go in runs, so a few of them tell of all.
+    // Pages are loaded and evicted in runs, so a sample of them is enough for a long range.
     private const int StrideBytes = 256 * 1024;
-    private const int DoNotWait = 8;
+    private const int NoWaitFlag = 8;
     private const int TryAgainError = 11;
+    private const int InterruptedError = 4;
+    private const int ReadProtection = 1;
+    private const int SharedMapping = 1;
 
-    // Older versions of musl lack the call.
-    private static readonly bool CanAsk =
+    /// <summary>Whether the system has reads that fail instead of waiting. Older versions of musl lack the call.</summary>
+    public static bool HasNoWaitReads { get; } =
         OperatingSystem.IsLinux() && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "preadv2", out _);
 
-    /// <summary>True also where the system or the file system cannot tell.</summary>
-    public static bool Has(SafeFileHandle file, long position, int length)
+    /// <summary>Fills the destination from the page cache; null where the file system has no such reads, as overlayfs and FUSE.</summary>
+    public static bool? TryRead(SafeFileHandle file, long position, Span<byte> destination)
     {
-        byte one;
-        nint* piece = stackalloc nint[] { (nint)(&one), 1 };
-        // Upwards: a miss makes the kernel read that page, and one far in front of a reader would end its read-ahead.
-        for (long at = position + ((length - 1) % StrideBytes); CanAsk && length > 0 && at < position + length; at += StrideBytes)
+        fixed (byte* bytes = destination)
         {
-            if (ReadPieces(file, piece, 1, at, DoNotWait) < 0) return Marshal.GetLastPInvokeError() != TryAgainError;
+            nint* piece = stackalloc nint[] { (nint)bytes, destination.Length };
+            nint count = ReadPieces(file, piece, 1, position, NoWaitFlag);
+            return count >= 0 ? count == destination.Length
+                : Marshal.GetLastPInvokeError() is TryAgainError or InterruptedError ? false : null;
+        }
+    }
+
+    /// <summary>Samples a range with <see cref="TryRead"/>.</summary>
+    public static bool? Probe(SafeFileHandle file, long position, int length)
+    {
+        Span<byte> sample = stackalloc byte[1];
+        bool? isCached = true;
+        // Upwards: a miss makes the kernel read that page, and one far in front of a reader would end its read-ahead.
+        for (long at = position + ((length - 1) % StrideBytes); isCached == true && length > 0 && at < position + length; at += StrideBytes)
+        {
+            isCached = TryRead(file, at, sample);
         }
 
-        return true;
+        return isCached;
+    }
+
+    /// <summary>
+    /// Asks through a mapping, which overlayfs passes to the file system below. No mapped page is touched, so a bad sector cannot end the
+    /// process. False where the system cannot tell.
+    /// </summary>
+    public static bool IsResident(SafeFileHandle file, long position, int length)
+    {
+        if (!OperatingSystem.IsLinux() || length <= 0) return length <= 0;
+
+        int pageBytes = Environment.SystemPageSize;
+        long start = position - (position % pageBytes);
+        nint mappedBytes = (nint)(position + length - start);
+        nint address = Map(0, mappedBytes, ReadProtection, SharedMapping, file, start);
+        if (address == -1) return false;
+
+        const int PagesAtOnce = 1024;
+        byte* pages = stackalloc byte[PagesAtOnce];
+        bool isResident = true;
+        for (nint done = 0; isResident && done < mappedBytes; done += PagesAtOnce * pageBytes)
+        {
+            nint bytes = Math.Min(mappedBytes - done, PagesAtOnce * pageBytes);
+            isResident = ResidentPages(address + done, bytes, pages) == 0;
+            for (int page = 0; isResident && (nint)page * pageBytes < bytes; page++) isResident = (pages[page] & 1) != 0;
+        }
+
+        _ = Unmap(address, mappedBytes);
+        return isResident;
     }
 
     /// <summary>Reads the bytes, and keeps none of them.</summary>
@@ -35,9 +78,20 @@ internal static unsafe partial class PageCache
     {
         using IMemoryOwner<byte> scratch = MemoryPool<byte>.Shared.Rent(StrideBytes);
         for (long done = 0; done < length; done += StrideBytes)
+        {
             RandomAccess.Read(file, scratch.Memory.Span[..(int)Math.Min(StrideBytes, length - done)], position + done);
+        }
     }
 
     [LibraryImport("libc", EntryPoint = "preadv2", SetLastError = true)]
     private static partial nint ReadPieces(SafeFileHandle file, nint* pieces, int count, long position, int flags);
+
+    [LibraryImport("libc", EntryPoint = "mmap")]
+    private static partial nint Map(nint address, nint length, int protection, int flags, SafeFileHandle file, long position);
+
+    [LibraryImport("libc", EntryPoint = "mincore")]
+    private static partial int ResidentPages(nint address, nint length, byte* pages);
+
+    [LibraryImport("libc", EntryPoint = "munmap")]
+    private static partial int Unmap(nint address, nint length);
 }

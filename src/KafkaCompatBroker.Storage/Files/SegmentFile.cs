@@ -12,6 +12,7 @@ internal sealed class SegmentFile : ISegmentFile
 {
     private readonly Lock _gate = new();
     private readonly OpenSegments _openSegments;
+    private readonly CachedBytes _cached = new();
     private Descriptor? _descriptor;
     private LinkedListNode<SegmentFile>? _listed;
     private bool _isUsed;
@@ -42,6 +43,7 @@ internal sealed class SegmentFile : ISegmentFile
         try
         {
             NativeFile.Write(file, head, rest, position, Path);
+            _cached.Written(position);
             Volatile.Write(ref _length, checked(position + head.Length + rest.Length));
         }
         catch (IOException)
@@ -72,15 +74,23 @@ internal sealed class SegmentFile : ISegmentFile
         }
     }
 
+    public bool TryReadCached(int position, Span<byte> destination)
+    {
+        Descriptor? descriptor = HoldIfOpen();
+        using SegmentLease? held = descriptor?.Lease;
+        return descriptor is not null && _cached.TryRead(descriptor.File, position, destination);
+    }
+
+    public bool IsCached(int position, int length)
+    {
+        Descriptor? descriptor = HoldIfOpen();
+        using SegmentLease? held = descriptor?.Lease;
+        return descriptor is not null && _cached.Contains(descriptor.File, position, length);
+    }
+
     public bool TryHold(out SafeFileHandle file, out SegmentLease lease)
     {
-        Descriptor? descriptor = Volatile.Read(ref _descriptor);
-        if (descriptor is null || !descriptor.Lease.TryAcquire())
-        {
-            descriptor = HoldSlowly();
-        }
-
-        _isUsed = true;
+        Descriptor? descriptor = HoldIfOpen() ?? HoldSlowly();
         file = descriptor?.File!;
         lease = descriptor?.Lease ?? SegmentLease.None;
         return descriptor is not null;
@@ -155,6 +165,12 @@ internal sealed class SegmentFile : ISegmentFile
     {
         ObjectDisposedException.ThrowIf(!TryHold(out file, out SegmentLease lease), this);
         return lease;
+    }
+
+    private Descriptor? HoldIfOpen()
+    {
+        _isUsed = true;
+        return Volatile.Read(ref _descriptor) is { } descriptor && descriptor.Lease.TryAcquire() ? descriptor : null;
     }
 
     private Descriptor? HoldSlowly()

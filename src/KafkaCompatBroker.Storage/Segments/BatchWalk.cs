@@ -24,10 +24,10 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
 
     public Segment Segment => segment;
 
-    /// <summary>For a search on a thread that serves others too: it reads little, and only what is in memory.</summary>
-    public bool IsHurried { get; init; }
+    /// <summary>For a thread that serves sockets: the walk reads little, and only from the page cache.</summary>
+    public bool OnlyCached { get; init; }
 
-    /// <summary>A hurried walk has come to bytes that are on the device only; what it found says nothing.</summary>
+    /// <summary>A walk with <see cref="OnlyCached"/> has come to bytes that are not cached; what it found means nothing.</summary>
     public bool IsCold { get; private set; }
 
     /// <summary>Position of <see cref="Current"/> in the segment.</summary>
@@ -87,11 +87,11 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         return At(behindDamage > before ? behindDamage : stopped).MoveNext();
     }
 
-    /// <summary>Asks whether the walk may read the whole segment; a hurried walk may not, and is cold from then on.</summary>
+    /// <summary>Asks whether the walk may read the whole segment; one that reads only cached bytes may not, and is cold from then on.</summary>
     public bool TryBlock()
     {
-        IsCold |= IsHurried;
-        return !IsHurried;
+        IsCold |= OnlyCached;
+        return !OnlyCached;
     }
 
     /// <summary>All of <see cref="Current"/>; false when the file was cut or closed meanwhile.</summary>
@@ -102,6 +102,8 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     public bool TryTake(int position, int length, out ReadOnlyMemory<byte> bytes, out SegmentLease lease)
     {
         bool isWhole = Window(position, length).Length == length;
+        if (isWhole && length < _buffer.Length / 2) Shrink(position, length);
+
         byte[] buffer = _buffer;
         bytes = isWhole ? buffer.AsMemory(position - _from, length) : default;
         lease = isWhole ? new SegmentLease(() => ArrayPool<byte>.Shared.Return(buffer)) : SegmentLease.None;
@@ -110,16 +112,16 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         return isWhole;
     }
 
-    /// <summary>Sees to it that bytes are in the page cache; false when they are not and the walk is hurried.</summary>
-    public bool TryReach(int position, int length)
+    /// <summary>Loads bytes into the page cache. With <see cref="OnlyCached"/> it only checks that they are there.</summary>
+    public bool TryCache(int position, int length)
     {
-        if (segment.TryHold(out SafeFileHandle file, out SegmentLease held))
+        if (OnlyCached)
         {
-            using (held)
-            {
-                if (IsHurried) IsCold |= !PageCache.Has(file, position, length);
-                else PageCache.Load(file, position, length);
-            }
+            IsCold = IsCold || !segment.HasFile || !segment.File.IsCached(position, length);
+        }
+        else if (segment.TryHold(out SafeFileHandle file, out SegmentLease held))
+        {
+            using (held) PageCache.Load(file, position, length);
         }
 
         return !IsCold;
@@ -137,12 +139,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         if (position < _from || position + length > _from + _filled)
         {
             int left = endPosition - position;
-            int wanted = Math.Max(length, left <= WindowBytes ? left : IsHurried ? SearchWindowBytes : WindowBytes);
-            if (IsHurried && !TryReach(position, wanted))
-            {
-                return [];
-            }
-
+            int wanted = Math.Max(length, left <= WindowBytes ? left : OnlyCached ? SearchWindowBytes : WindowBytes);
             if (length > _buffer.Length)
             {
                 Return();
@@ -150,10 +147,27 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
             }
 
             _from = position;
-            _filled = segment.ReadInto(position, _buffer.AsSpan(0, Math.Min(_buffer.Length, wanted)));
+            _filled = Fill(position, _buffer.AsSpan(0, Math.Min(_buffer.Length, wanted)));
         }
 
         return _buffer.AsSpan(position - _from, Math.Min(length, _filled - (position - _from)));
+    }
+
+    private int Fill(int position, Span<byte> window)
+    {
+        if (!OnlyCached) return segment.ReadInto(position, window);
+
+        IsCold = IsCold || !segment.TryReadCached(position, window);
+        return IsCold ? 0 : window.Length;
+    }
+
+    // A response keeps its buffers until the client has read it, and the bound of unread responses counts only their bytes.
+    private void Shrink(int position, int length)
+    {
+        byte[] smaller = ArrayPool<byte>.Shared.Rent(length);
+        _buffer.AsSpan(position - _from, length).CopyTo(smaller);
+        Return();
+        (_buffer, _from) = (smaller, position);
     }
 
     private void Return()

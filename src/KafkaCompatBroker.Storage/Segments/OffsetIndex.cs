@@ -45,9 +45,32 @@ internal sealed class OffsetIndex(long baseOffset)
     /// <summary>The last entry whose position is at or below the given one.</summary>
     public IndexEntry AtOrBelowPosition(int position)
     {
-        ulong[] entries = Volatile.Read(ref _entries);
+        ReadOnlySpan<ulong> entries = Published;
+        int count = CountUpTo(entries, position);
+        return count == 0 ? IndexEntry.Start : EntryOf(entries[count - 1]);
+    }
+
+    /// <summary>The first entry whose position is at or above the given one; null when there is none.</summary>
+    public IndexEntry? AtOrAbovePosition(int position)
+    {
+        ReadOnlySpan<ulong> entries = Published;
+        int count = CountUpTo(entries, position - 1);
+        return count == entries.Length ? null : EntryOf(entries[count]);
+    }
+
+    private ReadOnlySpan<ulong> Published
+    {
+        get
+        {
+            ulong[] entries = Volatile.Read(ref _entries);
+            return entries.AsSpan(0, Math.Min(Volatile.Read(ref _count), entries.Length));
+        }
+    }
+
+    private static int CountUpTo(ReadOnlySpan<ulong> entries, int position)
+    {
         int low = 0;
-        int high = Math.Min(Volatile.Read(ref _count), entries.Length);
+        int high = entries.Length;
         while (low < high)
         {
             int middle = (low + high) >>> 1;
@@ -61,7 +84,7 @@ internal sealed class OffsetIndex(long baseOffset)
             }
         }
 
-        return low == 0 ? IndexEntry.Start : EntryOf(entries[low - 1]);
+        return low;
     }
 
     public void Append(long offset, int position)

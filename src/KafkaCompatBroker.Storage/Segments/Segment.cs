@@ -218,6 +218,13 @@ internal sealed class Segment : IDisposable
         return TryOpen(out ISegmentFile? file) ? file.ReadInto(position, destination) : 0;
     }
 
+    /// <inheritdoc cref="ISegmentFile.TryReadCached"/>
+    public bool TryReadCached(int position, Span<byte> destination)
+    {
+        _touched = true;
+        return _file is { } file && file.TryReadCached(position, destination);
+    }
+
     /// <summary>Keeps the file open for whoever sends bytes of it, until the lease is disposed; false when it is gone.</summary>
     public bool TryHold(out SafeFileHandle file, out SegmentLease lease)
     {

@@ -38,9 +38,11 @@ internal sealed class TransactionIndex
     /// <summary>Adds the transactions that a reader of [from, to) needs; true when later segments cannot hold more of them.</summary>
     public bool Collect(long from, long to, List<AbortedTransaction> into)
     {
-        foreach (AbortedTransaction transaction in Entries)
+        ReadOnlySpan<AbortedTransaction> entries = Entries;
+        int first = entries.BinarySearch(new MarkerOffset(from));
+        foreach (AbortedTransaction transaction in entries[(first < 0 ? ~first : first)..])
         {
-            if (transaction.LastOffset >= from && transaction.FirstOffset < to)
+            if (transaction.FirstOffset < to)
             {
                 into.Add(transaction);
             }
@@ -131,6 +133,11 @@ internal sealed class TransactionIndex
         BinaryPrimitives.WriteInt64BigEndian(entry[10..], transaction.FirstOffset);
         BinaryPrimitives.WriteInt64BigEndian(entry[18..], transaction.LastOffset);
         BinaryPrimitives.WriteInt64BigEndian(entry[26..], transaction.LastStableOffset);
+    }
+
+    private readonly struct MarkerOffset(long offset) : IComparable<AbortedTransaction>
+    {
+        public int CompareTo(AbortedTransaction other) => offset.CompareTo(other.LastOffset);
     }
 
     private sealed record Published(AbortedTransaction[] Room, int Count)

@@ -42,6 +42,12 @@ internal sealed class SimulatedSegmentFile(SimulatedDisk disk, string path) : IS
         return bytes.Length;
     }
 
+    public bool TryReadCached(int position, Span<byte> destination) =>
+        IsCached(position, destination.Length) && ReadInto(position, destination) == destination.Length;
+
+    // Any rule will do that sends some reads each way and draws no random number.
+    public bool IsCached(int position, int length) => (position + length) % 3 != 0;
+
     public bool TryHold(out SafeFileHandle file, out SegmentLease lease) =>
         throw new NotSupportedException("Nothing is sent from a disk in memory.");
 
