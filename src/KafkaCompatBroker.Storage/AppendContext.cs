@@ -10,4 +10,8 @@ namespace KafkaCompatBroker.Storage;
 /// <param name="Guard">What <see cref="PartitionLog.BeginVerification"/> gave, once the coordinator agreed; null without.</param>
 /// <param name="MarkerVersion">Transaction version of a marker.</param>
 public readonly record struct AppendContext(
-    int LeaderEpoch, AppendOrigin Origin, long NowMs, bool AllowsZstd = true, VerificationGuard? Guard = null, short MarkerVersion = 0);
+    int LeaderEpoch, AppendOrigin Origin, long NowMs, bool AllowsZstd = true, VerificationGuard? Guard = null, short MarkerVersion = 0)
+{
+    /// <summary>Whether the caller flushes when <see cref="PartitionLog.IsFlushDue"/>, so that appends can share a flush.</summary>
+    public bool DefersFlush { get; init; }
+}

@@ -11,6 +11,7 @@ internal sealed class LogAppender
 {
     private readonly LogState _log;
     private int _extendingIndexFiles;
+    private int _appendCount;
 
     public LogAppender(LogState state) => _log = state;
 
@@ -25,7 +26,9 @@ internal sealed class LogAppender
         {
             batch = ProducerFacts.Of(view, baseOffset, appendTimeMs);
             ProducerChecks checks = new(context.Origin, _log.Config.VerifiesTransactions, context.Guard, context.MarkerVersion);
-            ProducerVerdict verdict = _log.Producers.States.Check(batch, checks, out WrittenBatch first);
+            ProducerVerdict verdict;
+            WrittenBatch first;
+            lock (_log.MemoryLock) verdict = _log.Producers.States.Check(batch, checks, out first);
             if (verdict == ProducerVerdict.Duplicate)
             {
                 return new AppendOutcome(
@@ -41,12 +44,14 @@ internal sealed class LogAppender
         _log.Environment.Reserve.AdmitAppend(_log.TopicPartition, admitted.Bytes.Length, isMarker: view.IsControl);
         long lastOffset = baseOffset + admitted.RecordCount - 1;
         Segment segment = RollIfNeeded(admitted.Bytes.Length, admitted.MaxTimestampMs, baseOffset, lastOffset, context.NowMs);
+        long startedTicks = _log.Environment.Disk.StartTiming(ref _appendCount);
         segment.Append(admitted, baseOffset, context.LeaderEpoch);
+        _log.Environment.Disk.EndTiming(startedTicks, admitted.Bytes.Length);
         segment.LastUsedMs = context.NowMs;
         _log.NoteEpoch(context.LeaderEpoch, baseOffset);
         if (view.HasProducerId)
         {
-            Track(segment, batch);
+            lock (_log.MemoryLock) Track(segment, batch);
         }
 
         Appended(segment, lastOffset, context.NowMs);
@@ -73,7 +78,8 @@ internal sealed class LogAppender
             _log.NoteEpoch(cursor.Current.PartitionLeaderEpoch, cursor.Current.BaseOffset);
             if (cursor.Current.HasProducerId)
             {
-                Track(segment, ProducerFacts.Of(cursor.Current, cursor.Current.BaseOffset, appendTimeMs: -1));
+                ProducerBatch batch = ProducerFacts.Of(cursor.Current, cursor.Current.BaseOffset, appendTimeMs: -1);
+                lock (_log.MemoryLock) Track(segment, batch);
             }
         }
 

@@ -26,6 +26,8 @@ public sealed class LogDirectory : IDisposable
 
     public IFileStore Store => Environment.Store;
 
+    public DiskActivity Disk => Environment.Disk;
+
     /// <summary>Null while the directory is not formatted, or when it failed before it could be read.</summary>
     public MetaProperties? Meta { get; private set; }
 

@@ -17,6 +17,8 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
 
     public IStorageLane Lane { get; } = lane;
 
+    public DiskActivity Disk { get; } = new(lane);
+
     public ILogger Logger { get; } = logger ?? NullLogger.Instance;
 
     public DiskReserve Reserve { get; } = new(store, reserveBytes, logger ?? NullLogger.Instance);

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Storage;
 
-/// <summary>What a log knows of those who write to it; every question takes the log's lock for a moment.</summary>
+/// <summary>What a log knows of those who write to it; no question waits for an append.</summary>
 public sealed class LogProducers
 {
     private readonly LogState _log;
@@ -13,7 +13,7 @@ public sealed class LogProducers
     /// <summary>A copy of the state of every known producer.</summary>
     public ProducerRecord[] Active()
     {
-        lock (_log.Lock)
+        lock (_log.MemoryLock)
         {
             return [.. _log.Producers.States.Producers.Select(producer => producer.ToRecord())];
         }
@@ -21,7 +21,7 @@ public sealed class LogProducers
 
     public bool Knows(long producerId)
     {
-        lock (_log.Lock)
+        lock (_log.MemoryLock)
         {
             return _log.Producers.States.Knows(producerId);
         }
@@ -30,7 +30,7 @@ public sealed class LogProducers
     /// <summary>Whether the log holds a later sequence of the same producer and epoch, so that the batch may be in the log too.</summary>
     public bool HasLaterBatch(in BatchIdentity batch)
     {
-        lock (_log.Lock)
+        lock (_log.MemoryLock)
         {
             return _log.Producers.States.HasLaterBatch(batch);
         }
@@ -53,7 +53,7 @@ public sealed class LogProducers
 
     public bool HasOngoingTransaction(long producerId)
     {
-        lock (_log.Lock)
+        lock (_log.MemoryLock)
         {
             return _log.Producers.States.HasOngoingTransaction(producerId);
         }
@@ -64,7 +64,7 @@ public sealed class LogProducers
     /// </summary>
     public VerificationGuard? BeginVerification(long producerId, short producerEpoch, int baseSequence, bool startsAtZero, long nowMs)
     {
-        lock (_log.Lock)
+        lock (_log.MemoryLock)
         {
             return _log.Producers.States.BeginVerification(producerId, producerEpoch, baseSequence, startsAtZero, nowMs);
         }
@@ -73,7 +73,7 @@ public sealed class LogProducers
     /// <summary>Whether transactional records of a producer may come: see <see cref="BeginVerification"/>.</summary>
     public bool IsVerified(long producerId, short producerEpoch, VerificationGuard? guard)
     {
-        lock (_log.Lock)
+        lock (_log.MemoryLock)
         {
             return !_log.Config.VerifiesTransactions || _log.Producers.States.IsVerified(producerId, producerEpoch, guard);
         }

@@ -40,7 +40,14 @@ internal sealed class LogState
         NoteLastSegment();
     }
 
+    /// <summary>Keeps writers and background work apart; held while the disk is waited for.</summary>
     public Lock Lock { get; } = new();
+
+    /// <summary>
+    /// Guards producer state, the high watermark and the beginning of an epoch for threads that must not wait for <see cref="Lock"/>.
+    /// Writers take it inside that one. Only a truncation, so never a leader, waits for the disk while it holds it.
+    /// </summary>
+    public Lock MemoryLock { get; } = new();
 
     public LogEnvironment Environment { get; }
 

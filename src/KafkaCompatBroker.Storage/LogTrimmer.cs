@@ -113,7 +113,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         if (offset > log.LogStartOffset)
         {
             log.LogStartOffset = offset;
-            log.Epochs.Changed(log.Epochs.History.TruncateFromStart(offset));
+            lock (log.MemoryLock) log.Epochs.Changed(log.Epochs.History.TruncateFromStart(offset));
         }
     }
 

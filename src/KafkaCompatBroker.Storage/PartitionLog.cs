@@ -88,9 +88,15 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Whether the log directory has failed; appends are refused then, reads are not.</summary>
     public bool IsOffline => _log.Environment.Failure is not null;
 
+    /// <summary>How the disk of the log directory responds.</summary>
+    public DiskActivity Disk => _log.Environment.Disk;
+
+    /// <summary>Whether as many records as flush.messages says are not on the device.</summary>
+    public bool IsFlushDue => LogEndOffset - RecoveryPoint >= Config.FlushMessages;
+
     /// <summary>
     /// Validates, assigns offsets and appends what a client or coordinator sends to the leader. Durable on return only when flush.messages
-    /// asks for it.
+    /// asks for it and the context does not defer the flush.
     /// </summary>
     public AppendOutcome Append(ReadOnlyMemory<byte> records, in AppendContext context)
     {
@@ -108,14 +114,14 @@ public sealed class PartitionLog : IDisposable
         }
 
         if (!admitted.Bytes.Span.Overlaps(records.Span)) outcome = outcome with { RebuiltBytes = admitted.Bytes.Length };
-        return outcome.Error == ErrorCode.None && !outcome.IsDuplicate ? FlushIfDue(outcome, config) : outcome;
+        return outcome.Error == ErrorCode.None && !outcome.IsDuplicate && !context.DefersFlush ? FlushIfDue(outcome, config) : outcome;
     }
 
     /// <summary>
     /// Appends batches that have offsets and epochs already: from the leader, or of a log whose offsets are given elsewhere. A partial
     /// batch at the end is left out. CORRUPT_MESSAGE for a bad checksum, OFFSET_OUT_OF_RANGE for offsets that do not go on from the end.
     /// </summary>
-    public AppendOutcome AppendFromLeader(ReadOnlyMemory<byte> batches, long nowMs)
+    public AppendOutcome AppendFromLeader(ReadOnlyMemory<byte> batches, long nowMs, bool defersFlush = false)
     {
         LogConfig config = Config;
         AssignedBatches.MakeRoomForFirst(batches.Span, this, nowMs);
@@ -125,7 +131,7 @@ public sealed class PartitionLog : IDisposable
             outcome = Guarded("append", (Log: this, batches, nowMs), static x => x.Log._appender.AppendAssigned(x.batches, x.nowMs));
         }
 
-        return outcome.Error == ErrorCode.None ? FlushIfDue(outcome, config) : outcome;
+        return outcome.Error == ErrorCode.None && !defersFlush ? FlushIfDue(outcome, config) : outcome;
     }
 
     /// <summary>
@@ -194,7 +200,7 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Tells how far the log is replicated; never above its end, may go back when leadership changes.</summary>
     public void UpdateHighWatermark(long highWatermark)
     {
-        lock (_log.Lock)
+        lock (_log.MemoryLock)
         {
             _log.HighWatermark = highWatermark;
             _log.Producers.States.HighWatermarkMovedTo(HighWatermark);
@@ -202,10 +208,10 @@ public sealed class PartitionLog : IDisposable
         }
     }
 
-    /// <summary>Notes that this replica leads from the end of the log on.</summary>
+    /// <summary>Notes that this replica leads from the end of the log on. The caller keeps appends and truncations out.</summary>
     public void BeginEpoch(int epoch)
     {
-        lock (_log.Lock)
+        lock (_log.MemoryLock)
         {
             _log.NoteEpoch(epoch, LogEndOffset);
         }
@@ -225,11 +231,11 @@ public sealed class PartitionLog : IDisposable
     public void TruncateTo(long offset, long nowMs)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        Exclusive("truncate", () => _trimmer.TruncateTo(offset, nowMs));
+        Truncate(() => _trimmer.TruncateTo(offset, nowMs));
     }
 
     /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
-    public void TruncateFullyAndStartAt(long offset, long nowMs) => Exclusive("truncate", () => _trimmer.Restart(offset, nowMs));
+    public void TruncateFullyAndStartAt(long offset, long nowMs) => Truncate(() => _trimmer.Restart(offset, nowMs));
 
     /// <summary>
     /// Moves the start forward (DeleteRecords); segments below go at the next clean-up. False when it is above the high watermark.
@@ -282,7 +288,7 @@ public sealed class PartitionLog : IDisposable
         _appender.ExtendIndexFilesSoon();
         lock (_log.Lock)
         {
-            _log.Producers.RemoveExpired(Config, nowMs);
+            lock (_log.MemoryLock) _log.Producers.RemoveExpired(Config, nowMs);
             ReadOnlySpan<Segment> all = _log.Segments.All;
             for (int at = 0; at < all.Length && !_log.IsClosed; at++)
             {
@@ -389,6 +395,11 @@ public sealed class PartitionLog : IDisposable
 
         return AppendOutcome.Refused(ErrorCode.KafkaStorageError, logStartOffset: LogStartOffset);
     }
+
+    private void Truncate(Action change) => Exclusive("truncate", () =>
+    {
+        lock (_log.MemoryLock) change();
+    });
 
     private void Exclusive(string operation, Action change) => _log.Flusher.Exclusive(() =>
     {

@@ -10,6 +10,7 @@ internal sealed class StorageLane : IStorageLane, IDisposable
 {
     private readonly Queue<Action> _queue = new();
     private readonly Thread _thread;
+    private readonly DiskThreads _sideBySide;
     private readonly string _directory;
     private readonly ILogger _logger;
     private bool _stopping;
@@ -18,6 +19,7 @@ internal sealed class StorageLane : IStorageLane, IDisposable
     {
         _directory = directory;
         _logger = logger;
+        _sideBySide = new DiskThreads("disk " + Path.GetFileName(directory));
         _thread = new Thread(Work) { IsBackground = true, Name = "storage " + Path.GetFileName(directory) };
         _thread.Start();
     }
@@ -34,9 +36,12 @@ internal sealed class StorageLane : IStorageLane, IDisposable
         }
     }
 
-    /// <summary>Does what was posted, then ends.</summary>
+    public void Start(Action work) => _sideBySide.Start(work);
+
+    /// <summary>Does what was started and posted, then ends.</summary>
     public void Dispose()
     {
+        _sideBySide.Dispose();
         lock (_queue)
         {
             _stopping = true;

@@ -118,6 +118,8 @@ public class DurabilityTests
     {
         private readonly Queue<Action> _posted = new();
 
+        public void Start(Action work) => work();
+
         public void Post(Action work) => _posted.Enqueue(work);
 
         public void RunAll()

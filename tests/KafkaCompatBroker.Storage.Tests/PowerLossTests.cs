@@ -55,6 +55,8 @@ public sealed class PowerLossTests : IDisposable
 
     private sealed class StalledLane : IStorageLane
     {
+        public void Start(Action work) => work();
+
         public void Post(Action work)
         {
         }

@@ -33,21 +33,26 @@ internal sealed class ShardHost<TShard> : TimerEntry
     private long _armedMs = long.MaxValue;
     private volatile object? _loading;
     private volatile bool _isLed;
+    private volatile Partition? _replica;
 
     public ShardHost(ShardSite<TShard> site, int index)
     {
         _site = site;
         _index = index;
-        _mailbox = new ShardMailbox(Settle, Failed);
+        _mailbox = new ShardMailbox(Settle, Failed, () => _replica?.Log.Disk);
     }
 
     /// <summary>Whether this broker leads the partition, its shard being loaded or not.</summary>
     public bool IsLed => _isLed;
 
+    // The mailbox may hang in an append, and the metadata that would end the term may be on the same disk.
+    private bool HasHandedOver => _replica is { } replica && (replica.IsWithdrawn || replica.Log.Disk.IsSlow) && !replica.IsServingLeader;
+
     /// <summary>Gives a command to the shard.</summary>
     public ValueTask<ShardAnswer<TResponse>> AskAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> command)
         where TResponse : class
     {
+        if (HasHandedOver) return new(new ShardAnswer<TResponse>(ErrorCode.NotCoordinator, null));
         Command<TResponse> asked = new(this, command);
         _mailbox.Post(asked, mayRunHere: true);
         return asked.Answer;
@@ -73,6 +78,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
     /// <summary>Writes the end of a transaction, as long as this broker leads the partition and the shard is loaded.</summary>
     public async Task<ErrorCode> WriteMarkerAsync(TransactionMarker marker)
     {
+        if (HasHandedOver) return ErrorCode.NotCoordinator;
         WaitingReply<MarkerWritten> reply = new();
         Post(() =>
         {
@@ -88,9 +94,16 @@ internal sealed class ShardHost<TShard> : TimerEntry
     public void Elect(Partition partition, int leaderEpoch, MetadataImage image)
     {
         _isLed = true;
-        PostAside(() =>
+        _replica = partition;
+
+        // The log of the new epoch is complete only when a write of the one before has ended.
+        Task assigned = partition.Assigned;
+        if (assigned.IsCompleted) PostAside(Begin);
+        else _ = assigned.ContinueWith(_ => PostAside(Begin), TaskScheduler.Default);
+
+        void Begin()
         {
-            _image = image;
+            if (image.Offset >= _image.Offset) _image = image;
             if (leaderEpoch <= _leaderEpoch)
                 return;
 
@@ -105,7 +118,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
             _partition = partition;
             EndTerm();
             Load();
-        });
+        }
     }
 
     /// <summary>Another broker leads the partition, or nobody.</summary>

@@ -8,31 +8,33 @@ using KafkaCompatBroker.Storage.Policies;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// A replica on this broker: its log, the pure <see cref="LocalReplica"/>, and the short lock that guards both. Nothing is awaited
-/// and nobody is answered inside the lock. Reads of the log happen outside of it, on offsets seen inside.
+/// A replica on this broker: its log, the pure <see cref="LocalReplica"/>, and the short lock that guards the latter. Inside the lock
+/// nothing is awaited, no request is completed and no disk is waited for. Reads of the log happen outside of it, on offsets seen inside;
+/// writes go through <see cref="PartitionWriter"/>, and their callers await <see cref="DiskActivity.SwitchIfSlow"/> first.
 /// </summary>
 public sealed class Partition
 {
-    private const int AnyEpoch = -1;
+    private const int AnyEpoch = PartitionWriter.AnyEpoch;
 
-    private readonly Lock _lock = new();
+    private readonly PartitionState _state;
+    private readonly PartitionWriter _writer;
+    private readonly Lock _lock;
     private readonly LocalReplica _leader;
     private readonly LeaderSite _site;
     private readonly DeletionWaits _deletions = new();
-    private PartitionLog _log;
-    private ErrorCode _abandoned;
-    private int _endedLeaderEpoch = -1;
-    private volatile bool _isWithdrawn;
 
     public Partition(TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderSite? site = null)
     {
         _site = site ?? LeaderSite.Alone;
         Name = name;
         TopicId = topicId;
-        _log = log;
         _leader = new LocalReplica(localId) { LagTimeMaxMs = _site.LagTimeMaxMs };
+        _state = new PartitionState(log, _leader);
+        _writer = new PartitionWriter(_state, Id, _site);
+        _lock = _state.Lock;
         _leader.Open(log.LogStartOffset, log.LogEndOffset, log.HighWatermark);
-        PublishOffsets();
+        _state.PublishOffsets();
+        _writer.SyncIfDue();
     }
 
     public TopicPartition Name { get; }
@@ -44,16 +46,12 @@ public sealed class Partition
     /// <summary>Whether the replica has left the ISR because of a fault. It serves no client and does not fetch meanwhile.</summary>
     public bool IsWithdrawn
     {
-        get => _isWithdrawn;
-        internal set => _isWithdrawn = value;
+        get => _state.IsWithdrawn;
+        internal set => _state.IsWithdrawn = value;
     }
 
     /// <summary>Where the records are; another one after the replica was moved to another directory.</summary>
-    public PartitionLog Log
-    {
-        get => Volatile.Read(ref _log);
-        private set => Volatile.Write(ref _log, value);
-    }
+    public PartitionLog Log => _state.Log;
 
     /// <summary>What goes through the replicas of the topic on this broker.</summary>
     public TopicCounts Counts { get; init; } = new();
@@ -82,33 +80,85 @@ public sealed class Partition
         }
     }
 
+    /// <summary>Completes when the newest assignment is applied: at once, unless a write of the epoch before hangs.</summary>
+    internal Task Assigned
+    {
+        get
+        {
+            lock (_lock)
+                return _state.Deferred?.Task ?? Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Completes when the syncs that flush.messages has asked for so far have ended.</summary>
+    internal Task Synced => _writer.Synced;
+
+    /// <summary>Whether the leader may learn <see cref="Position"/>: no earlier epoch still writes, and no sync is missing.</summary>
+    internal bool IsReadyToFetch
+    {
+        get
+        {
+            lock (_lock)
+                return !_state.IsWithdrawn && _state.Deferred is null && !_leader.AwaitsSync;
+        }
+    }
+
+    /// <summary>Whether this broker leads and serves the partition.</summary>
+    internal bool IsServingLeader
+    {
+        get
+        {
+            lock (_lock)
+                return _leader.IsLeader && _state.Refusal == ErrorCode.None;
+        }
+    }
+
     /// <summary>What those who watch the broker see of this replica.</summary>
     internal ReplicaReport Report()
     {
         lock (_lock)
-            return new(Name, _leader.Assignment, _leader.IsLeader, _leader.InSyncRequired, _leader.HighWatermark, Log);
+        {
+            PartitionAssignment assignment = _state.Deferred?.Assignment ?? _leader.Assignment;
+            return new(Name, assignment, _leader.IsLeader && !_state.HasLostLeadership, _leader.InSyncRequired, _leader.HighWatermark, Log);
+        }
     }
 
-    /// <summary>Applies what the metadata log says about this replica.</summary>
+    /// <summary>
+    /// Applies what the metadata log says about this replica. A new leader epoch begins between two writes. This never waits for a slow
+    /// disk: the replica then serves nothing until its write has ended, and takes the assignment afterwards.
+    /// </summary>
     public void Assign(in PartitionAssignment assignment, int minInSyncReplicas, long nowMs)
     {
-        ReadyWaits ready;
-        List<WaitingDeletionPart>? deletions = null;
+        bool keepsEpoch;
         lock (_lock)
         {
-            bool isNewEpoch = _leader.Assign(assignment, nowMs);
-            if (!_leader.IsLeader)
-                deletions = _deletions.Take(long.MaxValue);
-            _leader.RequireInSync(minInSyncReplicas);
-            if (isNewEpoch && _leader.IsLeader)
-                Log.BeginEpoch(assignment.LeaderEpoch);
-            PublishOffsets();
-            ready = isNewEpoch
-                ? _leader.TakeAll(Log.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower) : _leader.TakeReady();
+            if (_state.Deferred is { } deferred)
+            {
+                (deferred.Assignment, deferred.NowMs) = (assignment, nowMs);
+                _leader.RequireInSync(minInSyncReplicas);
+                return;
+            }
+
+            keepsEpoch = assignment.LeaderEpoch <= _leader.LeaderEpoch;
         }
 
-        ready.Complete();
-        DeletionWaits.Complete(deletions, ErrorCode.NotLeaderOrFollower, -1);
+        if (!keepsEpoch && !_writer.TryEnter())
+        {
+            Defer(new DeferredAssignment { Assignment = assignment, NowMs = nowMs }, minInSyncReplicas);
+            return;
+        }
+
+        EndedWaits ended;
+        try
+        {
+            lock (_lock) ended = LockedAssign(assignment, minInSyncReplicas, nowMs);
+        }
+        finally
+        {
+            if (!keepsEpoch) _writer.Exit();
+        }
+
+        ended.Complete();
     }
 
     /// <summary>
@@ -120,8 +170,8 @@ public sealed class Partition
         ReadyWaits ready;
         lock (_lock)
         {
-            _endedLeaderEpoch = Math.Max(_endedLeaderEpoch, leaderEpoch);
-            ready = HasLostLeadership ? _leader.TakeAll(ErrorCode.NotLeaderOrFollower) : default;
+            _state.EndedLeaderEpoch = Math.Max(_state.EndedLeaderEpoch, leaderEpoch);
+            ready = _state.HasLostLeadership ? _leader.TakeAll(ErrorCode.NotLeaderOrFollower) : default;
         }
 
         ready.Complete();
@@ -135,7 +185,7 @@ public sealed class Partition
         {
             Log.Config = config;
             _leader.RequireInSync(minInSyncReplicas);
-            PublishOffsets();
+            _state.PublishLeaderOffsets();
             ready = _leader.TakeReady();
         }
 
@@ -161,11 +211,7 @@ public sealed class Partition
     }
 
     /// <summary>Whether <see cref="AppendOfCoordinator"/> would be refused now whatever the records are.</summary>
-    public ErrorCode CheckAppendOfCoordinator(int leaderEpoch)
-    {
-        lock (_lock)
-            return LockedCheck(leaderEpoch, acks: -1);
-    }
+    public ErrorCode CheckAppendOfCoordinator(int leaderEpoch) => _writer.Check(leaderEpoch, acks: -1);
 
     /// <summary>Appends the marker that ends a transaction; <paramref name="after"/> says whether it is committed.</summary>
     /// <returns>INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED, or as of any append.</returns>
@@ -182,10 +228,10 @@ public sealed class Partition
             // Retention moves the start of the log by itself.
             if (Log.LogStartOffset > _leader.LogStartOffset)
                 _leader.MoveLogStart(Log.LogStartOffset);
-            ErrorCode error = Refusal != ErrorCode.None ? Refusal : _leader.CheckEpoch(currentLeaderEpoch, mustLead);
+            ErrorCode error = _state.Refusal != ErrorCode.None ? _state.Refusal : _leader.CheckEpoch(currentLeaderEpoch, mustLead);
             if (error == ErrorCode.None && replicaId >= 0)
                 error = _leader.CheckReplica(replicaId, currentLeaderEpoch);
-            return WithoutStaleLeader(PartitionView.Of(_leader, error, limit, reader.Who, reader.Offset));
+            return _state.View(error, limit, reader.Who, reader.Offset);
         }
     }
 
@@ -200,7 +246,7 @@ public sealed class Partition
         lock (_lock)
         {
             error = _leader.FollowerFetched(fetch, out proposal);
-            PublishOffsets();
+            _state.PublishLeaderOffsets();
             highWatermark = _leader.HighWatermark;
             ready = _leader.TakeReady();
             if (!_deletions.IsEmpty)
@@ -214,17 +260,18 @@ public sealed class Partition
         return error;
     }
 
-    /// <summary>Proposes to leave out in-sync followers that lag.</summary>
+    /// <summary>Proposes to leave out in-sync followers that lag, and repeats a sync that has failed.</summary>
     public void LeaveLaggards(long nowMs)
     {
+        _writer.SyncIfDue();
         ReadyWaits ready;
         IsrProposal? proposal;
         lock (_lock)
         {
-            if (_abandoned != ErrorCode.None)
+            if (_state.Abandoned != ErrorCode.None)
                 return;
             proposal = _leader.ProposeShrinking(nowMs);
-            PublishOffsets();
+            _state.PublishLeaderOffsets();
             ready = _leader.TakeReady();
         }
 
@@ -237,7 +284,7 @@ public sealed class Partition
     internal bool IsProposed(IsrProposal proposal)
     {
         lock (_lock)
-            return _abandoned == ErrorCode.None && _leader.IsProposed(proposal);
+            return _state.Abandoned == ErrorCode.None && _leader.IsProposed(proposal);
     }
 
     /// <summary>Takes the controller's answer to a proposal; true when it must be asked again.</summary>
@@ -250,7 +297,7 @@ public sealed class Partition
             PartitionAssignment decided = new(
                 answer.LeaderId, answer.LeaderEpoch, answer.PartitionEpoch, _leader.Assignment.Replicas, answer.Isr);
             mustAskAgain = _leader.ProposalAnswered(proposal, answer.ErrorCode, decided, nowMs);
-            PublishOffsets();
+            _state.PublishLeaderOffsets();
             ready = _leader.TakeReady();
         }
 
@@ -264,22 +311,22 @@ public sealed class Partition
     /// <returns>OFFSET_OUT_OF_RANGE for an offset that is negative or above the high watermark.</returns>
     public ErrorCode DeleteRecordsBefore(long offset, out long requiredOffset, out long lowWatermark)
     {
+        lowWatermark = requiredOffset = -1;
+        if (_writer.Check(AnyEpoch, acks: 1) is not ErrorCode.None and var refusal) return refusal;
+
+        // The log refuses an offset above its high watermark.
+        long target = offset == -1 ? HighWatermark : offset;
+        ErrorCode error = _writer.Exclusive(() =>
+            _writer.Check(AnyEpoch, acks: 1) is not ErrorCode.None and var late ? late
+            : target >= 0 && Log.AdvanceLogStartOffset(target) ? ErrorCode.None
+            : ErrorCode.OffsetOutOfRange);
+        if (error != ErrorCode.None) return error;
+
         ReadyWaits ready;
         lock (_lock)
         {
-            lowWatermark = requiredOffset = -1;
-            if (Refusal != ErrorCode.None)
-                return Refusal;
-            if (!_leader.IsLeader)
-                return ErrorCode.NotLeaderOrFollower;
-
-            long target = offset == -1 ? _leader.HighWatermark : offset;
-            if (target < 0 || target > _leader.HighWatermark)
-                return ErrorCode.OffsetOutOfRange;
-
-            Log.AdvanceLogStartOffset(target);
             _leader.MoveLogStart(Log.LogStartOffset);
-            PublishOffsets();
+            _state.PublishLeaderOffsets();
             requiredOffset = target;
             lowWatermark = _leader.LowWatermark(_site.IsAlive);
             ready = _leader.TakeReady();
@@ -301,7 +348,7 @@ public sealed class Partition
     {
         lock (_lock)
         {
-            return _abandoned == ErrorCode.None && _leader.LeaderEpoch == read.Asked.CurrentLeaderEpoch
+            return _state.Abandoned == ErrorCode.None && _leader.LeaderEpoch == read.Asked.CurrentLeaderEpoch
                 && _leader.Assignment.Isr.Contains(replicaId) && _leader.LogEndOffset == read.Asked.FetchOffset
                 && _leader.LogStartOffset == read.LogStartOffset && _leader.TryPark(wait, read.ReadableBytes, missingBytes: 1);
         }
@@ -321,7 +368,7 @@ public sealed class Partition
         long lowWatermark;
         lock (_lock)
         {
-            error = Refusal != ErrorCode.None ? Refusal : _leader.IsLeader ? ErrorCode.None : ErrorCode.NotLeaderOrFollower;
+            error = _state.Refusal != ErrorCode.None || _leader.IsLeader ? _state.Refusal : ErrorCode.NotLeaderOrFollower;
             lowWatermark = _leader.LowWatermark(_site.IsAlive);
             if (error == ErrorCode.None && lowWatermark < wait.RequiredOffset)
             {
@@ -357,50 +404,35 @@ public sealed class Partition
     /// <param name="replacement">Makes it of the present log, or tells by null that it is not ready.</param>
     internal bool TryReplaceLog(Func<PartitionLog, PartitionLog?> replacement)
     {
-        lock (_lock)
+        bool isReplaced = _writer.Exclusive(() =>
         {
-            if (_abandoned != ErrorCode.None || replacement(Log) is not { } next)
-                return false;
-            if (_leader.IsLeader)
-                next.BeginEpoch(_leader.LeaderEpoch);
-            Log = next;
-            PublishOffsets();
-            return true;
-        }
+            lock (_lock)
+            {
+                if (_state.Abandoned != ErrorCode.None) return false;
+            }
+
+            if (replacement(Log) is not { } next) return false;
+            lock (_lock)
+            {
+                if (_leader.IsLeader) next.BeginEpoch(_leader.LeaderEpoch);
+                _state.Log = next;
+                _state.PublishOffsets();
+                return true;
+            }
+        });
+        if (isReplaced) _writer.SyncIfDue();
+        return isReplaced;
     }
 
     /// <summary>How far this copy reaches, for a fetch from the leader.</summary>
-    internal FollowerPosition Position
-    {
-        get
-        {
-            lock (_lock)
-                return new(Log.LogStartOffset, Log.LogEndOffset, Log.LatestEpoch);
-        }
-    }
+    internal FollowerPosition Position => new(Log.LogStartOffset, Log.LogEndOffset, Log.LatestEpoch);
 
-    /// <summary>Lets a follower change its copy, provided that it still follows in the epoch in which it asked the leader.</summary>
-    /// <param name="leaderEpoch">That epoch.</param>
-    /// <param name="change">Changes the log and says so to the pure state.</param>
-    /// <returns>FENCED_LEADER_EPOCH when it follows no more, or the error of the change.</returns>
-    /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
-    internal ErrorCode Follow(int leaderEpoch, Func<PartitionLog, LocalReplica, ErrorCode> change)
-    {
-        ReadyWaits ready;
-        ErrorCode error;
-        lock (_lock)
-        {
-            if (_abandoned != ErrorCode.None || _leader.IsLeader || _leader.LeaderEpoch != leaderEpoch)
-                return ErrorCode.FencedLeaderEpoch;
-            error = change(Log, _leader);
-            PublishOffsets();
-            ready = _leader.TakeReady();
-        }
+    /// <inheritdoc cref="PartitionWriter.Follow"/>
+    internal ErrorCode Follow(int leaderEpoch, Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader = null) =>
+        _writer.Follow(leaderEpoch, change, leader);
 
-        ready.Complete();
-        ReportIfDiskFull(error);
-        return error;
-    }
+    /// <summary>After <see cref="Abandon"/>: returns when nothing writes to the log any more.</summary>
+    internal void WaitForWrite() => _writer.WaitForWrite();
 
     /// <summary>Answers everybody who waits here or comes later with an error: the partition is deleted or its directory failed.</summary>
     public void Abandon(ErrorCode result)
@@ -409,7 +441,7 @@ public sealed class Partition
         List<WaitingDeletionPart> deletions;
         lock (_lock)
         {
-            _abandoned = result;
+            _state.Abandoned = result;
             ready = _leader.TakeAll(result);
             deletions = _deletions.Take(long.MaxValue);
         }
@@ -418,62 +450,56 @@ public sealed class Partition
         DeletionWaits.Complete(deletions, result, -1);
     }
 
-    private bool HasLostLeadership => _leader.IsLeader && _leader.LeaderEpoch <= _endedLeaderEpoch;
-
-    private ErrorCode Refusal =>
-        _abandoned != ErrorCode.None ? _abandoned
-        : Log.IsOffline ? ErrorCode.KafkaStorageError
-        : _isWithdrawn || HasLostLeadership ? ErrorCode.NotLeaderOrFollower
-        : ErrorCode.None;
-
-    private PartitionView WithoutStaleLeader(in PartitionView view) => HasLostLeadership ? view with { Leader = -1 } : view;
-
-    // Any other failure of a write takes the directory offline.
-    private void ReportIfDiskFull(ErrorCode error)
+    private EndedWaits LockedAssign(in PartitionAssignment assignment, int minInSyncReplicas, long nowMs)
     {
-        if (error == ErrorCode.KafkaStorageError && !Log.IsOffline) _site.ReportFault(Id, ReplicaFaults.DiskFull);
+        bool isNewEpoch = _leader.Assign(assignment, nowMs);
+        _leader.RequireInSync(minInSyncReplicas);
+        if (isNewEpoch && _leader.IsLeader)
+            Log.BeginEpoch(assignment.LeaderEpoch);
+        _state.PublishLeaderOffsets();
+        return new EndedWaits(
+            isNewEpoch ? _leader.TakeAll(Log.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower) : _leader.TakeReady(),
+            _leader.IsLeader ? null : _deletions.Take(long.MaxValue));
     }
 
-    private ErrorCode LockedCheck(int leaderEpoch, short acks) =>
-        Refusal != ErrorCode.None ? Refusal
-        : leaderEpoch != AnyEpoch && leaderEpoch != _leader.LeaderEpoch ? ErrorCode.NotLeaderOrFollower
-        : _leader.CheckProduce(acks);
+    private void Defer(DeferredAssignment deferred, int minInSyncReplicas)
+    {
+        EndedWaits ended;
+        lock (_lock)
+        {
+            _state.Deferred = deferred;
+            _leader.RequireInSync(minInSyncReplicas);
+            ended = new EndedWaits(_leader.TakeAll(ErrorCode.NotLeaderOrFollower), _deletions.Take(long.MaxValue));
+        }
+
+        ended.Complete();
+        Log.Disk.Start(() =>
+        {
+            _writer.Exclusive(() =>
+            {
+                lock (_lock)
+                {
+                    _state.Deferred = null;
+                    return LockedAssign(deferred.Assignment, _leader.MinInSyncReplicas, deferred.NowMs);
+                }
+            }).Complete();
+            deferred.SetResult();
+        });
+    }
 
     private AppendOutcome Append(ReadOnlyMemory<byte> records, short acks, in AppendContext context, out PartitionView after)
     {
-        ReadyWaits ready;
-        AppendOutcome outcome;
-        lock (_lock)
-        {
-            ErrorCode refused = LockedCheck(context.LeaderEpoch, acks);
-            outcome = refused == ErrorCode.None
-                ? LockedAppend(records, context with { LeaderEpoch = _leader.LeaderEpoch })
-                : new AppendOutcome(refused, null, [], -1, -1, -1, -1, IsDuplicate: false);
-            after = WithoutStaleLeader(PartitionView.Of(_leader, refused, ReadLimit.HighWatermark));
-            ready = _leader.TakeReady();
-        }
-
+        AppendOutcome outcome = _writer.Append(records, acks, context, out after);
         Counts.Produced(outcome, records.Length);
-        ready.Complete();
-        ReportIfDiskFull(outcome.Error);
         return outcome;
     }
 
-    private AppendOutcome LockedAppend(ReadOnlyMemory<byte> records, in AppendContext context)
+    private readonly record struct EndedWaits(ReadyWaits Ready, List<WaitingDeletionPart>? Deletions)
     {
-        AppendOutcome outcome = Log.Append(records, context);
-        if (outcome.Error == ErrorCode.None && !outcome.IsDuplicate)
+        public void Complete()
         {
-            _leader.Appended(outcome.LastOffset + 1, records.Length);
-            PublishOffsets();
+            Ready.Complete();
+            DeletionWaits.Complete(Deletions, ErrorCode.NotLeaderOrFollower, -1);
         }
-
-        return outcome;
-    }
-
-    private void PublishOffsets()
-    {
-        Log.UpdateHighWatermark(_leader.HighWatermark);
-        _leader.MoveLastStableOffset(Log.LastStableOffset);
     }
 }

@@ -75,6 +75,21 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     /// <summary>The directories that hold replicas; the metadata log may have one of its own beside them.</summary>
     public IReadOnlyList<string> DataDirectories => config.LogDirectories;
 
+    /// <summary>Whether the disk of any log directory is slow now.</summary>
+    public bool HasSlowDisk
+    {
+        get
+        {
+            // By index: no enumerator for each produce.
+            for (int index = 0; index < logs.Directories.Count; index++)
+            {
+                if (logs.Directories[index].Disk.IsSlow) return true;
+            }
+
+            return false;
+        }
+    }
+
     /// <summary>Every replica of this broker.</summary>
     public IEnumerable<Partition> Partitions
     {
@@ -158,6 +173,8 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         Moves.Stop();
         foreach (Partition partition in Partitions)
             partition.Abandon(ErrorCode.NotLeaderOrFollower);
+        foreach (Partition partition in Partitions)
+            partition.WaitForWrite();
     }
 
     /// <summary>Where clients of a listener reach some brokers; those without that listener are left out.</summary>

@@ -36,6 +36,9 @@ public readonly struct PartitionView
     /// <summary>Where the reader should rather read (KIP-392), -1 when here.</summary>
     public required int NearestReplica { get; init; }
 
+    /// <summary>After an append that flush.messages wants on the device: the result of its sync. Null otherwise.</summary>
+    public Task<ErrorCode>? Sync { get; init; }
+
     /// <summary>Looks at a partition; called under its lock.</summary>
     public static PartitionView Of(
         LocalReplica leader, ErrorCode error, ReadLimit limit, NearbyReader? reader = null, long offset = 0) => new()

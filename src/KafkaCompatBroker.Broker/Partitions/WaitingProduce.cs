@@ -5,8 +5,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// A produce with acks=-1 some of whose partitions wait for the high watermark. Exists only when something waits: without followers an
-/// append is committed at once. Completed by whichever comes first, the last partition or the deadline.
+/// A produce some of whose partitions wait for the high watermark (acks=-1) or for a sync (acks=1). Exists only when something waits:
+/// without followers and flush.messages an append is committed at once.
+/// Completed by whichever comes first, the last partition or the deadline.
 /// </summary>
 public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
 {
@@ -22,6 +23,13 @@ public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
             part.Committed();
     }
 
+    /// <summary>Waits for the sync of one more partition; as in Apache Kafka, the deadline does not apply to the leader's disk.</summary>
+    public void Add(Task<ErrorCode> sync, ProduceResponse.PartitionProduceResponse answer)
+    {
+        TakeShare();
+        _ = WaitForSyncAsync(sync, answer);
+    }
+
     protected internal override void OnDue()
     {
         foreach (WaitingProducePart part in Parts)
@@ -29,6 +37,12 @@ public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
             if (part.Partition.Unpark(part))
                 part.Expired();
         }
+    }
+
+    private async Task WaitForSyncAsync(Task<ErrorCode> sync, ProduceResponse.PartitionProduceResponse answer)
+    {
+        answer.ErrorCode = await sync.ConfigureAwait(false);
+        GiveUpShare();
     }
 }
 

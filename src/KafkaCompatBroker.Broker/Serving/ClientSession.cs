@@ -37,8 +37,8 @@ public sealed class ClientSession(CancellationToken closed)
     /// <summary>Cancelled when the connection ends.</summary>
     public CancellationToken Closed { get; } = closed;
 
-    /// <summary>Completes when the last Produce that had to ask a transaction's coordinator has appended its records.</summary>
-    public Task LastVerification { get; set; } = Task.CompletedTask;
+    /// <summary>Completes when the last Produce that had to wait, for a coordinator or a slow disk, has appended its records.</summary>
+    public Task LastAppend { get; set; } = Task.CompletedTask;
 
     /// <summary>Exists once a batch of an idempotent producer got a retriable error.</summary>
     internal RefusedBatches? RefusedBatches { get; set; }

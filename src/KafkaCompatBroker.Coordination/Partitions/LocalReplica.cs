@@ -13,6 +13,8 @@ public sealed class LocalReplica(int localId)
     private readonly WaitingLists _waits = new();
     private readonly InSyncReplicas _inSync = new(localId);
     private ReadableByteCounts _readable;
+    private long _syncedEndOffset = long.MaxValue;
+    private long _syncTargetOffset;
     private PartitionAssignment _assignment = new(-1, -1, -1, [], []);
 
     /// <summary><c>replica.lag.time.max.ms</c>: how long a follower may lag and still count.</summary>
@@ -50,6 +52,9 @@ public sealed class LocalReplica(int localId)
 
     /// <summary>How many replicas must be in sync for a producer that wants all of them.</summary>
     public int InSyncRequired => Math.Min(MinInSyncReplicas, Math.Max(_assignment.Replicas.Count, 1));
+
+    /// <summary>Whether records must reach the device before they count as held by this replica.</summary>
+    public bool AwaitsSync => _syncedEndOffset != long.MaxValue;
 
     private bool HasEnoughInSync => _assignment.Isr.Count >= InSyncRequired;
 
@@ -141,7 +146,7 @@ public sealed class LocalReplica(int localId)
     public void Appended(long logEndOffset, int bytes)
     {
         LogEndOffset = logEndOffset;
-        if (IsLeader && _inSync.IsAlone && HasEnoughInSync)
+        if (IsLeader && _inSync.IsAlone && HasEnoughInSync && !AwaitsSync)
         {
             HighWatermark = logEndOffset;
             _readable.AppendedAndCommitted(bytes);
@@ -149,6 +154,19 @@ public sealed class LocalReplica(int localId)
         }
 
         _readable.Appended(logEndOffset, bytes);
+        AdvanceHighWatermark();
+    }
+
+    /// <summary>Keeps the high watermark from passing records that <c>flush.messages</c> wants on the device first.</summary>
+    /// <param name="recoveryPoint">Everything below is on the device.</param>
+    /// <param name="logEndOffset">Everything below has to be.</param>
+    public void RequireSync(long recoveryPoint, long logEndOffset) => (_syncedEndOffset, _syncTargetOffset) = (recoveryPoint, logEndOffset);
+
+    /// <summary>Notes the end of a sync.</summary>
+    /// <param name="recoveryPoint">Everything below is on the device.</param>
+    public void Synced(long recoveryPoint)
+    {
+        if (AwaitsSync) _syncedEndOffset = recoveryPoint >= _syncTargetOffset ? long.MaxValue : recoveryPoint;
         AdvanceHighWatermark();
     }
 
@@ -182,6 +200,7 @@ public sealed class LocalReplica(int localId)
         LogEndOffset = logEndOffset;
         HighWatermark = Math.Clamp(HighWatermark, logStartOffset, logEndOffset);
         LastStableOffset = Math.Min(LastStableOffset, HighWatermark);
+        _syncTargetOffset = Math.Min(_syncTargetOffset, logEndOffset);
         _readable.Truncated();
     }
 
@@ -361,7 +380,7 @@ public sealed class LocalReplica(int localId)
         if (!IsLeader || !HasEnoughInSync)
             return;
 
-        MoveHighWatermark(_inSync.LowestEnd(LogEndOffset));
+        MoveHighWatermark(_inSync.LowestEnd(Math.Min(LogEndOffset, _syncedEndOffset)));
     }
 
     private void MoveHighWatermark(long highWatermark)

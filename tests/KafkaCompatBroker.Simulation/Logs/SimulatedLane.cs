@@ -9,6 +9,8 @@ internal sealed class SimulatedLane : IStorageLane, IDisposable
 
     public bool IsIdle => _work.Count == 0;
 
+    public void Start(Action work) => work();
+
     public void Post(Action work) => _work.Enqueue(work);
 
     public void Run(int count = int.MaxValue)

@@ -28,6 +28,7 @@ public sealed class MarkerWriter(
         if (name.Topic == TopicName.GroupMetadata)
             return OfGroups(await groupMarkers(name.Partition, marker).ConfigureAwait(false));
 
+        await partition.Log.Disk.SwitchIfSlow();
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         byte[] batch = ControlRecords.EndTransactionMarker(
             marker.IsCommit, marker.ProducerId, marker.ProducerEpoch, marker.CoordinatorEpoch, nowMs);

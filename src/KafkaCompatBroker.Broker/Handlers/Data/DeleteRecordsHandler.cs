@@ -18,19 +18,23 @@ public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
     public async ValueTask<DeleteRecordsResponse> HandleAsync(RequestContext context, DeleteRecordsRequest request, CancellationToken token)
     {
         WaitingDeletion pending = new(timers);
-        DeleteRecordsResponse response = new()
+        DeleteRecordsResponse response = new() { Topics = new DeleteRecordsResponse.DeleteRecordsTopicResult[request.Topics.Length] };
+        foreach ((int at, DeleteRecordsRequest.DeleteRecordsTopic topic) in request.Topics.Index())
         {
-            Topics = [.. request.Topics.Select(topic => new DeleteRecordsResponse.DeleteRecordsTopicResult
+            List<DeleteRecordsResponse.DeleteRecordsPartitionResult> results = [];
+            foreach (DeleteRecordsRequest.DeleteRecordsPartition partition in topic.Partitions)
             {
-                Name = topic.Name,
-                Partitions = [.. topic.Partitions.Select(partition => Delete(topic.Name, partition, pending))],
-            })],
-        };
+                results.Add(await DeleteAsync(topic.Name, partition, pending).ConfigureAwait(false));
+            }
+
+            response.Topics[at] = new() { Name = topic.Name, Partitions = [.. results] };
+        }
+
         await pending.WaitAsync(request.TimeoutMs).ConfigureAwait(false);
         return response;
     }
 
-    private DeleteRecordsResponse.DeleteRecordsPartitionResult Delete(
+    private async ValueTask<DeleteRecordsResponse.DeleteRecordsPartitionResult> DeleteAsync(
         string topic, DeleteRecordsRequest.DeleteRecordsPartition asked, WaitingDeletion pending)
     {
         DeleteRecordsResponse.DeleteRecordsPartitionResult answer = new()
@@ -43,8 +47,11 @@ public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
             return answer;
 
         answer.ErrorCode = host.Find(topic, asked.PartitionIndex, out Partition? partition);
-        if (partition is not null)
-            Delete(partition, asked.Offset, answer, pending);
+        if (partition is null)
+            return answer;
+
+        await partition.Log.Disk.SwitchIfSlow();
+        Delete(partition, asked.Offset, answer, pending);
         return answer;
     }
 

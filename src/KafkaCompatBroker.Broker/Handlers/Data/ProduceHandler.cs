@@ -36,22 +36,24 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
 
     public ValueTask<ProduceResponse?> HandleAsync(RequestContext context, ProduceRequest request, CancellationToken token)
     {
-        Task turn = context.Session.LastVerification;
+        Task turn = context.Session.LastAppend;
         ProduceVerification? verification = null;
-        return turn.IsCompleted
+        return turn.IsCompleted && !host.HasSlowDisk
             && (string.IsNullOrEmpty(request.TransactionalId) || (verification = Verification(context, request)) is null)
             ? Append(context, request, null)
             : InTurnAsync(turn, context, request, verification, token);
     }
 
     /// <summary>
-    /// Appends once the coordinator has answered; later requests of the connection wait, so that its records keep their order.
+    /// Appends once the coordinator has responded, and on a thread of the log directory if its disk is slow. Later requests of the
+    /// connection wait, so that its records keep their order.
     /// </summary>
     private async ValueTask<ProduceResponse?> InTurnAsync(
         Task turn, RequestContext context, ProduceRequest request, ProduceVerification? verification, CancellationToken token)
     {
+        long deadlineMs = timers.NowMs + request.TimeoutMs;
         TaskCompletionSource done = new();
-        context.Session.LastVerification = done.Task;
+        context.Session.LastAppend = done.Task;
         ValueTask<ProduceResponse?> answer;
         try
         {
@@ -59,6 +61,14 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
             verification ??= string.IsNullOrEmpty(request.TransactionalId) ? null : Verification(context, request);
             if (verification is not null)
                 await verification.AskAsync(verifier, token).ConfigureAwait(false);
+            if (SlowDisk(context, request) is { } slow)
+            {
+                // A disk that is still stalled afterwards refuses the append with REQUEST_TIMED_OUT.
+                await slow.StallEnded.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(0, deadlineMs - timers.NowMs)), token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await slow.SwitchIfSlow();
+            }
+
             answer = Append(context, request, verification);
         }
         finally
@@ -68,6 +78,13 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
 
         return await answer.ConfigureAwait(false);
     }
+
+    /// <summary>A slow disk that the request would write to; null when there is none.</summary>
+    private DiskActivity? SlowDisk(RequestContext context, ProduceRequest request) => !host.HasSlowDisk ? null : request.TopicData
+        .SelectMany(topic => topic.PartitionData.Select(data => Locate(context, topic, data, new())))
+        .Where(static partition => partition is { Log.Disk.IsSlow: true, IsServingLeader: true })
+        .Select(static partition => partition!.Log.Disk)
+        .MinBy(static slow => slow.IsStalled);
 
     /// <summary>What the coordinator of the transaction has to be asked; null when every partition knows the transaction.</summary>
     private ProduceVerification? Verification(RequestContext context, ProduceRequest request)
@@ -255,6 +272,8 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         answer.LogAppendTimeMs = outcome.LogAppendTimeMs;
         if (request.Acks == -1 && view.HighWatermark <= outcome.LastOffset)
             (progress.Pending ??= new(timers)).Add(partition, view.LeaderEpoch, outcome.LastOffset + 1, answer);
+        else if (request.Acks == 1 && view.Sync is { } sync)
+            (progress.Pending ??= new(timers)).Add(sync, answer);
     }
 
     private static void Explain(

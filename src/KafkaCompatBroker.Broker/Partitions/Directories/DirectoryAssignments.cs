@@ -31,7 +31,11 @@ internal sealed class DirectoryAssignments(
     public void Follow(MetadataPublisher publisher)
     {
         CancellationToken stopping = _stopping.Token;
-        host.Moves.Moved = partition => Tell([partition.Id]);
+        host.Moves.Moved = partition =>
+        {
+            host.Fetchers?.Relocate(partition);
+            Tell([partition.Id]);
+        };
         host.Withdrawals.Changed += changed =>
         {
             Tell(changed);

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Following;
 
 /// <summary>
 /// A replica of this broker while it follows in one leader epoch: takes the leader's batches as they are, or cuts what the leader does not
-/// have. Every change is made under the partition's lock, and not at all once the metadata log says something newer.
+/// have. Every change is made under the partition's write lock, and not at all once the metadata log says something newer.
 /// </summary>
 internal sealed class FollowerCopy(Partition partition, int leaderId, int leaderEpoch, ReplicationThrottle throttle)
     : FollowingReplica(new(partition.TopicId, partition.Name.Partition), partition.Name.Topic, leaderEpoch)
@@ -26,11 +26,11 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
     public override FollowerPosition Position => Partition.Position;
 
     /// <summary>
-    /// A withdrawn replica does not fetch, or its leader would add it to the ISR. The throttle spares a copy that has all that is
+    /// A fetch tells the leader what the copy holds, and may add it to the ISR. The throttle spares a copy that has all that is
     /// committed: it would leave the ISR.
     /// </summary>
     public override bool IsHeldBack =>
-        Partition.IsWithdrawn || (!_hasCaughtUp && Partition.Throttled.HasFlag(ThrottledRoles.Follower) && throttle.IsExceeded);
+        !Partition.IsReadyToFetch || (!_hasCaughtUp && Partition.Throttled.HasFlag(ThrottledRoles.Follower) && throttle.IsExceeded);
 
     /// <summary>Changes nothing any more from the next change on: another object may copy the same replica in the same epoch.</summary>
     public void Retire() => _isRetired = true;
@@ -52,36 +52,16 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
         }
 
         string? message = null;
-        ErrorCode error = Follow((log, state) =>
+        ErrorCode error = Follow(
+            log => batches.IsEmpty ? ErrorCode.None : Append(log, batches, answer.LogStartOffset, nowMs, out message),
+            new LeaderOffsets(answer.HighWatermark, answer.LogStartOffset, batches.Length));
+        if (error == ErrorCode.None)
         {
-            if (!batches.IsEmpty)
-            {
-                AppendOutcome outcome = log.AppendFromLeader(batches, nowMs);
-                if (outcome.Error == ErrorCode.OffsetOutOfRange && log.LogEndOffset == answer.LogStartOffset)
-                {
-                    // The leader's first batch overlaps the copy, which differs where the leader has deleted its epochs.
-                    log.TruncateFullyAndStartAt(answer.LogStartOffset, nowMs);
-                    state.Truncated(log.LogStartOffset, log.LogEndOffset);
-                    outcome = log.AppendFromLeader(batches, nowMs);
-                }
-
-                message = outcome.Message;
-                // A copy without space still has to learn what it may delete.
-                if (outcome.Error == ErrorCode.KafkaStorageError && !log.IsOffline)
-                    TakeOver(log, state, answer);
-                if (outcome.Error != ErrorCode.None)
-                    return outcome.Error;
-                if (outcome.LastOffset < 0)
-                    return ErrorCode.CorruptMessage;
-                state.Appended(log.LogEndOffset, batches.Length);
-                Partition.Counts.Copied(batches.Length);
-            }
-
-            TakeOver(log, state, answer);
-            Lag = Math.Max(0, answer.HighWatermark - log.LogEndOffset);
+            if (!batches.IsEmpty) Partition.Counts.Copied(batches.Length);
+            Lag = Math.Max(0, answer.HighWatermark - Partition.Log.LogEndOffset);
             _hasCaughtUp = Lag == 0;
-            return ErrorCode.None;
-        });
+        }
+
         if (Partition.Throttled.HasFlag(ThrottledRoles.Follower))
             throttle.Count(batches.Length);
         reason = message;
@@ -92,12 +72,11 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
     /// <returns>As of <see cref="Append"/>; OFFSET_OUT_OF_RANGE when nothing was cut though the leader says that the histories
     /// differ.</returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
-    public ErrorCode TruncateTo(int epoch, long endOffset, long nowMs) => Follow((log, state) =>
+    public ErrorCode TruncateTo(int epoch, long endOffset, long nowMs) => Follow(log =>
     {
         FollowerPosition before = new(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch);
         EpochStart own = log.OffsetForEpoch(epoch);
         log.TruncateTo(FollowerTruncation.Target(epoch, endOffset, own.Epoch, own.StartOffset, log.LogEndOffset), nowMs);
-        state.Truncated(log.LogStartOffset, log.LogEndOffset);
         return before == new FollowerPosition(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch)
             ? ErrorCode.OffsetOutOfRange : ErrorCode.None;
     });
@@ -105,7 +84,7 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
     /// <summary>Brings the end of the copy into the leader's log.</summary>
     /// <returns>As of <see cref="TruncateTo"/>.</returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
-    public ErrorCode MoveInside(long leaderStartOffset, long leaderEndOffset, long nowMs) => Follow((log, state) =>
+    public ErrorCode MoveInside(long leaderStartOffset, long leaderEndOffset, long nowMs) => Follow(log =>
     {
         FollowerPosition before = new(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch);
         long end = FollowerTruncation.EndInside(before, leaderStartOffset, leaderEndOffset, out bool startsAnew);
@@ -113,21 +92,24 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
             log.TruncateFullyAndStartAt(end, nowMs);
         else
             log.TruncateTo(end, nowMs);
-        state.Truncated(log.LogStartOffset, log.LogEndOffset);
         return before == new FollowerPosition(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch)
             ? ErrorCode.OffsetOutOfRange : ErrorCode.None;
     });
 
-    private ErrorCode Follow(Func<PartitionLog, LocalReplica, ErrorCode> change) =>
-        Partition.Follow(LeaderEpoch, (log, state) => _isRetired ? ErrorCode.FencedLeaderEpoch : change(log, state));
+    private ErrorCode Follow(Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader = null) =>
+        Partition.Follow(LeaderEpoch, log => _isRetired ? ErrorCode.FencedLeaderEpoch : change(log), leader);
 
-    private static void TakeOver(PartitionLog log, LocalReplica state, FetchResponse.PartitionData answer)
+    private static ErrorCode Append(PartitionLog log, ReadOnlyMemory<byte> batches, long leaderStartOffset, long nowMs, out string? reason)
     {
-        state.Follow(answer.HighWatermark);
-        log.UpdateHighWatermark(state.HighWatermark);
-        long logStartOffset = Math.Min(answer.LogStartOffset, state.HighWatermark);
-        if (logStartOffset > log.LogStartOffset)
-            log.AdvanceLogStartOffset(logStartOffset);
-        state.MoveLogStart(log.LogStartOffset);
+        AppendOutcome outcome = log.AppendFromLeader(batches, nowMs, defersFlush: true);
+        if (outcome.Error == ErrorCode.OffsetOutOfRange && log.LogEndOffset == leaderStartOffset)
+        {
+            // The leader's first batch overlaps the copy, which differs where the leader has deleted its epochs.
+            log.TruncateFullyAndStartAt(leaderStartOffset, nowMs);
+            outcome = log.AppendFromLeader(batches, nowMs, defersFlush: true);
+        }
+
+        reason = outcome.Message;
+        return outcome.Error == ErrorCode.None && outcome.LastOffset < 0 ? ErrorCode.CorruptMessage : outcome.Error;
     }
 }

@@ -36,9 +36,8 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
             if (_isStopped)
                 return;
             _fetches.Follow(copy);
-            _changed.TrySetResult();
-            if (_isWaiting) _ = Task.Run(InterruptAsync);
-            _isWaiting = false;
+            FetchAgain();
+            if (!copy.Partition.IsReadyToFetch) _ = FetchWhenReadyAsync(copy.Partition);
             if (_isRunning)
                 return;
             _isRunning = true;
@@ -70,6 +69,22 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
             _changed.TrySetResult();
             return _running;
         }
+    }
+
+    // Called under the lock.
+    private void FetchAgain()
+    {
+        _changed.TrySetResult();
+        if (_isWaiting) _ = Task.Run(InterruptAsync);
+        _isWaiting = false;
+    }
+
+    // Producers wait for this copy, so it must not sit out replica.fetch.backoff.ms after a write of the epoch before.
+    private async Task FetchWhenReadyAsync(Partition partition)
+    {
+        await partition.Assigned.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await partition.Synced.ConfigureAwait(false);
+        lock (_lock) FetchAgain();
     }
 
     private async Task RunAsync()
@@ -142,6 +157,10 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
                 steps = _fetches.Digest(response, site.NowMs, out mustPause);
             foreach (FollowerStep step in steps)
                 await TakeAsync(step).ConfigureAwait(false);
+
+            // The next fetch acknowledges these records. With flush.messages their logs are being synced side by side.
+            foreach (FollowerStep step in steps)
+                await ((FollowerCopy)step.Replica).Partition.Synced.ConfigureAwait(false);
             _frame = frame;
             return !mustPause;
         }

@@ -9,8 +9,9 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Partitions.Following;
 
 /// <summary>
-/// Copies the replicas that this broker does not lead: <c>num.replica.fetchers</c> lanes for each leader, made when there is something to
-/// follow. Told by <see cref="PartitionHost"/> what the metadata log says; any thread.
+/// Copies the replicas that this broker does not lead: <c>num.replica.fetchers</c> lanes for each leader and log directory, so that a slow
+/// disk holds up no other. They are made when there is something to follow.
+/// Told by <see cref="PartitionHost"/> what the metadata log says; any thread.
 /// </summary>
 public sealed class ReplicaFetchers
 {
@@ -18,8 +19,8 @@ public sealed class ReplicaFetchers
     private readonly PeerListener _listener;
     private readonly ReplicaFetchSite _site;
     private readonly Lock _lock = new();
-    private readonly List<PeerConnections> _connections = [];
-    private readonly Dictionary<(int LeaderId, int Index), ReplicaFetchLane> _lanes = [];
+    private readonly Dictionary<(string Directory, int Index), PeerConnections> _connections = [];
+    private readonly Dictionary<(int LeaderId, string Directory, int Index), ReplicaFetchLane> _lanes = [];
     private readonly Dictionary<TopicIdPartition, (FollowerCopy Copy, ReplicaFetchLane Lane)> _followed = [];
     private readonly int _receiveBufferBytes;
     private int _lanesPerLeader;
@@ -78,13 +79,20 @@ public sealed class ReplicaFetchers
                 return;
 
             _lanesPerLeader = lanesPerLeader;
-            foreach ((TopicIdPartition id, (FollowerCopy copy, ReplicaFetchLane lane)) in _followed.ToArray())
-            {
-                if (Lane(copy.LeaderId, IndexOf(copy.Partition.Name)) == lane)
-                    continue;
-                Unfollow(copy.Partition);
-                Start(id, copy.Again());
-            }
+            foreach ((FollowerCopy copy, _) in _followed.Values.ToArray())
+                Relocate(copy.Partition);
+        }
+    }
+
+    /// <summary>Gives a replica to the lane that it belongs to now, after it has moved to another log directory.</summary>
+    public void Relocate(Partition partition)
+    {
+        lock (_lock)
+        {
+            if (_isStopped || !_followed.TryGetValue(partition.Id, out var known) || LaneOf(known.Copy) == known.Lane)
+                return;
+            Unfollow(partition);
+            Start(partition.Id, known.Copy.Again());
         }
     }
 
@@ -117,7 +125,7 @@ public sealed class ReplicaFetchers
             _isStopped = true;
             foreach (ReplicaFetchLane lane in _lanes.Values)
                 stopping.Add(lane.StopAsync());
-            foreach (PeerConnections connection in _connections)
+            foreach (PeerConnections connection in _connections.Values)
                 connection.Dispose();
         }
 
@@ -126,25 +134,25 @@ public sealed class ReplicaFetchers
 
     private void Start(TopicIdPartition id, FollowerCopy copy)
     {
-        ReplicaFetchLane lane = Lane(copy.LeaderId, IndexOf(copy.Partition.Name));
+        ReplicaFetchLane lane = LaneOf(copy);
         _followed[id] = (copy, lane);
         lane.Follow(copy);
     }
 
     private int IndexOf(TopicPartition name) => (int)((uint)((31 * JavaHash.Of(name.Topic)) + name.Partition) % (uint)_lanesPerLeader);
 
-    private ReplicaFetchLane Lane(int leaderId, int index)
+    private ReplicaFetchLane LaneOf(FollowerCopy copy)
     {
-        if (_lanes.TryGetValue((leaderId, index), out ReplicaFetchLane? lane))
+        (string directory, int index) = (copy.Partition.Log.LogDirectory, IndexOf(copy.Partition.Name));
+        if (_lanes.TryGetValue((copy.LeaderId, directory, index), out ReplicaFetchLane? lane))
             return lane;
 
-        while (_connections.Count <= index)
+        if (!_connections.TryGetValue((directory, index), out PeerConnections? connections))
         {
-            _connections.Add(
-                new PeerConnections(
-                    _listener, $"broker-{_cluster.NodeId}-fetcher-{_connections.Count}", () => _cluster.Image, _receiveBufferBytes));
+            _connections[(directory, index)] = connections =
+                new PeerConnections(_listener, $"broker-{_cluster.NodeId}-fetcher-{index}", () => _cluster.Image, _receiveBufferBytes);
         }
 
-        return _lanes[(leaderId, index)] = new ReplicaFetchLane(leaderId, _connections[index], _site);
+        return _lanes[(copy.LeaderId, directory, index)] = new ReplicaFetchLane(copy.LeaderId, connections, _site);
     }
 }

@@ -26,7 +26,7 @@ internal sealed class HostedShard<TShard>
     {
         _broker = broker;
         _site = new ShardSite<TShard>(options, create, broker.Timers, broker.Machine.Clock, new SemaphoreSlim(1), NullLogger.Instance);
-        _mailbox = new ShardMailbox(Arm, broker.Fail);
+        _mailbox = new ShardMailbox(Arm, broker.Fail, static () => null);
     }
 
     /// <summary>As in the product, the shard hears of a change a moment after its partition.</summary>

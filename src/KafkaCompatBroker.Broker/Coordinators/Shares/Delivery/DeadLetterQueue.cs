@@ -80,6 +80,7 @@ public sealed class DeadLetterQueue(CoordinatorSite site, PeerConnections peers,
     {
         site.Partitions.Find(topic.Id, index, out Partition? partition);
         if (partition is null) return ErrorCode.NotLeaderOrFollower;
+        await partition.Log.Disk.SwitchIfSlow();
         AppendOutcome outcome = partition.Append(batch, AllReplicas, NowMs, allowsZstd: true, out PartitionView after);
         return await OwnAppends.CommittedAsync(partition, outcome, after, site.Timers, TimeoutMs).ConfigureAwait(false);
     }

@@ -1,0 +1,52 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Storage;
+
+namespace KafkaCompatBroker.Broker.Partitions;
+
+/// <summary>
+/// Runs the syncs of one partition, one at a time, on the threads of its log directory. All appends that come during a sync share the
+/// next one. Any thread.
+/// </summary>
+/// <param name="sync">Makes what is in the log durable. It must not throw.</param>
+internal sealed class GroupCommit(Func<ErrorCode> sync)
+{
+    private readonly Lock _lock = new();
+    private TaskCompletionSource<ErrorCode>? _next;
+    private volatile Task _latest = Task.CompletedTask;
+    private bool _isRunning;
+
+    /// <summary>Completes when every sync that was requested so far has ended.</summary>
+    public Task Latest => _latest;
+
+    /// <summary>The result of a sync that begins after this call. Its continuations run on the thread of the sync.</summary>
+    public Task<ErrorCode> Request(DiskActivity disk)
+    {
+        Task<ErrorCode> result;
+        lock (_lock)
+        {
+            _latest = result = (_next ??= new()).Task;
+            if (_isRunning) return result;
+            _isRunning = true;
+        }
+
+        Start(disk);
+        return result;
+    }
+
+    private void Start(DiskActivity disk) => disk.Start(() => Run(disk));
+
+    private void Run(DiskActivity disk)
+    {
+        TaskCompletionSource<ErrorCode> waiting;
+        lock (_lock) (waiting, _next) = (_next!, null);
+        waiting.SetResult(sync());
+        lock (_lock)
+        {
+            _isRunning = _next is not null;
+            if (!_isRunning) return;
+        }
+
+        // Behind the syncs of other partitions: there may be more busy partitions than threads.
+        Start(disk);
+    }
+}

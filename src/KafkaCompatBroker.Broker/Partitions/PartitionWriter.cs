@@ -1,0 +1,282 @@
+using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
+
+namespace KafkaCompatBroker.Broker.Partitions;
+
+/// <summary>
+/// Changes the log of a partition, one change at a time. Its write lock is held while the disk is waited for, so only writers take it;
+/// the lock of <see cref="PartitionState"/> is taken inside it, before and after the disk is called. The leader epoch does not change in
+/// between. Waiting requests are completed, and syncs are requested, after both locks are released.
+/// </summary>
+internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id, LeaderSite site)
+{
+    /// <summary>The leader epoch of an append that is content with the present one.</summary>
+    public const int AnyEpoch = -1;
+
+    // How often a thread that must not wait for a slow disk looks whether it has become one.
+    private const int LockPollMs = 5;
+
+    private readonly Lock _writeLock = new();
+    private GroupCommit? _syncs;
+
+    /// <summary>Completes when every sync that was requested so far has ended.</summary>
+    public Task Synced => _syncs?.Latest ?? Task.CompletedTask;
+
+    private LocalReplica Replica => state.Replica;
+
+    /// <summary>Whether an append would be refused now whatever its records are.</summary>
+    public ErrorCode Check(int leaderEpoch, short acks)
+    {
+        lock (state.Lock) return LockedCheck(leaderEpoch, acks);
+    }
+
+    /// <summary>Appends as the leader.</summary>
+    public AppendOutcome Append(ReadOnlyMemory<byte> records, short acks, in AppendContext context, out PartitionView after)
+    {
+        DiskActivity disk = state.Log.Disk;
+        if (disk.IsSlow && Admit(context.LeaderEpoch, acks, out after) is not ErrorCode.None and var early) return Refused(early);
+
+        AppendOutcome outcome;
+        ReadyWaits ready;
+        bool needsSync;
+        using (disk.BeginWrite())
+        lock (_writeLock)
+        {
+            if (Admit(context.LeaderEpoch, acks, out after) is not ErrorCode.None and var refusal) return Refused(refusal);
+            outcome = state.Log.Append(records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true });
+            lock (state.Lock)
+            {
+                needsSync = TakeOverLogEnd(records.Length);
+                state.PublishOffsets();
+                after = state.View(ErrorCode.None, ReadLimit.HighWatermark);
+                ready = Replica.TakeReady();
+            }
+        }
+
+        if (needsSync) after = after with { Sync = RequestSync() };
+        ready.Complete();
+        ReportIfDiskFull(outcome.Error);
+        return outcome;
+    }
+
+    /// <summary>Changes the log as a follower, provided that it still follows in that epoch.</summary>
+    /// <param name="leaderEpoch">The epoch in which the leader was asked.</param>
+    /// <param name="change">Appends or truncates.</param>
+    /// <param name="leader">What the leader said, to be taken over when the change succeeds; null for nothing.</param>
+    /// <returns>FENCED_LEADER_EPOCH when it follows no more, or the error of the change.</returns>
+    /// <exception cref="IOException">The change threw it.</exception>
+    public ErrorCode Follow(int leaderEpoch, Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader)
+    {
+        ErrorCode error = ErrorCode.KafkaStorageError;
+        ReadyWaits ready = default;
+        bool needsSync = false;
+        try
+        {
+            using (state.Log.Disk.BeginWrite())
+            lock (_writeLock)
+            {
+                if (!IsFollowing(leaderEpoch)) return error = ErrorCode.FencedLeaderEpoch;
+                int truncations = state.Log.Truncations;
+                try
+                {
+                    return error = change(state.Log);
+                }
+                finally
+                {
+                    // Also after a change that failed halfway.
+                    ready = TakeOverFollowerLog(truncations, error == ErrorCode.None ? leader : null, out needsSync);
+                }
+            }
+        }
+        finally
+        {
+            if (needsSync) _ = RequestSync();
+            ready.Complete();
+            ReportIfDiskFull(error);
+        }
+    }
+
+    /// <summary>Runs work while nothing else writes; it may wait for the disk and may take the lock of the state.</summary>
+    public T Exclusive<T>(Func<T> work)
+    {
+        using (state.Log.Disk.BeginWrite())
+        lock (_writeLock)
+        {
+            return work();
+        }
+    }
+
+    /// <summary>Keeps writers out until <see cref="Exit"/>. False, and soon, when a write is in progress on a slow disk.</summary>
+    public bool TryEnter()
+    {
+        while (!_writeLock.TryEnter(state.Log.Disk.IsSlow ? 0 : LockPollMs))
+        {
+            if (state.Log.Disk.IsSlow) return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Ends what <see cref="TryEnter"/> began.</summary>
+    public void Exit() => _writeLock.Exit();
+
+    /// <summary>Returns when the write that is in progress has ended.</summary>
+    public void WaitForWrite()
+    {
+        _writeLock.Enter();
+        _writeLock.Exit();
+    }
+
+    /// <summary>Requests a sync if flush.messages asks for one and none is under way: after a start, or after one that failed.</summary>
+    public void SyncIfDue()
+    {
+        lock (state.Lock)
+        {
+            if (state.Abandoned != ErrorCode.None || state.Log.IsOffline || !Synced.IsCompleted) return;
+            if (!RequireSyncIfDue() && !Replica.AwaitsSync) return;
+        }
+
+        _ = RequestSync();
+    }
+
+    /// <summary>Holds the high watermark back if flush.messages asks for a sync. Called under the lock of the state.</summary>
+    public bool RequireSyncIfDue()
+    {
+        PartitionLog log = state.Log;
+        if (!log.IsFlushDue) return false;
+        Replica.RequireSync(log.RecoveryPoint, log.LogEndOffset);
+        return true;
+    }
+
+    private static AppendOutcome Refused(ErrorCode error) => new(error, null, [], -1, -1, -1, -1, IsDuplicate: false);
+
+    private ErrorCode Admit(int leaderEpoch, short acks, out PartitionView view)
+    {
+        lock (state.Lock)
+        {
+            ErrorCode error = LockedCheck(leaderEpoch, acks);
+            view = error == ErrorCode.None ? default : state.View(error, ReadLimit.HighWatermark);
+            return error;
+        }
+    }
+
+    private ErrorCode LockedCheck(int leaderEpoch, short acks) =>
+        state.Refusal is not ErrorCode.None and var refusal ? refusal
+        : leaderEpoch != AnyEpoch && leaderEpoch != Replica.LeaderEpoch ? ErrorCode.NotLeaderOrFollower
+        : Replica.CheckProduce(acks) is not ErrorCode.None and var error ? error
+        : state.Log.Disk.IsStalled ? ErrorCode.RequestTimedOut
+        : ErrorCode.None;
+
+    private bool IsFollowing(int leaderEpoch)
+    {
+        lock (state.Lock)
+        {
+            return state.Abandoned == ErrorCode.None && state.Deferred is null && !Replica.IsLeader && Replica.LeaderEpoch == leaderEpoch;
+        }
+    }
+
+    // The log says what was appended, not the outcome: an append may fail after its records are in. True when a sync must follow.
+    private bool TakeOverLogEnd(int bytes)
+    {
+        long logEndOffset = state.Log.LogEndOffset;
+        if (logEndOffset <= Replica.LogEndOffset) return false;
+        state.Log.Disk.Writes.NoteProgress();
+        bool needsSync = RequireSyncIfDue();
+        Replica.Appended(logEndOffset, bytes);
+        return needsSync;
+    }
+
+    private ReadyWaits TakeOverFollowerLog(int truncationsBefore, LeaderOffsets? leader, out bool needsSync)
+    {
+        PartitionLog log = state.Log;
+        lock (state.Lock)
+        {
+            if (log.Truncations != truncationsBefore || log.LogEndOffset < Replica.LogEndOffset)
+            {
+                Replica.Truncated(log.LogStartOffset, log.LogEndOffset);
+                needsSync = RequireSyncIfDue() || Replica.AwaitsSync;
+            }
+            else
+            {
+                needsSync = TakeOverLogEnd(leader?.CopiedBytes ?? 0);
+            }
+
+            if (leader is { } offsets) Replica.Follow(offsets.HighWatermark);
+            state.PublishOffsets();
+            Replica.MoveLogStart(log.LogStartOffset);
+            if (Math.Min(leader?.LogStartOffset ?? -1, Replica.HighWatermark) <= log.LogStartOffset) return Replica.TakeReady();
+        }
+
+        log.AdvanceLogStartOffset(Math.Min(leader!.Value.LogStartOffset, log.HighWatermark));
+        lock (state.Lock)
+        {
+            Replica.MoveLogStart(log.LogStartOffset);
+            return Replica.TakeReady();
+        }
+    }
+
+    // Few topics have flush.messages, and a broker may have very many partitions.
+    private Task<ErrorCode> RequestSync()
+    {
+        if (_syncs is null) Interlocked.CompareExchange(ref _syncs, new GroupCommit(Sync), null);
+        return _syncs.Request(state.Log.Disk);
+    }
+
+    private ErrorCode Sync()
+    {
+        ErrorCode error = FlushLog();
+        ReadyWaits ready;
+        lock (state.Lock)
+        {
+            Replica.Synced(state.Log.RecoveryPoint);
+            state.PublishLeaderOffsets();
+            ready = error == ErrorCode.None ? Replica.TakeReady() : Replica.TakeAll(error);
+
+            // A log that is closed is not flushed.
+            if (error == ErrorCode.None) error = state.Abandoned;
+        }
+
+        ready.Complete();
+        ReportIfDiskFull(error);
+        return error;
+    }
+
+    private ErrorCode FlushLog()
+    {
+        try
+        {
+            PartitionLog log;
+            do
+            {
+                log = state.Log;
+                long logEndOffset = log.LogEndOffset;
+                using (log.Disk.BeginSync()) log.Flush();
+                log.Disk.Syncs.NoteProgress();
+
+                // The log may be moving to another directory right now.
+                if (log.RecoveryPoint < logEndOffset) WaitForWrite();
+            }
+            while (log != state.Log);
+            return ErrorCode.None;
+        }
+        catch (IOException)
+        {
+            // The directory is offline now, which is logged, or the disk is full.
+            return ErrorCode.KafkaStorageError;
+        }
+    }
+
+    // Any other failure of a write takes the directory offline.
+    private void ReportIfDiskFull(ErrorCode error)
+    {
+        if (error == ErrorCode.KafkaStorageError && !state.Log.IsOffline) site.ReportFault(id, ReplicaFaults.DiskFull);
+    }
+}
+
+/// <summary>What a follower takes over from a fetch response.</summary>
+/// <param name="HighWatermark">The leader's high watermark.</param>
+/// <param name="LogStartOffset">The leader's log start offset.</param>
+/// <param name="CopiedBytes">Size of the batches in it.</param>
+internal readonly record struct LeaderOffsets(long HighWatermark, long LogStartOffset, int CopiedBytes);

@@ -1,0 +1,66 @@
+namespace KafkaCompatBroker.Storage;
+
+/// <summary>
+/// Threads of one log directory for work that waits for its disk side by side: syncs of several logs, and appends while the disk is slow.
+/// They start when work finds none idle and end when they have been idle for a while, so a disk that hangs costs no thread of anything
+/// else. The queue has no bound: each piece of work belongs to a log or to a request, and those are bounded. Work must not throw.
+/// </summary>
+internal sealed class DiskThreads(string name) : IDisposable
+{
+    // A device takes about this many commands at once, and a journal commits the syncs that wait together.
+    private const int ThreadsMax = 64;
+    private const int IdleMsMax = 10_000;
+
+    private readonly Queue<Action> _queue = new();
+    private int _threads;
+    private int _idleThreads;
+    private bool _isStopping;
+
+    /// <summary>Runs work on one of the threads; never blocks.</summary>
+    public void Start(Action work)
+    {
+        lock (_queue)
+        {
+            _queue.Enqueue(work);
+            if (_idleThreads > 0) Monitor.Pulse(_queue);
+            if (_queue.Count <= _idleThreads || _threads == ThreadsMax) return;
+            _threads++;
+        }
+
+        new Thread(Run) { IsBackground = true, Name = name }.UnsafeStart();
+    }
+
+    /// <summary>Waits until all work is done. Work that comes later still runs, since a request may wait for it.</summary>
+    public void Dispose()
+    {
+        lock (_queue)
+        {
+            _isStopping = true;
+            Monitor.PulseAll(_queue);
+            while (_threads > 0) Monitor.Wait(_queue);
+        }
+    }
+
+    private void Run()
+    {
+        while (Take() is { } work) work();
+    }
+
+    private Action? Take()
+    {
+        lock (_queue)
+        {
+            for (bool mayWait = !_isStopping; _queue.Count == 0 && mayWait; mayWait &= !_isStopping)
+            {
+                _idleThreads++;
+                mayWait = Monitor.Wait(_queue, IdleMsMax);
+                _idleThreads--;
+            }
+
+            if (_queue.TryDequeue(out Action? work)) return work;
+            _threads--;
+            if (_isStopping) Monitor.PulseAll(_queue);
+            return null;
+        }
+    }
+}
