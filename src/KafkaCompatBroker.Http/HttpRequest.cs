@@ -1,61 +1,43 @@
-using System.Globalization;
+using System.Collections.ObjectModel;
 using System.Net;
-using System.Text;
+using System.Security.Cryptography.X509Certificates;
 
 namespace KafkaCompatBroker.Http;
 
-/// <summary>An HTTP request.</summary>
-/// <param name="Method">GET, HEAD, ...</param>
-/// <param name="Target">Path and query as they came.</param>
-/// <param name="Headers">By name, in any case; the values of one that came twice are joined by a comma.</param>
-/// <param name="Body">Of a POST; a copy.</param>
-/// <param name="KeepsConnection">Whether another request may follow.</param>
-public sealed record HttpRequest(
-    string Method, string Target, IReadOnlyDictionary<string, string> Headers, ReadOnlyMemory<byte> Body, bool KeepsConnection)
+/// <summary>An HTTP request, with what its connection shows of the client.</summary>
+/// <param name="Method">GET, HEAD, POST and so on.</param>
+/// <param name="Target">Path and query as they were sent.</param>
+/// <param name="Headers">By name, in any case. The values of a repeated header are joined.</param>
+/// <param name="RemoteAddress">Where the connection comes from; that may be a proxy.</param>
+public sealed record HttpRequest(string Method, string Target, IReadOnlyDictionary<string, string> Headers, IPAddress RemoteAddress)
 {
-    /// <summary>Without the query, and without a slash at its end.</summary>
+    /// <summary>Without the query and without a slash at its end; not decoded.</summary>
     public string Path { get; } = "/" + Target.Split('?', 2)[0][1..].TrimEnd('/');
 
-    /// <summary>What follows the question mark; may be empty.</summary>
-    public string Query { get; } = Target.Split('?', 2).ElementAtOrDefault(1) ?? "";
+    /// <summary>The parameters of the query in their order, decoded.</summary>
+    public IReadOnlyList<(string Name, string Value)> Query { get; } = ParseQuery(Target);
 
-    /// <summary>The parts of the query, decoded.</summary>
-    public IEnumerable<(string Name, string Value)> Parameters => Query.Split('&', StringSplitOptions.RemoveEmptyEntries)
-        .Select(static part => part.Split('=', 2))
-        .Select(static pair => (WebUtility.UrlDecode(pair[0]), WebUtility.UrlDecode(pair.ElementAtOrDefault(1) ?? "")));
+    /// <summary>What stood in the path in place of the parameters of the route's template, decoded.</summary>
+    public IReadOnlyDictionary<string, string> PathParameters { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
-    /// <summary>Whether the answer may be compressed.</summary>
-    public bool TakesGzip => AcceptsGzip(Header("Accept-Encoding") ?? "");
+    /// <summary>The request's own copy.</summary>
+    public ReadOnlyMemory<byte> Body { get; init; }
+
+    /// <summary>One that the listener has asked for and trusts; null when there is none.</summary>
+    public X509Certificate2? ClientCertificate { get; init; }
+
+    /// <summary>Whether the response may be compressed.</summary>
+    public bool AcceptsGzip => Header("Accept-Encoding")?.Split(',', StringSplitOptions.TrimEntries).Any(IsGzip) == true;
 
     public string? Header(string name) => Headers.GetValueOrDefault(name);
 
-    /// <summary>Reads a frame; null when it is no request, or a proxy might see its end elsewhere than this node.</summary>
-    public static HttpRequest? Read(ReadOnlySpan<byte> frame)
-    {
-        ReadOnlySpan<byte> gap = "\r\n\r\n"u8;
-        int headBytes = frame.IndexOf(gap);
-        string[] lines = Encoding.Latin1.GetString(frame[..headBytes]).Split("\r\n");
-        string[] start = lines[0].Split(' ');
-        if (start.Length != 3 || !start[2].StartsWith("HTTP/1.", StringComparison.Ordinal) || !start[1].StartsWith('/'))
-            return null;
+    private static (string Name, string Value)[] ParseQuery(string target) => target.Split('?', 2) is not [_, var query] ? [] :
+    [
+        .. from parameter in query.Split('&', StringSplitOptions.RemoveEmptyEntries)
+           let pair = parameter.Split('=', 2)
+           select (WebUtility.UrlDecode(pair[0]), WebUtility.UrlDecode(pair.ElementAtOrDefault(1) ?? "")),
+    ];
 
-        Dictionary<string, string> headers = new(StringComparer.OrdinalIgnoreCase);
-        foreach (string line in lines.Skip(1))
-        {
-            if (line.Split(':', 2) is not [{ Length: > 0 } name, var value] || name.Any(char.IsWhiteSpace) || value.Contains('\n'))
-                return null;
-            headers[name] = headers.TryGetValue(name, out string? earlier) ? $"{earlier},{value.Trim()}" : value.Trim();
-        }
-
-        ReadOnlySpan<byte> body = frame[(headBytes + gap.Length)..];
-        string announced = headers.GetValueOrDefault("Content-Length", "0");
-        if (headers.ContainsKey("Transfer-Encoding") || announced != body.Length.ToString(CultureInfo.InvariantCulture))
-            return null;
-        bool closes = headers.GetValueOrDefault("Connection", "").Contains("close", StringComparison.OrdinalIgnoreCase);
-        return new(start[0], start[1], headers, body.ToArray(), start[2] != "HTTP/1.0" && !closes);
-    }
-
-    private static bool AcceptsGzip(string encodings) => encodings.Split(',', StringSplitOptions.TrimEntries).Any(static encoding =>
-        encoding.Equals("gzip", StringComparison.OrdinalIgnoreCase)
-        || (encoding.StartsWith("gzip;", StringComparison.OrdinalIgnoreCase) && !encoding.EndsWith("q=0", StringComparison.Ordinal)));
+    private static bool IsGzip(string encoding) => encoding.Equals("gzip", StringComparison.OrdinalIgnoreCase)
+        || (encoding.StartsWith("gzip;", StringComparison.OrdinalIgnoreCase) && !encoding.EndsWith("q=0", StringComparison.Ordinal));
 }

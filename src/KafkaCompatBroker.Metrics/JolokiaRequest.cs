@@ -10,10 +10,17 @@ namespace KafkaCompatBroker.Metrics;
 /// <param name="IsSingle">Whether one attribute was named, not a list of them: the answer is its bare value.</param>
 internal sealed record JolokiaRequest(string Type, string Bean, string[] Attributes, bool IsSingle)
 {
+    // Matching an MBean costs in proportion to each of these.
     private const int NameLengthMax = 1_000;
+    private const int WildcardsMax = 16;
+    private const int AttributesMax = 100;
 
-    public BeanPattern? Pattern { get; } =
-        Type is not ("read" or "search") ? null : Bean.Length <= NameLengthMax ? new(Bean) : throw new FormatException("Too long a name.");
+    public string[] Attributes { get; } = Attributes.Length <= AttributesMax
+        ? Attributes : throw new FormatException($"A request may name at most {AttributesMax} attributes.");
+
+    public BeanPattern? Pattern { get; } = Type is not ("read" or "search") ? null
+        : Bean.Length <= NameLengthMax && Bean.AsSpan().Count('*') <= WildcardsMax ? new(Bean)
+        : throw new FormatException($"A name may have at most {NameLengthMax} characters and {WildcardsMax} asterisks.");
 
     /// <summary>Reads TYPE/MBEAN/ATTRIBUTES, in which ! takes the next character as it is.</summary>
     /// <exception cref="FormatException">It names no MBean where it has to.</exception>

@@ -29,11 +29,11 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
 
     public bool IsCompressed => _gzip is not null;
 
-    /// <summary>Makes the page that answers a request.</summary>
-    public static async Task<HttpAnswer> AnswerAsync(
+    /// <summary>Writes the metrics as the response to a request.</summary>
+    public static async Task<HttpResponse> RespondAsync(
         HttpRequest request, ObservationConfig config, MetricNaming naming, Func<MetricsWriter, Task> write)
     {
-        MetricsText text = new(config, naming, request.TakesGzip);
+        MetricsText text = new(config, naming, request.AcceptsGzip);
         try
         {
             await write(text).ConfigureAwait(false);

@@ -28,10 +28,10 @@ internal sealed class NodeBeans(NodeMetrics metrics, TimeProvider time)
     private readonly long _startedTicks = time.GetTimestamp();
 
     /// <summary>At least those that match one of the patterns.</summary>
-    public async Task<IReadOnlyCollection<Bean>> ReadAsync(IReadOnlyList<BeanPattern> patterns)
+    public async Task<IReadOnlyCollection<Bean>> ReadAsync(IReadOnlyList<BeanPattern> patterns, CancellationToken cancellation)
     {
         Dictionary<string, bool> wanted = [];
-        List<MetricSample> samples = await metrics.ReadAsync(Wants).ConfigureAwait(false);
+        List<MetricSample> samples = await metrics.ReadAsync(Wants, cancellation).ConfigureAwait(false);
         Dictionary<string, Bean> beans = [];
         lock (_gate)
         {
@@ -47,7 +47,9 @@ internal sealed class NodeBeans(NodeMetrics metrics, TimeProvider time)
         return beans.Values;
 
         bool Wants(Metric metric) => metric.Bean is { } name
-            && (wanted.TryGetValue(name, out bool known) ? known : wanted[name] = patterns.Any(one => one.MayMatch(new(name))));
+            && (wanted.TryGetValue(name, out bool known) ? known : wanted[name] = MayBeWanted(new(name)));
+
+        bool MayBeWanted(BeanPattern name) => patterns.Any(pattern => pattern.MayMatch(name));
     }
 
     private void Add(Dictionary<string, Bean> beans, MetricSample sample)

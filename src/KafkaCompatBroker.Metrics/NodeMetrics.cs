@@ -15,13 +15,15 @@ internal sealed class NodeMetrics(ObservationConfig config, IReadOnlyList<IMetri
     /// <summary>Measures.</summary>
     /// <param name="writer">Takes the values.</param>
     /// <param name="ofBroker">True leaves out what belongs to the controller of the node, false what belongs to its broker.</param>
-    public async Task WriteAsync(MetricsWriter writer, bool? ofBroker = null)
+    /// <param name="cancellation">Stops the measuring after the current source.</param>
+    public async Task WriteAsync(MetricsWriter writer, bool? ofBroker = null, CancellationToken cancellation = default)
     {
-        await _turn.WaitAsync().ConfigureAwait(false);
+        await _turn.WaitAsync(cancellation).ConfigureAwait(false);
         try
         {
             foreach (IMetricsSource source in sources)
             {
+                cancellation.ThrowIfCancellationRequested();
                 if (ofBroker is null || source.IsOfBroker is null || source.IsOfBroker == ofBroker)
                     await source.WriteAsync(writer).ConfigureAwait(false);
             }
@@ -37,10 +39,10 @@ internal sealed class NodeMetrics(ObservationConfig config, IReadOnlyList<IMetri
     }
 
     /// <summary>Measures some metrics and gives their samples.</summary>
-    public async Task<List<MetricSample>> ReadAsync(Func<Metric, bool> wants)
+    public async Task<List<MetricSample>> ReadAsync(Func<Metric, bool> wants, CancellationToken cancellation = default)
     {
         MetricSamples samples = new(config, wants);
-        await WriteAsync(samples).ConfigureAwait(false);
+        await WriteAsync(samples, null, cancellation).ConfigureAwait(false);
         return samples.Samples;
     }
 

@@ -40,8 +40,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         _services = services;
         _handler = handler;
         _transport = transport;
-        _frames = new FrameReader(
-            origin.Listener.FrameBytesMax ?? services.Options.FrameBytesMax, services.Memory, origin.Listener.Framing);
+        _frames = new FrameReader(origin.Listener.FrameBytesMax ?? services.Options.FrameBytesMax, services.Memory, handler);
         _responses = new ResponseQueue(transport, this, services.SendBuffers);
         if (origin.Unauthenticated is { } others) Authentication = new ConnectionAuthentication(this, others, _frames, services);
     }
@@ -78,8 +77,8 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
 
     public bool IsMuted => _isMuted;
 
-    /// <summary>What the peer speaks; settled before the first frame is handled.</summary>
-    public Framing Framing => _frames.Framing;
+    /// <summary>What <see cref="IConnectionHandler.ChooseFraming"/> gave for this connection.</summary>
+    public IFraming? Framing => _frames.Framing;
 
     /// <summary>
     /// Since when the request being handled could have been, in ticks of <see cref="Stopwatch"/>; 0 when nobody else was served before it.

@@ -1,6 +1,4 @@
 using System.Buffers.Binary;
-using System.Buffers.Text;
-using System.Text;
 
 namespace KafkaCompatBroker.Network;
 
@@ -14,24 +12,23 @@ internal enum FrameStatus
 }
 
 /// <summary>
-/// Cuts frames out of received bytes: length-prefixed ones, or HTTP requests. Memory follows the bytes that have arrived, never
-/// the announced length; a connection that has delivered large frames gets room for the next one at once. Used by the reading thread only.
+/// Cuts frames out of received bytes: length-prefixed ones, or those of an <see cref="IFraming"/>. Memory follows the bytes that have
+/// arrived, never the announced length; a connection that has delivered large frames gets room for the next one at once. Used by the
+/// reading thread only.
 /// </summary>
-internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framing framing = Framing.Sized)
+internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConnectionHandler? handler = null)
 {
     public const int PrefixBytes = 4;
     private const int BaseBytes = 64 * 1024;
     private const int UsefulRoomBytes = 4 * 1024;
     private const int ParkedBytesMax = 1024;
-    private const int HttpHeadBytesMax = 16 * 1024;
-
-    // A record of the usual limit fits, in Base64.
-    private const int HttpRequestBytesMax = 2 * 1024 * 1024;
 
     private ReceiveBuffer? _buffer;
     private int _start;
     private int _end;
     private int _provenBytes;
+    private int _measuredBytes;
+    private IConnectionHandler? _chooser = handler;
 
     /// <summary>Where further buffers are counted.</summary>
     public MemoryBudget Budget { get; set; } = budget;
@@ -41,8 +38,8 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
 
     public int FrameBytesMin { get; set; } = 1;
 
-    /// <summary>What the peer speaks, as far as that is known.</summary>
-    public Framing Framing { get; private set; } = framing;
+    /// <summary>What the handler chose at the first bytes; null for length-prefixed frames.</summary>
+    public IFraming? Framing { get; private set; }
 
     /// <summary>Bytes received and not cut yet.</summary>
     public int BufferedBytes => _end - _start;
@@ -53,8 +50,12 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
     public FrameStatus TryPeek(out ReadOnlyMemory<byte> frame)
     {
         frame = default;
-        if (Framing == Framing.SizedOrHttp && BufferedBytes >= PrefixBytes) Framing = Recognize();
-        if (Framing == Framing.Http) return TryPeekHttp(out frame);
+        if (_chooser is not null && BufferedBytes >= PrefixBytes)
+        {
+            (Framing, _chooser) = (_chooser.ChooseFraming(_buffer!.Bytes.AsSpan(_start, PrefixBytes)), null);
+        }
+
+        if (Framing is { } framing) return TryPeek(framing, out frame);
         if (BufferedBytes < PrefixBytes) return FrameStatus.Incomplete;
         int bytes = AnnouncedBytes;
         if (bytes < FrameBytesMin) return FrameStatus.SizeInvalid;
@@ -67,7 +68,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
     /// <summary>Moves behind the frame last peeked at.</summary>
     public void Skip(int frameBytes)
     {
-        int bytes = Framing == Framing.Http ? frameBytes : PrefixBytes + frameBytes;
+        int bytes = Framing is null ? PrefixBytes + frameBytes : frameBytes;
         _start += bytes;
         _provenBytes = Math.Max(bytes, _provenBytes / 2);
     }
@@ -79,7 +80,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
     public bool TryPrepare(out Span<byte> destination)
     {
         destination = default;
-        int needed = Framing == Framing.Http ? FrameBytesMax
+        int needed = Framing is not null ? Math.Max(_measuredBytes, BufferedBytes + UsefulRoomBytes)
             : BufferedBytes >= PrefixBytes ? PrefixBytes + AnnouncedBytes : PrefixBytes;
         int buffered = BufferedBytes;
         if (_buffer is null || (buffered == 0 && !TryRewind()))
@@ -116,43 +117,13 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, Framin
         _start = _end = 0;
     }
 
-    private Framing Recognize()
+    private FrameStatus TryPeek(IFraming framing, out ReadOnlyMemory<byte> frame)
     {
-        ReadOnlySpan<byte> first = _buffer!.Bytes.AsSpan(_start, PrefixBytes);
-        bool isHttp = first.SequenceEqual("GET "u8) || first.SequenceEqual("HEAD"u8) || first.SequenceEqual("POST"u8);
-        return isHttp ? Framing.Http : Framing.Sized;
-    }
-
-    private FrameStatus TryPeekHttp(out ReadOnlyMemory<byte> request)
-    {
-        request = default;
-        if (BufferedBytes == 0) return FrameStatus.Incomplete;
-        ReadOnlySpan<byte> buffered = _buffer!.Bytes.AsSpan(_start, BufferedBytes);
-        int headBytes = buffered.IndexOf("\r\n\r\n"u8) + 4;
-        bool hasHead = headBytes >= 4;
-        if (!hasHead && buffered.Length > Math.Min(HttpHeadBytesMax, FrameBytesMax)) return FrameStatus.TooLarge;
-        if (!hasHead) return FrameStatus.Incomplete;
-        long length = headBytes + BodyBytes(buffered[..headBytes]);
-        if (length > Math.Min(HttpRequestBytesMax, FrameBytesMax)) return FrameStatus.TooLarge;
-        if (length > buffered.Length) return FrameStatus.Incomplete;
-        request = _buffer.Bytes.AsMemory(_start, (int)length);
+        frame = default;
+        _measuredBytes = BufferedBytes == 0 ? 0 : framing.Measure(_buffer!.Bytes.AsSpan(_start, BufferedBytes));
+        if (_measuredBytes == 0 || _measuredBytes > BufferedBytes) return FrameStatus.Incomplete;
+        frame = _buffer!.Bytes.AsMemory(_start, _measuredBytes);
         return FrameStatus.Complete;
-    }
-
-    // Whoever serves the request refuses one that says this twice or in another way, and a body where none belongs.
-    private static long BodyBytes(ReadOnlySpan<byte> head)
-    {
-        if (!head.StartsWith("POST "u8)) return 0;
-        ReadOnlySpan<byte> name = "content-length:"u8;
-        while (head.IndexOf("\r\n"u8) is >= 0 and var end)
-        {
-            ReadOnlySpan<byte> line = head[..end];
-            if (line.Length > name.Length && Ascii.EqualsIgnoreCase(line[..name.Length], name))
-                return Utf8Parser.TryParse(line[name.Length..].Trim((byte)' '), out uint bytes, out _) ? bytes : 0;
-            head = head[(end + 2)..];
-        }
-
-        return 0;
     }
 
     private int AnnouncedBytes => BinaryPrimitives.ReadInt32BigEndian(_buffer!.Bytes.AsSpan(_start, PrefixBytes));

@@ -9,6 +9,9 @@ public interface IConnectionHandler
     /// <summary>Before the first frame; the place to set <see cref="Connection.State"/>.</summary>
     void OnOpened(Connection connection);
 
+    /// <summary>Once, with the first four bytes of a connection. Null means that its frames have a length prefix.</summary>
+    IFraming? ChooseFraming(ReadOnlySpan<byte> firstBytes) => null;
+
     /// <summary>
     /// A complete frame, without its length prefix. The handler opens one slot with <see cref="Connection.OpenSlot"/>; the
     /// memory stays valid until that slot completes (or <see cref="ResponseSlot.ReleaseFrame"/>).

@@ -14,9 +14,6 @@ public sealed record ListenerOptions
     /// <summary>Port to bind; 0 lets the kernel choose (<see cref="TcpListenerLoop.LocalEndPoint"/> tells which).</summary>
     public required int Port { get; init; }
 
-    /// <summary>What arrives here.</summary>
-    public Framing Framing { get; init; }
-
     /// <summary>
     /// Whether this listener is for the running of the cluster, as those of controllers are: its connections are counted apart from those
     /// of clients.

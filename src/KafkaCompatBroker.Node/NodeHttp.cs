@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
-using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.Listeners;
@@ -14,8 +13,11 @@ namespace KafkaCompatBroker.Node;
 /// <summary>Where a node answers HTTP, the console included: on a port of its own and, on request, on its plain listeners.</summary>
 internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDisposable
 {
-    private ConsoleSite? _console;
-    private HttpEndpoint? _handler;
+    private const string Index = "/metrics\n/metrics/confluent\n/metrics/cluster\n/metrics/clients\n"
+        + "/health/live\n/health/ready\n/health/stoppable\n/v1/broker-state\n";
+
+    private ConsoleRoutes? _console;
+    private HttpServer? _server;
 
     /// <summary>The port of its own; null when there is none.</summary>
     public IPEndPoint? Endpoint { get; private set; }
@@ -31,29 +33,25 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
         if (listener.Kind != ApiListeners.Broker || !IsWanted) return kafka;
         node.Add(listener);
         return Config.Console.IsOnKafkaListeners && listener is { Sasl: null, Tls: null }
-            ? kafka with { Handler = new SharedPort(kafka.Handler, this), Framing = Framing.SizedOrHttp } : kafka;
+            ? kafka with { Handler = new SharedPort(kafka.Handler, this) } : kafka;
     }
 
     /// <summary>Before listeners accept. A port that is taken is no reason not to serve Kafka's clients.</summary>
-    public void Open(NodePages pages, params IHttpSite[] sites)
+    public void Open(HttpRoute[] health, HttpRoute[] metrics)
     {
         _console = new(node);
-        _handler = new(pages, [_console, new SerialSite(new ClusterMetricsSite(node)), .. sites], node.Logger);
+        if (node.Config.IsBroker) metrics = [.. metrics, new ClusterMetricsRoute(node).CreateRoute()];
+        HttpRoute index = new("GET", "/", static _ => HttpResponse.Of(200, Index));
+        _server = new([.. health, .. metrics, .. _console.CreateRoutes(), index], node.Time, node.Logger);
         if (Config.Port is not { } port) return;
         TlsListener? tls = node.Https?.Tls;
-        ListenerOptions listener = new()
+        ListenerOptions listener = HttpServer.ListenerOf(ConsoleNode.HttpListenerName, Config.Host, port) with
         {
-            Name = ConsoleNode.HttpListenerName,
-            Host = Config.Host,
-            Port = port,
-            Framing = Framing.Http,
-            IsAuxiliary = true,
-            Unauthenticated = new(AuthenticationPoint.Never) { ConnectionsMax = 1024, GraceMs = 0 },
             Transports = tls is null ? null : new TlsTransportFactory(tls.Options, node.Time, node.Logger),
         };
         try
         {
-            TcpListenerLoop loop = network.Bind(listener, _handler);
+            TcpListenerLoop loop = network.Bind(listener, _server);
             Endpoint = loop.LocalEndPoint;
             loop.Start();
             if (node.Config.IsBroker && Config.Console.Mode != ConsoleMode.Off)
@@ -71,8 +69,10 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
     {
         public void OnOpened(Connection connection) => kafka.OnOpened(connection);
 
+        public IFraming? ChooseFraming(ReadOnlySpan<byte> firstBytes) => HttpServer.Recognize(firstBytes);
+
         public bool OnFrame(Connection connection, ReadOnlyMemory<byte> frame) =>
-            (connection.Framing == Framing.Http ? http._handler! : kafka).OnFrame(connection, frame);
+            (connection.Framing is null ? kafka : http._server!).OnFrame(connection, frame);
 
         public void OnClosed(Connection connection, CloseReason reason) => kafka.OnClosed(connection, reason);
     }

@@ -172,7 +172,6 @@ internal sealed class NodeListeners(
             IsOfController = listener.IsController,
             IsProtected = !listener.IsController && listener.Name == config.InterBrokerListener
                 && config.Listeners.Count(static one => !one.IsController) > 1,
-            Framing = service.Framing,
             Transports = service.Transports,
             Unauthenticated = AuthenticationLimits.Of(service.Identity),
         };
@@ -181,5 +180,4 @@ internal sealed class NodeListeners(
 }
 
 /// <summary>What answers on a listener, and what puts its connections behind TLS; null for plain text.</summary>
-internal sealed record ListenerService(
-    ListenerIdentity Identity, IConnectionHandler Handler, ITransportFactory? Transports, Framing Framing = Framing.Sized);
+internal sealed record ListenerService(ListenerIdentity Identity, IConnectionHandler Handler, ITransportFactory? Transports);

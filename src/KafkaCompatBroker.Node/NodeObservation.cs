@@ -88,7 +88,9 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
         if (!http.IsWanted)
             return;
 
-        NodePages pages = new(Health, quorum, metrics, Clients, new StopCheck(cluster, quorum, controller.DescribeQuorumAsync));
-        http.Open(pages, new SerialSite(new JolokiaSite(new NodeBeans(metrics, time), time)));
+        JolokiaRoutes jolokia = new(new NodeBeans(metrics, time), time);
+        http.Open(
+            new HealthRoutes(Health, quorum, new StopCheck(cluster, quorum, controller.DescribeQuorumAsync), time).CreateRoutes(),
+            [.. new MetricsRoutes(metrics, Clients, time).CreateRoutes(), jolokia.CreateRoute()]);
     }
 }

@@ -10,10 +10,10 @@ internal static class ConsoleFiles
     private const string Policy = "Content-Security-Policy: default-src 'self'; base-uri 'none'; form-action 'none'; "
         + "frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
-    public static HttpAnswer Find(string name)
+    public static HttpResponse Find(string name)
     {
         using Stream? file = typeof(ConsoleFiles).Assembly.GetManifestResourceStream($"console/{name}");
-        if (file is null) return HttpAnswer.Of(404, "There is no such page.\n");
+        if (file is null) return HttpResponse.Of(404, "There is no such page.\n");
         byte[] bytes = new byte[file.Length];
         file.ReadExactly(bytes);
         string type = Path.GetExtension(name) switch
@@ -23,7 +23,7 @@ internal static class ConsoleFiles
             ".svg" => "image/svg+xml",
             _ => "text/javascript",
         };
-        return new HttpAnswer(200, $"{type}; charset=utf-8", [bytes])
+        return new HttpResponse(200, $"{type}; charset=utf-8", [bytes])
         {
             Headers = [Policy, "Referrer-Policy: same-origin"],
             Compression = CompressionLevel.Optimal,

@@ -45,7 +45,8 @@ public sealed class UnauthenticatedTests
     [InlineData(100, 3)]
     public async Task An_unauthenticated_connection_gives_way_after_its_grace(int unauthenticatedMax, int connectionsMax)
     {
-        await using TestServer server = Start(Limits with { ConnectionsMax = unauthenticatedMax }, new() { ConnectionsMax = connectionsMax });
+        await using TestServer server =
+            Start(Limits with { ConnectionsMax = unauthenticatedMax }, new() { ConnectionsMax = connectionsMax });
         using RawClient member = Call(server.Connect(), Authenticate);
         using RawClient older = Call(server.Connect(), 0), younger = Call(server.Connect(), 0), waiting = server.Connect();
         await UntilAsync(() => server.Log.Lines.Any(static line => line.Text.Contains("stops accepting", StringComparison.Ordinal)));
@@ -133,7 +134,8 @@ public sealed class UnauthenticatedTests
     {
         ListenerOptions listener = new() { Name = "CONTROLLER", Host = "127.0.0.1", Port = 0, IsOfController = true };
         await using TestServer server = new(TestServer.Echo, new() { ConnectionsMax = 1 }, _time, listener);
-        TcpListenerLoop http = server.Network.Bind(listener with { Name = "HTTP", IsOfController = false, IsAuxiliary = true }, server.Handler);
+        TcpListenerLoop http =
+            server.Network.Bind(listener with { Name = "HTTP", IsOfController = false, IsAuxiliary = true }, server.Handler);
         TcpListenerLoop clients = server.Network.Bind(listener with { Name = "CLIENTS", IsOfController = false }, server.Handler);
         http.Start();
         clients.Start();

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
 using KafkaCompatBroker.Coordination.Security;
@@ -16,8 +17,9 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
     private const int KeyLength = 64;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, ConsoleSession> _sessions = [];
-    private readonly SemaphoreSlim _logInTurn = new(1, 1);
+
+    // Changed under the lock; concurrent for the socket callback, which must not wait for it.
+    private readonly ConcurrentDictionary<string, ConsoleSession> _sessions = [];
     private Entrance? _entrance;
     private ITimer? _timer;
 
@@ -37,6 +39,9 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
             return _entrance = new Entrance(node, listener);
         }
     }
+
+    /// <summary>Whether a cookie is that of a log-in. The keys of other sessions can be guessed, and contain a blank.</summary>
+    public bool IsLoggedIn(string? key) => key is not null && !key.Contains(' ') && _sessions.ContainsKey(key);
 
     /// <summary>The session of a visit; null when the visitor has to log in.</summary>
     public ConsoleSession? Find(Visit visit)
@@ -68,46 +73,38 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
         return session;
     }
 
-    /// <summary>Gives the key of a new session. One attempt at a time, so that the delay after a wrong one slows all guessing.</summary>
+    /// <summary>Gives the key of a new session. The delay after a failure cannot be cancelled, or guessing could skip it.</summary>
     public async Task<string> LogInAsync(Arguments given, Visit visit)
     {
-        await _logInTurn.WaitAsync().ConfigureAwait(false);
-        try
+        Entrance entrance = FindEntrance();
+        foreach (Func<ISaslClient> way in Entrance.WaysOf(given))
         {
-            Entrance entrance = FindEntrance();
-            foreach (Func<ISaslClient> way in Entrance.WaysOf(given))
+            if (entrance.Identify(way()) is not { } identity) continue;
+            Principal visitor = new(Principal.UserType, identity.Name);
+            ConsoleSession session = new(node, entrance, visitor, HostOf(visitor, visit, entrance), way, identity.EndsAtMs);
+            string key = RandomNumberGenerator.GetHexString(KeyLength);
+            lock (_lock)
             {
-                if (entrance.Identify(way()) is not { } identity) continue;
-                Principal visitor = new(Principal.UserType, identity.Name);
-                ConsoleSession session = new(node, entrance, visitor, HostOf(visitor, visit, entrance), way, identity.EndsAtMs);
-                string key = RandomNumberGenerator.GetHexString(KeyLength);
-                lock (_lock)
-                {
-                    // The node may have stopped meanwhile, or changed its listeners.
-                    if (FindEntrance() != entrance) break;
-                    Add(key, session);
-                }
-
-                ConsoleLog.ConsoleLogIn(node.Logger, session.Principal.Text, visit.Address);
-                return key;
+                // The node may have stopped meanwhile, or changed its listeners.
+                if (FindEntrance() != entrance) break;
+                Add(key, session);
             }
 
-            ConsoleLog.ConsoleLogInFailed(node.Logger, visit.Address);
-            await Task.Delay(entrance.FailureDelay, node.Time).ConfigureAwait(false);
-            throw new RefusedCallException(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
+            ConsoleLog.ConsoleLogIn(node.Logger, session.Principal.Text, visit.Address);
+            return key;
         }
-        finally
-        {
-            _logInTurn.Release();
-        }
+
+        ConsoleLog.ConsoleLogInFailed(node.Logger, visit.Address);
+        await Task.Delay(entrance.FailureDelay, node.Time).ConfigureAwait(false);
+        throw new RefusedCallException(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
     }
 
     public void End(string? key)
     {
         lock (_lock)
         {
-            if (key is not null && _sessions.Remove(key, out ConsoleSession? session)) session.Dispose();
-            if (_sessions.Count > 0) return;
+            if (key is not null && _sessions.TryRemove(key, out ConsoleSession? session)) session.Dispose();
+            if (!_sessions.IsEmpty) return;
             _timer?.Dispose();
             _timer = null;
         }

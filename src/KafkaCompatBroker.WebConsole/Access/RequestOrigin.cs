@@ -24,8 +24,8 @@ internal static class RequestOrigin
     }
 
     /// <summary>Whether the visitor sits at this machine, and not behind a proxy that does.</summary>
-    public static bool IsThisMachine(HttpRequest request, IPEndPoint peer) =>
-        IPAddress.IsLoopback(peer.Address) && IsLoopback(HostOf(request))
+    public static bool IsThisMachine(HttpRequest request) =>
+        IPAddress.IsLoopback(request.RemoteAddress) && IsLoopback(HostOf(request))
         && (request.Header("Origin") is not { } origin || IsLoopback(HostOf(origin)))
         && !IsProxied(request);
 

@@ -5,11 +5,11 @@ using KafkaCompatBroker.WebConsole.Cluster;
 namespace KafkaCompatBroker.WebConsole.Api;
 
 /// <summary>One call of the page that was let through.</summary>
-internal sealed record ConsoleCall(IConsoleNode Node, ConsoleSession Session, Arguments Given)
+internal sealed record ConsoleCall(IConsoleNode Node, ConsoleSession Session, Arguments Given, CancellationToken Cancellation)
 {
     public ClusterLink Link => Session.Link;
 
-    public Task<ClusterPicture> LookAsync() => Session.Watch.LookAsync();
+    public Task<ClusterPicture> LookAsync() => Session.Watch.LookAsync().WaitAsync(Cancellation);
 
     /// <summary>A page of rows that are filtered and sorted by all their values, in their order.</summary>
     public JsonObject PageOf(IEnumerable<JsonObject> rows) =>

@@ -14,9 +14,9 @@ internal static class GroupCalls
         ListPage<GroupFacts> page = new(
             call.Given, picture.Survey.Groups.Values, static one => one.Name, static (one, column) => column == "lag" ? one.Lag : null);
         var details = page.Rows.ToDictionary(static one => one.Name, one => GroupDetails.AskAsync(call.Link, one));
-        return await page.ToJsonAsync(async one =>
-            await SummarizeAsync(call, picture, one, await details[one.Name].ConfigureAwait(false)).ConfigureAwait(false))
-            .ConfigureAwait(false);
+        return await page.ToJsonAsync(
+            async row => await SummarizeAsync(call, picture, row, await details[row.Name].ConfigureAwait(false)).ConfigureAwait(false),
+            call.Cancellation).ConfigureAwait(false);
     }
 
     /// <summary>The group, and a page of its partitions.</summary>
@@ -35,7 +35,7 @@ internal static class GroupCalls
             ["end"] = one.Log?.End,
             ["lag"] = one.Lag,
             ["lagMs"] = await call.Session.Watch.Times.FindLagMsAsync(one, picture.Survey).ConfigureAwait(false),
-        }).ConfigureAwait(false);
+        }, call.Cancellation).ConfigureAwait(false);
         answer["group"] = await SummarizeAsync(call, picture, group, details).ConfigureAwait(false);
         answer["may"] = (details?.Rights ?? default).ToJson();
         answer["members"] = (details?.Members ?? []).ToJson(static one => new JsonObject

@@ -7,6 +7,9 @@ internal sealed class ListPage<T>
 {
     private const int RowsMax = 50;
 
+    // Each word is searched for in each item.
+    private const int FilterWordsMax = 16;
+
     private readonly int _total;
     private readonly int _page;
 
@@ -20,7 +23,8 @@ internal sealed class ListPage<T>
         Func<T, bool>? isPinned = null)
     {
         string[] words = (given.TextOrNull("filter") ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        List<T> matching = [.. items.Where(item => words.All(word => nameOf(item).Contains(word, StringComparison.OrdinalIgnoreCase)))];
+        if (words.Length > FilterWordsMax) throw RefusedCallException.Invalid($"filter has more than {FilterWordsMax} words.");
+        List<T> matching = [.. words.Length == 0 ? items : items.Where(item => ContainsAll(nameOf(item), words))];
         string column = given.TextOrNull("sort") ?? "name";
         int sign = given.Flag("descending") ? -1 : 1;
         IOrderedEnumerable<T> sorted = matching.OrderBy(item => isPinned?.Invoke(item) != true)
@@ -36,13 +40,20 @@ internal sealed class ListPage<T>
     public JsonObject ToJson(Func<T, JsonNode> write) => ToJson(Rows.ToJson(write));
 
     /// <summary>For rows that each ask the cluster something; one after the other, since answers may be large.</summary>
-    public async Task<JsonObject> ToJsonAsync(Func<T, Task<JsonObject>> write)
+    public async Task<JsonObject> ToJsonAsync(Func<T, Task<JsonObject>> write, CancellationToken cancellation)
     {
         List<JsonNode> rows = [];
         foreach (T row in Rows)
+        {
+            cancellation.ThrowIfCancellationRequested();
             rows.Add(await write(row).ConfigureAwait(false));
+        }
+
         return ToJson(new JsonArray([.. rows]));
     }
+
+    private static bool ContainsAll(string name, string[] words) =>
+        Array.TrueForAll(words, word => name.Contains(word, StringComparison.OrdinalIgnoreCase));
 
     private JsonObject ToJson(JsonArray rows) => new() { ["total"] = _total, ["page"] = _page, ["pageSize"] = RowsMax, ["rows"] = rows };
 }

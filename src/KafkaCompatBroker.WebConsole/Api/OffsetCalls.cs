@@ -73,11 +73,11 @@ internal static class OffsetCalls
     private static async Task<List<ErrorCode>> CommitAsync(
         ClusterLink link, GroupFacts group, ILookup<string, (int Partition, long Offset)> offsets, Survey survey)
     {
+        var known = survey.Topics.ToDictionary(static topic => topic.Name!);
         var topics = offsets.Select(topic => new OffsetCommitRequest.OffsetCommitRequestTopic
         {
             Name = topic.Key,
-            TopicId = survey.Topics.FirstOrDefault(one => one.Name == topic.Key)?.TopicId
-                ?? throw RefusedCallException.Invalid($"There is no topic {topic.Key}."),
+            TopicId = known.GetValueOrDefault(topic.Key)?.TopicId ?? throw RefusedCallException.Invalid($"There is no topic {topic.Key}."),
             Partitions =
             [
                 .. topic.Select(static one =>

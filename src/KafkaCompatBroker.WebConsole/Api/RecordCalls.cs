@@ -17,6 +17,9 @@ internal static class RecordCalls
     private const int RecordsMax = 50;
     private const int ListedFieldBytesMax = 2 * 1024;
     private const int WholeFieldBytesMax = 8 * 1024 * 1024;
+
+    // In the worst case a search costs this many comparisons for each byte of a record.
+    private const int SearchTextLengthMax = 500;
     private const short AllReplicas = -1;
 
     private enum Origin
@@ -35,6 +38,8 @@ internal static class RecordCalls
     {
         Arguments given = call.Given;
         Origin origin = given.TextOrNull("from") is null ? Origin.Newest : given.Choice<Origin>("from");
+        string text = given.TextOrNull("text") ?? "";
+        if (text.Length > SearchTextLengthMax) throw RefusedCallException.Invalid($"text is longer than {SearchTextLengthMax} characters.");
         Topic topic = await FindReadableAsync(call).ConfigureAwait(false);
         List<LedPartition> partitions =
             given.NumberOrNull<int>("partition") is { } index ? [LedPartition.Of(topic, index)] : [.. LedPartition.AllOf(topic)];
@@ -50,7 +55,7 @@ internal static class RecordCalls
             .. partitions.Where(one => logs.ContainsKey(one.Key))
                 .Select(one => (one, Narrow(logs[one.Key], cursor.GetValueOrDefault(one.Index), origin, first))),
         ];
-        RecordSearch search = new(call.Link, new TextFilter(given.TextOrNull("text") ?? ""), call.Node.Time)
+        RecordSearch search = new(call.Link, new TextFilter(text), call.Node.Time)
         {
             IsBackward = origin is Origin.Newest or Origin.Live,
             FieldBytesMax = ListedFieldBytesMax,
@@ -122,10 +127,10 @@ internal static class RecordCalls
     private static async Task<(List<FoundRecord>, List<PartitionScan>)> InTurnAsync(
         ConsoleCall call, RecordSearch search, List<(LedPartition, OffsetRange)> ranges, int limit)
     {
-        await call.Session.ReadingTurn.WaitAsync().ConfigureAwait(false);
+        await call.Session.ReadingTurn.WaitAsync(call.Cancellation).ConfigureAwait(false);
         try
         {
-            return await search.RunAsync(ranges, limit).ConfigureAwait(false);
+            return await search.RunAsync(ranges, limit, call.Cancellation).ConfigureAwait(false);
         }
         finally
         {

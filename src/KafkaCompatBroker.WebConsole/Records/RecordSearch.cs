@@ -33,7 +33,7 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
     public bool HasSkipped { get; set; }
 
     public async Task<(List<FoundRecord> Found, List<PartitionScan> Scans)> RunAsync(
-        List<(LedPartition Partition, OffsetRange Range)> ranges, int limit)
+        List<(LedPartition Partition, OffsetRange Range)> ranges, int limit, CancellationToken cancellation)
     {
         int heldMax = Math.Max(HeldMin, limit / Math.Max(1, ranges.Count(static one => one.Range.Count > 0)));
         List<PartitionScan> scans = ranges.ConvertAll(one => new PartitionScan(this, one.Partition, one.Range, heldMax));
@@ -45,7 +45,10 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
             while (scans.Exists(static one => one.MustRead) && HasTime())
             {
                 foreach (PartitionScan scan in scans.Where(one => one.MustRead && HasTime()))
+                {
+                    cancellation.ThrowIfCancellationRequested();
                     await ReadAsync(scan).ConfigureAwait(false);
+                }
             }
 
             IEnumerable<PartitionScan> ready = scans.Where(static one => one.Next is not null);

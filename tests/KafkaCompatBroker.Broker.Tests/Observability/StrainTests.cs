@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
@@ -45,21 +44,6 @@ public sealed class StrainTests
 
         await UntilAsync(() => node.ScrapeAsync(), static all => all[Stalled] == 0);
         await node.Server.KillAsync();
-    }
-
-    [Fact]
-    public void Pages_that_are_made_and_bytes_that_wait_are_bounded()
-    {
-        PageBudget budget = new();
-        Assert.Equal(PageBudget.PagesMax, Enumerable.Range(0, 1_000).Count(_ => budget.TryBegin()));
-        using (budget.End(PageBudget.UnsentBytesMax))
-        {
-            Assert.Null(budget.End(1_000_000));
-            Assert.NotNull(budget.End(100));
-        }
-
-        Assert.NotNull(budget.End(1_000_000));
-        Assert.Equal(4, Enumerable.Range(0, 1_000).Count(_ => budget.TryBegin()));
     }
 
     [Theory]

@@ -45,7 +45,8 @@ public sealed class ConsoleAccessTests
 
     [Fact]
     public void Calling_itself_localhost_does_not_make_a_peer_this_machine() => Assert.False(
-        RequestOrigin.IsThisMachine(HttpRequest.Read("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"u8)!, IPEndPoint.Parse("192.0.2.1:1")));
+        RequestOrigin.IsThisMachine(
+            new HttpRequest("GET", "/", new Dictionary<string, string> { ["Host"] = "localhost" }, IPAddress.Parse("192.0.2.1"))));
 
     [Theory]
     [InlineData("read", 200, 403)]
@@ -55,7 +56,7 @@ public sealed class ConsoleAccessTests
         await using TestBroker broker = await TestBroker.StartAsync(Visitor.Properties(("console.mode", mode)));
         using Visitor visitor = new(broker);
         Assert.Equal(reading, await visitor.StatusAsync("overview"));
-        foreach (string change in Routes.Changes.Keys)
+        foreach (string change in ApiCalls.Changes.Keys)
             Assert.Equal(changing, await visitor.StatusAsync(change));
     }
 
@@ -66,7 +67,7 @@ public sealed class ConsoleAccessTests
         using Visitor ann = new(broker), root = new(broker);
         Assert.Equal(200, await root.LogInAsync("root"));
         Assert.Equal(401, await ann.LogInAsync("ann", "wrong"));
-        foreach (string call in Routes.Questions.Keys.Concat(Routes.Changes.Keys))
+        foreach (string call in ApiCalls.Queries.Keys.Concat(ApiCalls.Changes.Keys))
             Assert.Equal(401, await ann.StatusAsync(call));
 
         foreach (string topic in (string[])["orders", "wages"])

@@ -155,7 +155,7 @@ public sealed class ConsoleCallTests : IAsyncLifetime
             .. values.Select(bad => $$"""{"topic":"orders","type":"Topic",{{string.Join(',', names.Select(n => $"\"{n}\":{bad}"))}}}"""),
         ];
         await FillAsync(10);
-        foreach (string call in Routes.Questions.Keys.Concat(Routes.Changes.Keys).Append("login").OrderBy(one => one == "topics/delete"))
+        foreach (string call in ApiCalls.Queries.Keys.Concat(ApiCalls.Changes.Keys).Append("login").OrderBy(one => one == "topics/delete"))
         {
             foreach (string body in bodies)
                 Assert.True((await _visitor.PostAsync(call, body)).Status < 500, $"{call} {body[..Math.Min(body.Length, 80)]}");

@@ -2,35 +2,38 @@ using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
 using KafkaCompatBroker.Http;
-using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>
-/// Lets MBeans be read as through a Jolokia agent, which is how Telegraf, Metricbeat and kafka-jmx.sh of this folder get at them. Nothing
-/// can be written or called. As with the agent, what went wrong stands in the answer, whose HTTP status is 200.
+/// Serves MBeans in the protocol of a Jolokia agent, which Telegraf, Metricbeat and our kafka-jmx.sh use. Nothing can be written or called.
+/// As with the agent, an error is reported in the body of a response whose HTTP status is 200.
 /// </summary>
-internal sealed class JolokiaSite(NodeBeans beans, TimeProvider time) : IHttpSite
+internal sealed class JolokiaRoutes(NodeBeans beans, TimeProvider time)
 {
-    private const string Root = "/jolokia";
-
-    // Each request of a list may ask for everything.
+    // Each request of a list may match every MBean.
     private const int RequestsMax = 500;
-    private const int AnswerBytesMax = 32 * 1024 * 1024;
+    private const int ResponseBytesMax = 32 * 1024 * 1024;
+    private const double ProcessorShare = 0.2;
 
-    public bool Serves(HttpRequest request) => request.Path == Root || request.Path.StartsWith($"{Root}/", StringComparison.Ordinal);
+    // For matching and writing all requests of a list; those that remain get an error.
+    private static readonly TimeSpan MatchingTimeMax = TimeSpan.FromSeconds(2);
 
-    public async Task<HttpAnswer> AnswerAsync(HttpRequest request, Connection connection)
+    // One at a time, because making a response takes far more memory than the response has.
+    public HttpRoute CreateRoute() =>
+        new("GET POST", "/jolokia/{*request}", new RequestQueue(concurrency: 1, ProcessorShare, time), RespondAsync);
+
+    private async Task<HttpResponse> RespondAsync(HttpRequest request, CancellationToken cancellation)
     {
-        List<JolokiaRequest> asked;
+        List<JolokiaRequest> requests;
         bool isList;
         try
         {
-            asked = Read(request, out isList);
+            requests = Parse(request, out isList);
         }
         catch (Exception cause) when (cause is FormatException or JsonException or InvalidOperationException)
         {
-            return Answer(json =>
+            return Respond(json =>
             {
                 json.WriteStartObject();
                 Refuse(json, 400, "java.lang.IllegalArgumentException", cause.Message);
@@ -38,54 +41,61 @@ internal sealed class JolokiaSite(NodeBeans beans, TimeProvider time) : IHttpSit
             });
         }
 
-        IReadOnlyCollection<Bean> all =
-            await beans.ReadAsync([.. asked.Select(static one => one.Pattern).OfType<BeanPattern>()]).ConfigureAwait(false);
-        bool keepsOrder = request.Parameters.Contains(("canonicalNaming", "false"));
-        return Answer(json =>
+        BeanPattern[] patterns = [.. requests.Select(static parsed => parsed.Pattern).OfType<BeanPattern>()];
+        IReadOnlyCollection<Bean> all = await beans.ReadAsync(patterns, cancellation).ConfigureAwait(false);
+        bool keepsOrder = request.Query.Contains(("canonicalNaming", "false"));
+        long startedTicks = time.GetTimestamp();
+        return Respond(json =>
         {
-            if (isList)
-                json.WriteStartArray();
-            foreach (JolokiaRequest one in asked)
-                Write(json, one, all, bean => keepsOrder ? bean.Name : bean.Keys.Canonical);
-            if (isList)
-                json.WriteEndArray();
+            if (isList) json.WriteStartArray();
+            foreach (JolokiaRequest parsed in requests)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                // The first request is always served, however slow the machine is.
+                bool isOverBudget = json.BytesCommitted > ResponseBytesMax
+                    || (!ReferenceEquals(parsed, requests[0]) && time.GetElapsedTime(startedTicks) > MatchingTimeMax);
+                Write(json, parsed, isOverBudget ? null : all, bean => keepsOrder ? bean.Name : bean.Keys.Canonical);
+            }
+
+            if (isList) json.WriteEndArray();
         });
     }
 
-    private static List<JolokiaRequest> Read(HttpRequest request, out bool isList)
+    private static List<JolokiaRequest> Parse(HttpRequest request, out bool isList)
     {
         isList = false;
-        if (request.Method != "POST")
-            return [JolokiaRequest.OfPath(Uri.UnescapeDataString(request.Path[Root.Length..].TrimStart('/')))];
-
+        if (request.Method != "POST") return [JolokiaRequest.OfPath(request.PathParameters["request"].TrimStart('/'))];
         using JsonDocument body = JsonDocument.Parse(request.Body);
         isList = body.RootElement.ValueKind == JsonValueKind.Array;
         if (isList && body.RootElement.GetArrayLength() > RequestsMax)
-            throw new FormatException($"At most {RequestsMax} requests are answered at once.");
+        {
+            throw new FormatException($"A list may have at most {RequestsMax} requests.");
+        }
+
         return isList ? [.. body.RootElement.EnumerateArray().Select(JolokiaRequest.Of)] : [JolokiaRequest.Of(body.RootElement)];
     }
 
-    private static HttpAnswer Answer(Action<Utf8JsonWriter> write)
+    private static HttpResponse Respond(Action<Utf8JsonWriter> write)
     {
         ArrayBufferWriter<byte> bytes = new();
-        using (Utf8JsonWriter json = new(bytes))
-            write(json);
-        return new HttpAnswer(200, "application/json", [bytes.WrittenMemory]);
+        using (Utf8JsonWriter json = new(bytes)) write(json);
+        return new HttpResponse(200, "application/json", [bytes.WrittenMemory]);
     }
 
-    private void Write(Utf8JsonWriter json, JolokiaRequest request, IReadOnlyCollection<Bean> all, Func<Bean, string> nameOf)
+    // Without MBeans, the list has used up its time or its bytes.
+    private void Write(Utf8JsonWriter json, JolokiaRequest request, IReadOnlyCollection<Bean>? all, Func<Bean, string> nameOf)
     {
         json.WriteStartObject();
         request.Write(json);
-        List<Bean> found = request.Pattern is { } pattern ? [.. all.Where(bean => pattern.Matches(bean.Keys))] : [];
+        List<Bean> found = request.Pattern is { } pattern ? [.. all?.Where(bean => pattern.Matches(bean.Keys)) ?? []] : [];
         int lacking = found.RemoveAll(bean => request.Attributes.Length > 0 && !request.Attributes.Any(bean.Attributes.ContainsKey));
         if (request.Pattern is null && request.Type != "version")
         {
-            Refuse(json, 403, "java.lang.SecurityException", "Only read, search and version are answered.");
+            Refuse(json, 403, "java.lang.SecurityException", "Only read, search and version are supported.");
         }
-        else if (json.BytesCommitted > AnswerBytesMax)
+        else if (all is null)
         {
-            Refuse(json, 400, "java.lang.IllegalArgumentException", "Too much is asked for at once.");
+            Refuse(json, 400, "java.lang.IllegalArgumentException", "The list requests too much at once.");
         }
         else if (request.Type == "read" && found.Count == 0)
         {
@@ -136,7 +146,7 @@ internal sealed class JolokiaSite(NodeBeans beans, TimeProvider time) : IHttpSit
     private static void WriteAttributes(Utf8JsonWriter json, Bean bean, string[] wanted)
     {
         json.WriteStartObject();
-        foreach ((string name, object value) in bean.Attributes.Where(one => wanted.Length == 0 || wanted.Contains(one.Key)))
+        foreach ((string name, object value) in bean.Attributes.Where(attribute => wanted.Length == 0 || wanted.Contains(attribute.Key)))
         {
             json.WritePropertyName(name);
             WriteValue(json, value);

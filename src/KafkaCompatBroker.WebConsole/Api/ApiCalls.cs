@@ -2,12 +2,12 @@ using System.Text.Json.Nodes;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
-internal delegate Task<JsonObject> Route(ConsoleCall call);
+internal delegate Task<JsonObject> ApiCall(ConsoleCall call);
 
-/// <summary>The calls under /console/api/. In which table one stands decides whether a read-only console carries it out.</summary>
-internal static class Routes
+/// <summary>The calls under /console/api/. A read-only console serves the queries and refuses the changes.</summary>
+internal static class ApiCalls
 {
-    public static IReadOnlyDictionary<string, Route> Questions { get; } = new Dictionary<string, Route>
+    public static IReadOnlyDictionary<string, ApiCall> Queries { get; } = new Dictionary<string, ApiCall>
     {
         ["overview"] = OverviewCalls.DescribeAsync,
         ["topics"] = TopicCalls.ListAsync,
@@ -27,7 +27,7 @@ internal static class Routes
         ["subscriptions"] = ConfigCalls.ListSubscriptionsAsync,
     };
 
-    public static IReadOnlyDictionary<string, Route> Changes { get; } = new Dictionary<string, Route>
+    public static IReadOnlyDictionary<string, ApiCall> Changes { get; } = new Dictionary<string, ApiCall>
     {
         ["topics/create"] = TopicCalls.CreateAsync,
         ["topics/grow"] = TopicCalls.GrowAsync,

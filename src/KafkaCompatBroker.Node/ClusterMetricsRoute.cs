@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
-using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.WebConsole.Cluster;
 
@@ -11,20 +10,26 @@ namespace KafkaCompatBroker.Node;
 /// The series of kafka_exporter for the whole cluster on one page, for jobs and dashboards that know one instance. This broker asks all
 /// brokers as a client does, in its own name, so those of Apache Kafka answer, too.
 /// </summary>
-internal sealed class ClusterMetricsSite(ConsoleNode node) : IHttpSite
+internal sealed class ClusterMetricsRoute(ConsoleNode node)
 {
     private const int GroupsAtOnce = 100;
 
-    public bool Serves(HttpRequest request) => node.Config.IsBroker && request is { Path: NodePages.ClusterPath, Method: "GET" or "HEAD" };
+    // Lower than that of the node's own metrics, because each request makes every broker work.
+    private const double ProcessorShare = 0.1;
 
-    public Task<HttpAnswer> AnswerAsync(HttpRequest request, Connection connection) => node.IsRunning
-        ? MetricsText.AnswerAsync(request, node.Config.Observation, MetricNaming.Usual, WriteAsync)
-        : Task.FromResult(HttpAnswer.Of(503, "This broker is starting or stopping.\n"));
+    // One at a time, because making a response takes far more memory than the response has.
+    public HttpRoute CreateRoute() =>
+        new("GET", "/metrics/cluster", new RequestQueue(concurrency: 1, ProcessorShare, node.Time), RespondAsync);
 
-    private async Task WriteAsync(MetricsWriter writer)
+    private Task<HttpResponse> RespondAsync(HttpRequest request, CancellationToken cancellation) => node.IsRunning
+        ? MetricsText.RespondAsync(request, node.Config.Observation, MetricNaming.Usual, writer => WriteAsync(writer, cancellation))
+        : Task.FromResult(HttpResponse.Of(503, "This broker is starting or stopping.\n"));
+
+    private async Task WriteAsync(MetricsWriter writer, CancellationToken cancellation)
     {
         using ClusterLink link = new(node, node.InterBroker);
-        Survey survey = await Survey.TakeAsync(link, node.Time.GetUtcNow().ToUnixTimeMilliseconds()).ConfigureAwait(false);
+        Survey survey = await Survey.TakeAsync(link, node.Time.GetUtcNow().ToUnixTimeMilliseconds())
+            .WaitAsync(cancellation).ConfigureAwait(false);
         BrokerListMetrics.Write(writer, node.Image, node.Config.InterBrokerListener);
         writer.Add(
             Metric.Gauge("kafka_brokers_silent", "Brokers that did not answer: their offsets and groups are missing here."),
@@ -45,7 +50,10 @@ internal sealed class ClusterMetricsSite(ConsoleNode node) : IHttpSite
         List<GroupProgress> groups = [];
         IEnumerable<GroupFacts> wanted = survey.Groups.Values.Where(one => writer.Config.Groups.Admits(one.Name));
         foreach (IEnumerable<GroupFacts> same in wanted.GroupBy(static one => (one.Coordinator, one.State)))
-            await AddAsync(link, same, groups).ConfigureAwait(false);
+        {
+            await AddAsync(link, same, groups).WaitAsync(cancellation).ConfigureAwait(false);
+        }
+
         LagSeries.Write(
             writer, groups,
             partitions.ToDictionary(static one => one.Name, one => one.End is { } end ? new PartitionEnd(end, null, survey.AtMs) : null),

@@ -1,0 +1,58 @@
+using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Metrics;
+
+/// <summary>
+/// The routes that say whether a node is live, ready and safe to stop, also under the paths that Kubernetes and Strimzi use. Liveness and
+/// readiness wait in no queue, so a busy node is not restarted for being slow to respond.
+/// </summary>
+internal sealed class HealthRoutes(NodeHealth health, IQuorumView quorum, StopCheck stop, TimeProvider time)
+{
+    private const string Json = "application/json";
+    private const int PartitionsNamedMax = 10;
+
+    // A rolling restart polls every few seconds, and a check reads each partition once.
+    private const double ProcessorShare = 0.05;
+
+    public HttpRoute[] CreateRoutes() =>
+    [
+        new("GET", "/health/live", Live),
+        new("GET", "/livez", Live),
+        new("GET", "/health/ready", _ => Ready(200)),
+        new("GET", "/readyz", _ => Ready(200)),
+        new("GET", "/healthz", _ => Ready(200)),
+        new("GET", "/v1/ready", _ => Ready(204)),
+        new("GET", "/v1/broker-state", _ => HttpResponse.Of(200, State(), Json)),
+        new("GET", "/health/stoppable", new RequestQueue(concurrency: 4, ProcessorShare, time), (request, _) => StoppableAsync(request)),
+    ];
+
+    private async Task<HttpResponse> StoppableAsync(HttpRequest request)
+    {
+        bool acceptsUnavoidable = request.Query.Contains(("accept", "unavoidable"));
+        IReadOnlyList<TopicPartition> atRisk = stop.FindHurt(acceptsUnavoidable);
+        string? reason = atRisk.Count > 0
+            ? $"{atRisk.Count} partitions would lose their leader or have fewer replicas in sync than min.insync.replicas"
+            : await stop.WhyQuorumNeedsItAsync(acceptsUnavoidable).ConfigureAwait(false);
+        if (reason is null) return HttpResponse.Of(200, """{"status":"stoppable"}""", Json);
+
+        // Topic names contain nothing that JSON would escape.
+        IEnumerable<string> named = atRisk.OrderBy(static partition => partition.Topic, StringComparer.Ordinal)
+            .ThenBy(static partition => partition.Partition).Take(PartitionsNamedMax).Select(static partition => $"\"{partition}\"");
+        return HttpResponse.Of(
+            503, $$"""{"status":"not stoppable","reason":"{{reason}}","partitions":[{{string.Join(',', named)}}]}""", Json);
+    }
+
+    private HttpResponse Live(HttpRequest request) => health.WhyNotLive() is { } reason
+        ? HttpResponse.Of(503, $$"""{"status":"not live","reason":"{{reason}}"}""", Json)
+        : HttpResponse.Of(200, """{"status":"live"}""", Json);
+
+    private string State() => health.Recovery is var (done, all)
+        ? $$$"""{"brokerState":{{{(int)NodeState.Recovery}}},"recoveryState":{"remainingLogsToRecover":{{{all - done}}}}}"""
+        : $$"""{"brokerState":{{(int)health.State}}}""";
+
+    private HttpResponse Ready(int status) => health.WhyNotReady(quorum) is { } reason
+        ? HttpResponse.Of(503, $$"""{"status":"not ready","reason":"{{reason}}"}""", Json)
+        : status == 204 ? new HttpResponse(status, Json, []) : HttpResponse.Of(status, """{"status":"ready"}""", Json);
+}

@@ -1,0 +1,138 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Http;
+using KafkaCompatBroker.WebConsole.Access;
+using KafkaCompatBroker.WebConsole.Api;
+using KafkaCompatBroker.WebConsole.Cluster;
+
+namespace KafkaCompatBroker.WebConsole;
+
+/// <summary>
+/// The routes of the console: its files, and the API calls that the user may make. Files, log-ins and the calls of anonymous users on other
+/// machines each have a small budget of their own, so none of them delays a user who has logged in.
+/// </summary>
+internal sealed class ConsoleRoutes(IConsoleNode node) : IDisposable
+{
+    private const string ApiTemplate = "/console/api/{*call}";
+
+    // The arguments of a change that go to the log: what it was about, never a password or a record.
+    private static readonly string[] SubjectNames = ["principal", "type", "name", "topic", "group", "user"];
+
+    private readonly ConsoleSessions _sessions = new(node);
+
+    private ConsoleConfig Config => node.Config.Observation.Console;
+
+    // Browsers keep cookies by host, not by port, and several nodes may share a machine.
+    private string CookieName => $"kafka-console-{Uri.EscapeDataString(node.ClusterId)}-{node.Config.NodeId}";
+
+    public HttpRoute[] CreateRoutes() => Config.Mode == ConsoleMode.Off ? [] :
+    [
+        // One log-in at a time, so that the delay after a wrong password slows all guessing.
+        new("POST", ApiTemplate, new RequestQueue(1, 0.1, node.Time), RespondAsync) { When = IsLogIn },
+        new("GET POST", ApiTemplate, new RequestQueue(64, null, node.Time), RespondAsync) { When = IsTrusted },
+        new("GET POST", ApiTemplate, new RequestQueue(8, 0.25, node.Time), RespondAsync),
+        new("GET", "/", Redirect) { When = IsFromBrowser },
+        new("GET", "/console", Redirect) { When = static request => !request.Target.StartsWith("/console/", StringComparison.Ordinal) },
+        new("GET", "/console/{*file}", new RequestQueue(2, 0.1, node.Time), static (request, _) =>
+            Task.FromResult(ConsoleFiles.Find(request.PathParameters["file"] is { Length: > 0 } name ? name : "index.html"))),
+    ];
+
+    // Relative, like all addresses of the page: a proxy may serve it under any path.
+    private static HttpResponse Redirect(HttpRequest request) => HttpResponse.Of(302, "") with { Headers = ["Location: console/"] };
+
+    private static bool IsFromBrowser(HttpRequest request) =>
+        request.Header("Accept")?.Contains("text/html", StringComparison.Ordinal) == true;
+
+    // By the decoded path, as the call itself is chosen: another spelling must not lead to another queue.
+    private static bool IsLogIn(HttpRequest request) => request.PathParameters["call"] == "login";
+
+    // Only chooses the queue. What the user may do is decided for each call.
+    private bool IsTrusted(HttpRequest request) => Config.Mode == ConsoleMode.Full || request.ClientCertificate is not null
+        || RequestOrigin.IsThisMachine(request) || _sessions.IsLoggedIn(KeyOf(request));
+
+    private async Task<HttpResponse> RespondAsync(HttpRequest request, CancellationToken cancellation)
+    {
+        try
+        {
+            return await CallAsync(request.PathParameters["call"], request, cancellation).ConfigureAwait(false);
+        }
+        catch (Exception cause) when (cause is RefusedCallException || RequestFailures.IsNoResponse(cause))
+        {
+            HttpStatusCode status = (cause as RefusedCallException)?.Status ?? HttpStatusCode.ServiceUnavailable;
+            return Json(new() { ["error"] = cause.Message }, status);
+        }
+    }
+
+    public void Dispose() => _sessions.Dispose();
+
+    private async Task<HttpResponse> CallAsync(string name, HttpRequest request, CancellationToken cancellation)
+    {
+        RequestOrigin.Check(request, node.Config);
+        Entrance entrance = _sessions.FindEntrance();
+        bool mayChange = Config.Mode == ConsoleMode.Full
+            || (Config.Mode == ConsoleMode.Auto && (entrance.KnowsVisitors || RequestOrigin.IsThisMachine(request)));
+        Visit visit = new(KeyOf(request), request.RemoteAddress, RequestOrigin.IsProxied(request), request.ClientCertificate);
+        switch (name)
+        {
+            case "login" when request.Method == "POST":
+                return WithCookie(request, await _sessions.LogInAsync(Arguments.Of(request), visit).ConfigureAwait(false));
+            case "logout" when request.Method == "POST":
+                if (entrance.NeedsLogIn) _sessions.End(visit.Key);
+                return WithCookie(request, null);
+            case "session":
+                return Json(await DescribeAsync(entrance, _sessions.Find(visit), mayChange).ConfigureAwait(false));
+            default:
+                break;
+        }
+
+        ConsoleSession session = _sessions.Find(visit) ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "Log in first.");
+        if (ApiCalls.Queries.TryGetValue(name, out ApiCall? query))
+        {
+            return Json(await query(new(node, session, Arguments.Of(request), cancellation)).ConfigureAwait(false));
+        }
+
+        if (!ApiCalls.Changes.TryGetValue(name, out ApiCall? change))
+            throw new RefusedCallException(HttpStatusCode.NotFound, "There is no such call.");
+        if (!mayChange) throw RefusedCallException.Forbidden($"This console is read-only ({ConsoleConfig.ModeProperty}).");
+        if (request.Method != "POST") throw new RefusedCallException(HttpStatusCode.MethodNotAllowed, "A change needs POST.");
+        Arguments given = Arguments.Of(request);
+        string subject = string.Join(' ', SubjectNames.Select(given.TextOrNull).OfType<string>());
+        // A change runs to its end even if the user leaves, so that it is logged.
+        JsonObject outcome = await change(new(node, session, given, CancellationToken.None)).ConfigureAwait(false);
+        session.Watch.Outdate();
+        ConsoleLog.ChangedByConsole(node.Logger, session.Principal.Text, request.RemoteAddress, name, subject);
+        return Json(outcome);
+    }
+
+    private async Task<JsonObject> DescribeAsync(Entrance entrance, ConsoleSession? session, bool mayChange)
+    {
+        JsonObject response = new() { ["takesPasswords"] = entrance.TakesPasswords, ["takesTokens"] = entrance.TakesTokens };
+        if (session is null) return response;
+        response["user"] = session.Principal.Name;
+        response["isKnown"] = entrance.KnowsVisitors;
+        response["cluster"] = node.ClusterId;
+        response["node"] = node.Config.NodeId;
+        response["mayChange"] = mayChange;
+        response["hasAuthorizer"] = node.Authorizer is not null;
+        response["may"] = (await session.Link.FindRightsAsync().ConfigureAwait(false)).ToJson();
+
+        // Nearly every page needs the picture next: it is made while the browser prepares.
+        _ = session.Watch.LookAsync();
+        return response;
+    }
+
+    private string? KeyOf(HttpRequest request) => request.Header("Cookie")?.Split(';', StringSplitOptions.TrimEntries)
+        .Select(static cookie => cookie.Split('=', 2)).FirstOrDefault(pair => pair[0] == CookieName)?.ElementAtOrDefault(1);
+
+    private HttpResponse WithCookie(HttpRequest request, string? key)
+    {
+        long seconds = key is null ? 0 : ConsoleSession.LifetimeMs / 1000;
+        string secure = request.Header("Origin")?.StartsWith("https:", StringComparison.Ordinal) ?? Config.HasTls ? "; Secure" : "";
+        return Json([]) with { Headers = [$"Set-Cookie: {CookieName}={key}; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}"] };
+    }
+
+    private static HttpResponse Json(JsonObject body, HttpStatusCode status = HttpStatusCode.OK) =>
+        HttpResponse.Of((int)status, body.ToJsonString(), "application/json");
+}

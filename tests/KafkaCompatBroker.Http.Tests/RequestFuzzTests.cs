@@ -1,0 +1,58 @@
+using System.Globalization;
+using System.Net;
+using System.Text;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Http.Tests;
+
+public sealed class RequestFuzzTests
+{
+    private static readonly string[] Samples =
+    [
+        "GET /metrics?collect=broker&a=%20+b HTTP/1.1\r\nHost: localhost:9404\r\nAccept-Encoding: br, gzip;q=0.5\r\n\r\n",
+        "PUT /subjects/a%2Fb/versions HTTP/1.1\r\nContent-Length: 7\r\nCookie: a=1\r\nCookie: b=2\r\n\r\n{\"a\":1}GET / HTTP/1.1\r\n\r\n",
+        "HEAD /files/a/b.js HTTP/1.0\r\nConnection: close\r\n\r\n",
+    ];
+
+    private static readonly HttpRoute[] Routes =
+    [
+        .. ((string[])["/", "/subjects/{subject}/versions", "/files/{*name}"])
+            .Select(static template => new HttpRoute("GET", template, static _ => HttpResponse.Of(200, ""))),
+    ];
+
+    [Fact]
+    public void A_request_is_read_the_same_however_it_arrives_and_ends_where_a_proxy_sees_it_end() => Fuzz.Bytes(
+        [.. Samples.Select(Encoding.Latin1.GetBytes)],
+        static input =>
+        {
+            RequestParser whole = new(), trickled = new();
+            int length = whole.Measure(input), trickledLength = 0;
+            for (int arrived = 1; arrived <= input.Length; arrived++) trickledLength = trickled.Measure(input.AsSpan(0, arrived));
+            Assert.Equal((length, whole.Refusal?.Status), (trickledLength, trickled.Refusal?.Status));
+            Assert.InRange(length, 0, HttpLimits.HeadBytesMax + HttpLimits.BodyBytesMax);
+            if (whole.Head is not { } head) return false;
+
+            Assert.Equal(LengthForLenientProxy(Encoding.Latin1.GetString(input)), length);
+            HttpRequest request = new(head.Method, head.Target, head.Headers, IPAddress.Loopback);
+            Assert.InRange(request.Query.Count, 0, HttpLimits.QueryParametersMax);
+            Assert.True(!request.AcceptsGzip || request.Header("Accept-Encoding") is not null);
+            Assert.InRange(Routes.Count(route => route.Match(request.Path.Split('/')) is not null), 0, 1);
+            return true;
+        },
+        quickSeeds: 20_000);
+
+    // Takes a lone CR or LF as the end of a line, and ignores blanks around a header's name.
+    private static int LengthForLenientProxy(string text)
+    {
+        using StringReader lines = new(text);
+        int length = 2;
+        while (lines.ReadLine() is { Length: > 0 } line)
+        {
+            string[] header = line.Split(':', 2, StringSplitOptions.TrimEntries);
+            bool isLength = header[0].Equals("Content-Length", StringComparison.OrdinalIgnoreCase);
+            length += line.Length + 2 + (isLength ? int.Parse(header[1], CultureInfo.InvariantCulture) : 0);
+        }
+
+        return length;
+    }
+}
