@@ -4,7 +4,7 @@ using System.Text;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
 
-namespace KafkaCompatBroker.Coordination.Tests.Security;
+namespace KafkaCompatBroker.Security.Tests.OAuth;
 
 public sealed class JwtTokenTests
 {

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Security.Kerberos;
 
-namespace KafkaCompatBroker.Coordination.Tests.Security;
+namespace KafkaCompatBroker.Security.Tests.Kerberos;
 
 public sealed class KerberosRulesTests
 {

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Security.Tls;
 
-namespace KafkaCompatBroker.Coordination.Tests.Security;
+namespace KafkaCompatBroker.Security.Tests.Tls;
 
 /// <summary>Stores that keytool made: one with a key, one with the certificate of it.</summary>
 public sealed class JksStoreTests

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Security.Tls;
 
-namespace KafkaCompatBroker.Coordination.Tests.Security;
+namespace KafkaCompatBroker.Security.Tests.Tls;
 
 public sealed class CertificateNameTests
 {

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.Tls;
 
-namespace KafkaCompatBroker.Coordination.Tests.Security;
+namespace KafkaCompatBroker.Security.Tests;
 
 /// <summary>Good input, damaged at random: what operators write is read or refused as such, what clients send never throws.</summary>
 public sealed class DamagedTextTests

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Security.Sasl;
 
-namespace KafkaCompatBroker.Coordination.Tests.Security;
+namespace KafkaCompatBroker.Security.Tests.Sasl;
 
 public sealed class JaasTextTests
 {

@@ -2,7 +2,7 @@ using System.Text;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Security.Sasl;
 
-namespace KafkaCompatBroker.Coordination.Tests.Security;
+namespace KafkaCompatBroker.Security.Tests.Sasl;
 
 public sealed class SaslExchangeTests
 {
