@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Security.Patterns;
 
 namespace KafkaCompatBroker.Security.Kerberos;
 
@@ -9,6 +10,9 @@ namespace KafkaCompatBroker.Security.Kerberos;
 /// </summary>
 public sealed partial class KerberosRules
 {
+    // What a rule gives whose replacement is invalid: it ends the search, as in Kafka, and no name with this character is accepted.
+    private const string Refused = "@";
+
     private readonly Func<string[], string?>[] _rules;
 
     /// <exception cref="FormatException">A rule cannot be read.</exception>
@@ -38,17 +42,19 @@ public sealed partial class KerberosRules
         GroupCollection rule = Syntax().Match(text) is { Success: true } match
             ? match.Groups : throw new FormatException($"expected DEFAULT or RULE:[PARTS:FORM](FILTER)s/OLD/NEW/, not {text}");
         int count = Number(rule["parts"]);
-        (string form, int times, char letters) = (rule["form"].Value, rule["all"].Success ? -1 : 1, rule["case"].Value.FirstOrDefault());
+        (string form, bool replacesAll, char letters) = (rule["form"].Value, rule["all"].Success, rule["case"].Value.FirstOrDefault());
         if (Part().Matches(form).Any(part => Number(part.Groups[1]) > count))
             throw new FormatException($"{text} uses more parts than it has");
-        Regex? filter = rule["filter"].Success ? JavaPattern.Whole(rule["filter"].Value) : null;
-        Regex? old = rule["old"].Success ? JavaPattern.Of(rule["old"].Value) : null;
-        string replacement = old is null ? "" : JavaPattern.Replacement(old, rule["new"].Value);
+        JavaPattern? filter = rule["filter"].Success ? new JavaPattern(rule["filter"].Value) : null;
+        JavaPattern? old = rule["old"].Success ? new JavaPattern(rule["old"].Value) : null;
+        string replacement = rule["new"].Value;
         return parts =>
         {
             if (parts.Length != count + 1) return null;
             string name = Part().Replace(form, part => parts[Number(part.Groups[1])]);
-            return filter?.IsMatch(name) == false ? null : JavaPattern.InCase(old?.Replace(name, replacement, times) ?? name, letters);
+            if (filter?.Matches(name) == false) return null;
+            return JavaPattern.InCase(
+                old is null ? name : old.Replace(name, replacement, replacesAll, keepsUnknownNumbers: false) ?? Refused, letters);
         };
     }
 

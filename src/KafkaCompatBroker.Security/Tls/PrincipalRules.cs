@@ -1,4 +1,4 @@
-using System.Text.RegularExpressions;
+using KafkaCompatBroker.Security.Patterns;
 
 namespace KafkaCompatBroker.Security.Tls;
 
@@ -33,8 +33,10 @@ public sealed class PrincipalRules
         foreach (Rule rule in _rules)
         {
             if (rule.Pattern is null) return subject;
-            Match match = rule.Pattern.Match(subject);
-            if (match.Success) return JavaPattern.InCase(match.Result(rule.Replacement), rule.Case);
+            if (!rule.Pattern.Matches(subject)) continue;
+            // Kafka searches the subject again to replace, and may then find shorter matches or several.
+            return rule.Pattern.Replace(subject, rule.Replacement, replacesAll: true, keepsUnknownNumbers: true) is { } name
+                ? JavaPattern.InCase(name, rule.Case) : null;
         }
 
         return null;
@@ -59,8 +61,7 @@ public sealed class PrincipalRules
         char letters = at < text.Length && text[at] is 'L' or 'U' ? text[at++] : default;
         while (at < text.Length && char.IsWhiteSpace(text[at])) at++;
         if (at < text.Length && text[at] != ',') throw Unreadable(text, start);
-        Regex whole = JavaPattern.Whole(pattern);
-        return new Rule(whole, JavaPattern.Replacement(whole, replacement), letters);
+        return new Rule(new JavaPattern(pattern), replacement, letters);
     }
 
     private static string? UpToSlash(string text, ref int at)
@@ -80,5 +81,5 @@ public sealed class PrincipalRules
     private static FormatException Unreadable(string text, int at) => new(
         $"expected {Default} or {RuleMark}PATTERN/REPLACEMENT/[L|U], not {text[at..]}");
 
-    private sealed record Rule(Regex? Pattern, string Replacement, char Case);
+    private sealed record Rule(JavaPattern? Pattern, string Replacement, char Case);
 }
