@@ -41,6 +41,13 @@ internal sealed unsafe class GssContext() : SafeHandleZeroOrMinusOneIsInvalid(ow
         }
     }
 
+    /// <summary>The principal whose key has decrypted the ticket.</summary>
+    public string ServerPrincipal()
+    {
+        NativeGss.Check(NativeGss.Inquire(out uint minor, this, 0, out GssName server, 0, 0, 0, 0, 0), minor);
+        using (server) return server.Print();
+    }
+
     /// <summary>Signs that Kerberos is not to protect what follows (RFC 4752): Kafka has TLS for that.</summary>
     public byte[] SayNoLayer()
     {

@@ -22,13 +22,14 @@ internal sealed class KerberosService
         OperatorInput.Read($"The keyTab of listener {properties.Listener}", OpenKeys).Dispose();
     }
 
-    public ISaslExchange Begin() => new Exchange(this, new GssContext());
+    public ISaslExchange Begin() => new Exchange(this);
 
     private GssCredential OpenKeys() => GssCredential.OfServer(_principal, _keytab);
 
     // The context of a client that goes away halfway is left to its finalizer.
-    private sealed class Exchange(KerberosService service, GssContext context) : ISaslExchange
+    private sealed class Exchange(KerberosService service) : ISaslExchange
     {
+        private GssContext _context = new();
         private string? _client;
         private bool _hasOffered;
 
@@ -40,28 +41,50 @@ internal sealed class KerberosService
             }
             catch (IOException cause)
             {
-                context.Dispose();
+                _context.Dispose();
                 return SaslStep.Invalid(SaslMechanisms.Kerberos) with { Cause = cause.Message };
             }
         }
 
         private byte[] Answer(ReadOnlySpan<byte> message)
         {
-            if (!context.IsEstablished)
+            if (!_context.IsEstablished)
             {
-                using GssCredential keys = service.OpenKeys();
-                byte[] answer = context.Accept(keys, message, out _client);
-                if (!context.IsEstablished) throw new IOException("Kerberos: the first message is no ticket");
+                byte[] answer = Accept(message);
+                if (!_context.IsEstablished) throw new IOException("Kerberos: the first message is no ticket");
                 if (answer.Length > 0) return answer;
             }
 
             _hasOffered = true;
-            return context.SayNoLayer();
+            return _context.SayNoLayer();
+        }
+
+        /// <summary>
+        /// Keytabs for Active Directory often hold the right key under another version number, which Java accepts. For a named principal
+        /// the library insists on the version; without a name it tries every key, so the principal is compared afterwards.
+        /// </summary>
+        private byte[] Accept(ReadOnlySpan<byte> ticket)
+        {
+            try
+            {
+                using GssCredential keys = service.OpenKeys();
+                return _context.Accept(keys, ticket, out _client);
+            }
+            catch (IOException) when (service._principal is { } principal)
+            {
+                _context.Dispose();
+                _context = new GssContext();
+                using GssCredential allKeys = GssCredential.OfServer(principal: null, service._keytab);
+                byte[] response = _context.Accept(allKeys, ticket, out _client);
+                string expected = principal.Contains('@', StringComparison.Ordinal) ? principal : $"{principal}@{GssName.DefaultRealm()}";
+                if (_context.IsEstablished && _context.ServerPrincipal() == expected) return response;
+                throw;
+            }
         }
 
         private SaslStep Finish(ReadOnlySpan<byte> message)
         {
-            using (context) context.HearNoLayer(message);
+            using (_context) _context.HearNoLayer(message);
             return SaslStep.Done([], new SaslIdentity(
                 service._rules.NameOf(_client!) ?? throw new IOException($"{RulesProperty} has no name for {_client}")));
         }

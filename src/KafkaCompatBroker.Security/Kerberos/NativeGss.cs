@@ -66,6 +66,11 @@ internal static unsafe partial class NativeGss
         out uint minor, ref nint context, GssCredential credential, in Bytes input, nint bindings, out GssName client, nint givenMechanism,
         out Bytes output, nint givenFlags, nint givenSeconds, nint delegated);
 
+    [LibraryImport(Library, EntryPoint = "gss_inquire_context")]
+    public static partial uint Inquire(
+        out uint minor, GssContext context, nint client, out GssName server, nint seconds, nint mechanism, nint flags, nint isLocal,
+        nint isOpen);
+
     [LibraryImport(Library, EntryPoint = "gss_delete_sec_context")]
     public static partial uint DeleteContext(out uint minor, ref nint context, nint output);
 

@@ -45,6 +45,20 @@ public sealed class KerberosTests : IDisposable
     }
 
     [KerberosFact]
+    public async Task A_key_under_another_version_number_serves_its_own_principal_only()
+    {
+        await using TestBroker broker = await StartAsync(_realm.Add("kafka/127.0.0.1"));
+        string ann = _realm.Add("ann");
+        _realm.Add("mail/127.0.0.1");
+        _realm.Renumber("kafka/127.0.0.1");
+        _realm.Renumber("mail/127.0.0.1");
+        ISaslClient once = await UserAsync(ann);
+        Assert.Equal("ann", await broker.WhoIsAsync(once));
+        Assert.Null(await broker.WhoIsAsync(once));
+        Assert.Null(await broker.WhoIsAsync(await UserAsync(ann, service: "mail")));
+    }
+
+    [KerberosFact]
     public async Task A_keytab_without_the_principal_refuses_the_start()
     {
         string module = _realm.Add("ann").Replace("\"ann@", "\"kafka@", StringComparison.Ordinal);

@@ -49,6 +49,9 @@ internal sealed class TestRealm : IDisposable
         return Module($"useKeyTab=true storeKey=true keyTab=\"{PathOf("keytab")}\" principal=\"{principal}@EXAMPLE.TEST\"");
     }
 
+    /// <summary>Changes the version number that the KDC has for the key of a principal; the keytab keeps the old one.</summary>
+    public void Renumber(string principal) => Run("/usr/sbin/kadmin.local", $"modprinc -kvno 9 {principal}");
+
     /// <summary>Gets a principal its ticket as a person does, and gives the login module that uses it.</summary>
     public string Kinit(string principal)
     {
