@@ -46,13 +46,15 @@ internal sealed class IssuerKeys
         }
     }
 
-    public bool HaveSigned(JwtToken token) => _keys.Verify(token);
+    /// <inheritdoc cref="JwtKeys.FindSignatureProblem"/>
+    public string? FindSignatureProblem(JwtToken token) => _keys.FindSignatureProblem(token);
 
     private async Task FetchAsync()
     {
         try
         {
             _keys = JwtKeys.Parse(await _endpoint.AskAsync().ConfigureAwait(false));
+            if (!_keys.HasUsableKey) _failed($"{_endpoint.Name}: no key of the set can verify signatures, so every token is refused.");
         }
         catch (Exception cause) when (OperatorInput.IsUnreadable(cause))
         {

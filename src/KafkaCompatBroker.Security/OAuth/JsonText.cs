@@ -7,14 +7,15 @@ public static class JsonText
 {
     /// <summary>Reads an object, all of whose names and texts can then be looked at without an exception.</summary>
     /// <exception cref="FormatException">It is none; the message repeats nothing of it.</exception>
-    public static JsonElement ObjectOf(ReadOnlySpan<byte> json)
+    public static JsonElement ObjectOf(ReadOnlySpan<byte> json, bool allowsRepeatedNames = true)
     {
         try
         {
             // The parser leaves broken characters to whoever reads the text that has them.
             for (Utf8JsonReader reader = new(json); reader.Read();)
                 if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName) _ = reader.GetString();
-            return JsonElement.Parse(json) is { ValueKind: JsonValueKind.Object } read ? read : throw new JsonException();
+            JsonElement read = JsonElement.Parse(json, new JsonDocumentOptions { AllowDuplicateProperties = allowsRepeatedNames });
+            return read.ValueKind == JsonValueKind.Object ? read : throw new JsonException();
         }
         catch (Exception cause) when (cause is JsonException or InvalidOperationException)
         {

@@ -1,67 +1,55 @@
-using System.Buffers.Text;
-using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
-/// <summary>The public keys of an issuer (JWKS, RFC 7517).</summary>
+/// <summary>The keys of an issuer (JWKS, RFC 7517). Each is read on its own, so an unusable key does not affect the others.</summary>
 public sealed class JwtKeys
 {
-    private readonly List<(string? Id, AsymmetricAlgorithm Key)> _keys = [];
+    private readonly Entry[] _entries;
 
-    /// <summary>No keys.</summary>
-    public static JwtKeys None { get; } = new();
+    private JwtKeys(Entry[] entries) => _entries = entries;
 
-    /// <summary>Reads a set; keys of other kinds are left out.</summary>
-    /// <exception cref="FormatException">It is no such set.</exception>
-    public static JwtKeys Parse(string json)
+    public static JwtKeys None { get; } = new([]);
+
+    public bool HasUsableKey => _entries.Any(static entry => entry.Key is not null);
+
+    /// <exception cref="FormatException">The text is no key set.</exception>
+    public static JwtKeys Parse(string json) =>
+        JsonText.ObjectOf(Encoding.UTF8.GetBytes(json)).TryGetProperty("keys", out JsonElement keys)
+            && keys.ValueKind == JsonValueKind.Array
+            ? new JwtKeys([.. keys.EnumerateArray().Where(static key => key.ValueKind == JsonValueKind.Object).Select(Read)])
+            : throw new FormatException("this is no set of JSON web keys");
+
+    /// <summary>Whether the set has the key that a token names, usable or not.</summary>
+    public bool Has(string? keyId) => Named(keyId).Any();
+
+    /// <summary>Null when a key of the set has signed the token; otherwise the reason, to follow "the token".</summary>
+    public string? FindSignatureProblem(JwtToken token)
     {
-        JwtKeys keys = new();
+        Entry[] named = [.. Named(token.KeyId)];
+        if (named.Any(entry => entry.Key?.HasSigned(token) == true)) return null;
+        return named switch
+        {
+            [] => "names a key that the issuer does not have",
+            [{ Problem: { } problem }] => $"names a key of the issuer that cannot be used: {problem}",
+            _ => "is not signed by a key of the issuer",
+        };
+    }
+
+    private static Entry Read(JsonElement key)
+    {
         try
         {
-            using JsonDocument document = JsonDocument.Parse(json);
-            foreach (JsonElement one in document.RootElement.GetProperty("keys").EnumerateArray())
-                if (KeyOf(one) is { } key) keys._keys.Add((one.TryGetProperty("kid", out JsonElement id) ? id.GetString() : null, key));
+            return new Entry(key.Text("kid"), new JwtKey(key.GetRawText()), null);
         }
-        catch (Exception cause) when (cause is JsonException or InvalidOperationException or KeyNotFoundException or CryptographicException)
+        catch (FormatException cause)
         {
-            throw new FormatException("this is no set of JSON web keys", cause);
-        }
-
-        return keys;
-    }
-
-    /// <summary>Whether the set has the key that a token names.</summary>
-    public bool Has(string? keyId) => _keys.Exists(key => keyId is null || key.Id == keyId);
-
-    /// <summary>Whether one of the keys has signed a token.</summary>
-    public bool Verify(JwtToken token)
-    {
-        // A key object is used by one thread at a time.
-        lock (_keys) return _keys.Exists(key => (token.KeyId is null || key.Id == token.KeyId) && token.IsSignedBy(key.Key));
-    }
-
-    private static AsymmetricAlgorithm? KeyOf(JsonElement key)
-    {
-        if (key.TryGetProperty("use", out JsonElement use) && use.GetString() != "sig") return null;
-        switch (key.GetProperty("kty").GetString())
-        {
-            case "RSA":
-                return RSA.Create(new RSAParameters { Modulus = Bytes(key, "n"), Exponent = Bytes(key, "e") });
-            case "EC" when CurveOf(key.GetProperty("crv").GetString()) is { } curve:
-                return ECDsa.Create(new ECParameters { Curve = curve, Q = new ECPoint { X = Bytes(key, "x"), Y = Bytes(key, "y") } });
-            default:
-                return null;
+            return new Entry(key.Text("kid"), null, cause.Message);
         }
     }
 
-    private static ECCurve? CurveOf(string? name) => name switch
-    {
-        "P-256" => ECCurve.NamedCurves.nistP256,
-        "P-384" => ECCurve.NamedCurves.nistP384,
-        "P-521" => ECCurve.NamedCurves.nistP521,
-        _ => null,
-    };
+    private IEnumerable<Entry> Named(string? keyId) => _entries.Where(entry => keyId is null || entry.Id == keyId);
 
-    private static byte[] Bytes(JsonElement key, string name) => Base64Url.DecodeFromChars(key.GetProperty(name).GetString());
+    private sealed record Entry(string? Id, JwtKey? Key, string? Problem);
 }

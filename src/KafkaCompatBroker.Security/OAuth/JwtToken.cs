@@ -1,49 +1,26 @@
 using System.Buffers.Text;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Microsoft.IdentityModel.JsonWebTokens;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
-/// <summary>What a token must say.</summary>
-/// <param name="Issuer">Its iss; null when any will do.</param>
-/// <param name="Audiences">One of them must be in its aud.</param>
-/// <param name="SkewMs">How much clocks may differ.</param>
-/// <param name="SubjectClaim">Which claim names the user.</param>
-public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, long SkewMs, string SubjectClaim)
-{
-    /// <summary>Without audiences a token may name any; otherwise it must name none then, for it is meant for somebody else.</summary>
-    public bool TakesAnyAudience { get; init; }
-
-    /// <summary>All of them must be in the claim <see cref="ScopeClaim"/>.</summary>
-    public IReadOnlyList<string> Scopes { get; init; } = [];
-
-    public string ScopeClaim { get; init; } = "scope";
-
-    /// <summary>Kafka's rules for signed tokens: no scope may be blank or repeated, and iat may lie ahead.</summary>
-    public bool IsForSigned { get; init; }
-}
-
-/// <summary>A JSON web token (RFC 7519), taken apart but not believed.</summary>
+/// <summary>A JSON web token (RFC 7519), parsed but not yet validated.</summary>
 public sealed class JwtToken
 {
     /// <summary>The algorithm of a token without a signature.</summary>
     public const string Unsigned = "none";
 
-    private static readonly char[] Spaces = [' ', '\t', '\r', '\n'];
-
-    private readonly string _signed;
-    private readonly byte[] _signature;
-    private readonly JsonElement _claims;
-
-    private JwtToken(string signed, byte[] signature, JsonElement header, JsonElement claims)
+    private JwtToken(JsonWebToken token)
     {
-        _signed = signed;
-        _signature = signature;
-        _claims = claims;
-        Algorithm = header.Text("alg") ?? "";
-        KeyId = header.Text("kid");
+        Algorithm = token.Alg;
+        KeyId = token.Kid is { Length: > 0 } keyId ? keyId : null;
+        SignedBytes = Encoding.UTF8.GetBytes($"{token.EncodedHeader}.{token.EncodedPayload}");
+        Signature = Base64Url.DecodeFromChars(token.EncodedSignature);
+        HasCriticalHeader = Json(token.EncodedHeader).TryGetProperty("crit", out _);
+        // The library converts between texts and numbers, while Kafka refuses a claim of the wrong type.
+        Claims = Json(token.EncodedPayload);
     }
 
     public string Algorithm { get; }
@@ -51,9 +28,18 @@ public sealed class JwtToken
     public string? KeyId { get; }
 
     /// <summary>Its exp in milliseconds since 1970, or null.</summary>
-    public long? EndsAtMs => MomentMs("exp");
+    public long? EndsAtMs => TimeMs("exp");
 
-    /// <summary>Puts a token together.</summary>
+    internal byte[] SignedBytes { get; }
+
+    internal byte[] Signature { get; }
+
+    /// <summary>The header lists extensions that a recipient must understand (RFC 7515); none is understood here.</summary>
+    internal bool HasCriticalHeader { get; }
+
+    internal JsonElement Claims { get; }
+
+    /// <summary>Builds a token from its parts.</summary>
     public static string Compose(JsonObject header, JsonObject claims, Func<byte[], byte[]> sign)
     {
         string signed = $"{Encode(header)}.{Encode(claims)}";
@@ -62,76 +48,40 @@ public sealed class JwtToken
         static string Encode(JsonObject part) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(part.ToJsonString()));
     }
 
-    /// <summary>Takes a token apart; null when it is none.</summary>
+    /// <summary>Null when the text is no token, or an encrypted one.</summary>
     public static JwtToken? Parse(string token)
     {
-        string[] parts = token.Split('.');
-        if (parts.Length != 3) return null;
+        if (token.AsSpan().Count('.') != 2) return null;
         try
         {
-            return new JwtToken($"{parts[0]}.{parts[1]}", Base64Url.DecodeFromChars(parts[2]), Json(parts[0]), Json(parts[1]));
+            return new JwtToken(new JsonWebToken(token));
         }
-        catch (FormatException)
+        catch (Exception cause) when (cause is ArgumentException or FormatException)
         {
             return null;
         }
     }
 
-    /// <summary>Whether the key has signed it. A key serves algorithms of its own kind only.</summary>
-    public bool IsSignedBy(AsymmetricAlgorithm key)
+    /// <summary>The texts of a claim that is a text or a list.</summary>
+    public IEnumerable<string> Texts(string claim) =>
+        Items(claim).Where(static item => item.ValueKind == JsonValueKind.String).Select(static item => item.GetString()!);
+
+    /// <summary>The items of a claim that is a list, or else its one value; none when it is absent or null.</summary>
+    internal IEnumerable<JsonElement> Items(string claim) => KindOf(claim) switch
     {
-        byte[] signed = Encoding.UTF8.GetBytes(_signed);
-        if (Algorithm.Length != 5 || HashOf(Algorithm[2..]) is not { } hash) return false;
-        return (key, Algorithm[..2]) switch
-        {
-            (RSA rsa, "RS") => rsa.VerifyData(signed, _signature, hash, RSASignaturePadding.Pkcs1),
-            (RSA rsa, "PS") => rsa.VerifyData(signed, _signature, hash, RSASignaturePadding.Pss),
-            (ECDsa curve, "ES") => curve.VerifyData(signed, _signature, hash),
-            _ => false,
-        };
-    }
-
-    /// <summary>What is wrong with its claims at a moment, to follow "the token"; null when nothing.</summary>
-    public string? FindProblem(JwtRules rules, long nowMs)
-    {
-        if (EndsAtMs is not { } endMs) return "has no end";
-        if (endMs + rules.SkewMs <= nowMs) return "has expired";
-        if (MomentMs("nbf") - rules.SkewMs > nowMs || (!rules.IsForSigned && MomentMs("iat") - rules.SkewMs > nowMs))
-            return "is not valid yet";
-        if (rules.Issuer is not null && _claims.Text("iss") != rules.Issuer) return "is of another issuer";
-        bool isForUs = rules.Audiences.Count > 0
-            ? Texts("aud").Intersect(rules.Audiences, StringComparer.Ordinal).Any() : rules.TakesAnyAudience || !Texts("aud").Any();
-        if (!isForUs) return "is for another audience";
-        HashSet<string> seen = [""];
-        if (rules.IsForSigned && !Texts(rules.ScopeClaim).All(scope => seen.Add(scope.Trim(Spaces))))
-            return $"has a blank or repeated item in its claim {rules.ScopeClaim}";
-        return string.IsNullOrWhiteSpace(_claims.Text(rules.SubjectClaim)) ? $"has no claim {rules.SubjectClaim}" : null;
-    }
-
-    /// <summary>The texts of a claim that is a text or a list of them.</summary>
-    public IEnumerable<string> Texts(string claim)
-    {
-        if (!_claims.TryGetProperty(claim, out JsonElement value)) return [];
-        return value.ValueKind switch
-        {
-            JsonValueKind.String => [value.GetString()!],
-            JsonValueKind.Array => [.. value.EnumerateArray().Where(static one => one.ValueKind == JsonValueKind.String)
-                .Select(static one => one.GetString()!)],
-            _ => [],
-        };
-    }
-
-    private long? MomentMs(string claim) =>
-        _claims.TryGetProperty(claim, out JsonElement value) && value.ValueKind == JsonValueKind.Number
-            && value.TryGetDouble(out double seconds) ? (long)Math.Round(Math.Clamp(seconds, 0, 1e15) * 1000) : null;
-
-    private static JsonElement Json(string part) => JsonText.ObjectOf(Base64Url.DecodeFromChars(part));
-
-    private static HashAlgorithmName? HashOf(string bits) => bits switch
-    {
-        "256" => HashAlgorithmName.SHA256,
-        "384" => HashAlgorithmName.SHA384,
-        "512" => HashAlgorithmName.SHA512,
-        _ => null,
+        JsonValueKind.Null => [],
+        JsonValueKind.Array => Claims.GetProperty(claim).EnumerateArray(),
+        _ => [Claims.GetProperty(claim)],
     };
+
+    internal JsonValueKind KindOf(string claim) =>
+        Claims.TryGetProperty(claim, out JsonElement value) ? value.ValueKind : JsonValueKind.Null;
+
+    /// <summary>A claim in seconds since 1970 as milliseconds; null when it is no number.</summary>
+    internal long? TimeMs(string claim) => KindOf(claim) == JsonValueKind.Number
+        && Claims.GetProperty(claim).TryGetDouble(out double seconds)
+        ? (long)Math.Round(Math.Clamp(seconds, -1, 1e15) * 1000) : null;
+
+    // With a repeated name, the issuer and this reader might each see another value.
+    private static JsonElement Json(string part) => JsonText.ObjectOf(Base64Url.DecodeFromChars(part), allowsRepeatedNames: false);
 }

@@ -8,9 +8,9 @@ namespace KafkaCompatBroker.Security.OAuth;
 /// acknowledges it with one byte, and then comes the refusal.
 /// </summary>
 /// <param name="rules">What a token must say.</param>
-/// <param name="isGenuine">Whether it is signed as it must be.</param>
+/// <param name="findSignatureProblem">Null when it is signed as it must be; otherwise the reason, to follow "the token".</param>
 /// <param name="nowMs">The time when it is shown.</param>
-public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, bool> isGenuine, Func<long> nowMs) : ISaslExchange
+public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, string?> findSignatureProblem, Func<long> nowMs) : ISaslExchange
 {
     private const string Bearer = "auth=bearer ";
     private const string InvalidToken = """{"status":"invalid_token"}""";
@@ -25,11 +25,10 @@ public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, bool> isGenuine
         if (_refusal is { } refusal) return refusal;
         if (Read(message) is not var (authorizationId, text)) return SaslStep.Invalid(SaslMechanisms.OAuth);
         if (JwtToken.Parse(text) is not { } token) return Object(InvalidToken, "is no JWT");
-        if (!isGenuine(token)) return Object(InvalidToken, "is not signed as this listener asks");
-        if (token.FindProblem(rules, nowMs()) is { } problem) return Object(InvalidToken, problem);
+        if ((findSignatureProblem(token) ?? rules.FindProblem(token, nowMs())) is { } problem) return Object(InvalidToken, problem);
         if (rules.Scopes.Except(token.Texts(rules.ScopeClaim).SelectMany(static one => one.Split(' '))).Any())
             return Object($$"""{"status":"insufficient_scope", "scope":"[{{string.Join(", ", rules.Scopes)}}]"}""", "lacks a scope");
-        SaslIdentity identity = new(token.Texts(rules.SubjectClaim).First(), EndsAtMs: token.EndsAtMs);
+        SaslIdentity identity = new(rules.SubjectOf(token), EndsAtMs: token.EndsAtMs);
         return authorizationId.Length == 0 || authorizationId == identity.Name ? SaslStep.Done([], identity) : SaslStep.Refuse(
             "Authentication failed: Client requested an authorization id that is different from the token's principal name");
     }

@@ -45,12 +45,15 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     }
 
     /// <summary>Begins a log-in.</summary>
-    public ISaslExchange Begin() => new OAuthExchange(
-        rules, token => keys?.HaveSigned(token) ?? token.Algorithm == JwtToken.Unsigned, () => time.GetUtcNow().ToUnixTimeMilliseconds());
+    public ISaslExchange Begin() =>
+        new OAuthExchange(rules, keys is null ? FindSignature : keys.FindSignatureProblem, () => time.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <summary>Completes when a client's message can be judged.</summary>
     public Task PrepareFor(ReadOnlySpan<byte> message) =>
         keys is not null && OAuthExchange.TokenOf(message) is { } token ? keys.RefreshFor(token) : Task.CompletedTask;
+
+    private static string? FindSignature(JwtToken token) =>
+        token is { Algorithm: JwtToken.Unsigned, Signature: [] } ? null : "is signed, and this listener has no keys of an issuer";
 
     private static JwtRules UnsecuredRules(JaasModule module)
     {

@@ -57,7 +57,14 @@ internal sealed class TestIssuer : IDisposable
 
     public string Token(string subject, string audience = "kafka", string algorithm = "ES256", string scope = "a") => JwtToken.Compose(
         new() { ["alg"] = algorithm, ["kid"] = $"k{_keyId}" },
-        new() { ["sub"] = subject, ["aud"] = audience, ["scp"] = scope, ["exp"] = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds() },
+        new()
+        {
+            ["sub"] = subject,
+            ["aud"] = audience,
+            ["scp"] = scope,
+            ["iat"] = DateTimeOffset.UtcNow.ToUnixTimeSeconds(),
+            ["exp"] = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds(),
+        },
         bytes => _key.SignData(bytes, HashAlgorithmName.SHA256));
 
     public void Dispose()
@@ -100,7 +107,8 @@ internal sealed class TestIssuer : IDisposable
         string basic = Encoding.UTF8.GetString(Convert.FromBase64String(request.Headers["Authorization"]?["Basic ".Length..] ?? ""));
         JwtToken? assertion = JwtToken.Parse(form["assertion"] ?? form["client_assertion"] ?? "");
         string? subject = basic.Split(':') is [var id, "secret"] ? id
-            : assertion?.IsSignedBy(ClientKey) == true ? assertion.Texts("sub").Single() : null;
+            : assertion is not null && ClientKey.VerifyData(assertion.SignedBytes, assertion.Signature, HashAlgorithmName.SHA256)
+                ? assertion.Texts("sub").Single() : null;
         if (subject is null) return (401, basic);
         Granted.Add(form);
         return (200, $$"""{"access_token":"{{Token(subject)}}"}""");

@@ -94,7 +94,7 @@ public sealed class TokenTests
 
     private static string Token(RSA key)
     {
-        string claims = $$"""{"sub":"ann","aud":"kafka","exp":{{DateTimeOffset.UtcNow.AddMinutes(5).ToUnixTimeSeconds()}}}""";
+        string claims = $$"""{"sub":"ann","aud":"kafka","iat":0,"exp":{{DateTimeOffset.UtcNow.AddMinutes(5).ToUnixTimeSeconds()}}}""";
         string signed = $"{Encode("""{"alg":"RS256","kid":"k1"}""")}.{Encode(claims)}";
         byte[] signature = key.SignData(Encoding.UTF8.GetBytes(signed), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
         return $"{signed}.{Base64Url.EncodeToString(signature)}";

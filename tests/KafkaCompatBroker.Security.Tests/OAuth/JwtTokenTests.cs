@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.Security.Cryptography;
 using System.Text;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
@@ -27,18 +26,33 @@ public sealed class JwtTokenTests
     [InlineData("""{"iss":"https://issuer","aud":"kafka","sub":"\ud800","exp":1800000100}""", null)]
     public void Claims_decide(string claims, string? name) => Assert.Equal(name, Exchange(Rules).Take(Showing(claims)).Identity?.Name);
 
-    /// <summary>The answers are those of the validator of Kafka 4.4.</summary>
+    /// <summary>The expected names are those of the validator of Kafka 4.4.</summary>
     [Theory]
-    [InlineData(""" "sub":"ann","scope":"a a" """, "ann")]
-    [InlineData(""" "sub":"ann","scope":["a","A","a\u00a0"] """, "ann")]
-    [InlineData(""" "sub":"ann","scope":[] """, "ann")]
-    [InlineData(""" "sub":"ann","scope":"" """, null)]
-    [InlineData(""" "sub":"ann","scope":["a"," a"] """, null)]
+    [InlineData(""" "sub":"ann","iat":1,"scope":"a a" """, "ann")]
+    [InlineData(""" "sub":"ann","iat":1,"scope":["a","A","a\u00a0"] """, "ann")]
+    [InlineData(""" "sub":"ann","iat":1,"scope":[] """, "ann")]
+    [InlineData(""" "sub":"ann","iat":1,"scope":7 """, "ann")]
+    [InlineData(""" "sub":"ann","iat":1,"scope":"" """, null)]
+    [InlineData(""" "sub":"ann","iat":1,"scope":["a"," a"] """, null)]
+    [InlineData(""" "sub":"ann","iat":1,"scope":["a",7] """, null)]
     [InlineData(""" "sub":"ann","iat":1800000090 """, "ann")]
+    [InlineData(""" "sub":"ann","iat":1800000200 """, null)]
+    [InlineData(""" "sub":"ann","iat":"1" """, null)]
+    [InlineData(""" "sub":"ann","iat":-5 """, null)]
+    [InlineData(""" "sub":"ann" """, null)]
+    [InlineData(""" "sub":"ann","iat":1,"nbf":"9999999999" """, null)]
+    [InlineData(""" "sub":" ann ","iat":1 """, "ann")]
+    [InlineData(""" "sub":7,"iat":1 """, null)]
+    [InlineData(""" "sub":"ann","sub":"root","iat":1 """, null)]
     public void Claims_of_an_issuer_are_read_as_kafka_reads_them(string claims, string? name) => Assert.Equal(
         name,
         Exchange(Rules with { IsForSigned = true })
             .Take(Showing($$"""{"iss":"https://issuer","aud":"kafka","exp":1800000100,{{claims}}}""")).Identity?.Name);
+
+    [Fact]
+    public void A_token_with_a_critical_header_is_refused() => Assert.Contains(
+        "crit", Rules.FindProblem(JwtToken.Parse($"{Encode("""{"crit":["x"],"x":1}""")}.{Encode(Good)}.")!, NowMs),
+        StringComparison.Ordinal);
 
     [Fact]
     public void A_token_that_names_an_audience_is_not_for_a_listener_without_one()
@@ -53,25 +67,6 @@ public sealed class JwtTokenTests
     [InlineData(200, 165)]
     public void A_token_is_replaced_in_good_time(int lifeSeconds, int afterSeconds) => Assert.Equal(
         NowMs + (afterSeconds * 1000), new TokenRefresh(0.8, 0.05, 60_000, 300_000).DueMs(NowMs, NowMs + (lifeSeconds * 1000), 0.5));
-
-    [Fact]
-    public void A_signature_is_good_for_its_key_and_text_only()
-    {
-        using RSA key = RSA.Create(2048);
-        using RSA other = RSA.Create(2048);
-        using ECDsa curve = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        string signed = $"{Encode("""{"alg":"RS256"}""")}.{Encode("""{"sub":"ann"}""")}";
-        byte[] signature = key.SignData(Encoding.UTF8.GetBytes(signed), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
-        JwtToken token = JwtToken.Parse($"{signed}.{Base64Url.EncodeToString(signature)}")!;
-        Assert.True(token.IsSignedBy(key));
-        Assert.False(token.IsSignedBy(other));
-        Assert.False(token.IsSignedBy(curve));
-
-        string forged = $"{Encode("""{"alg":"RS256"}""")}.{Encode("""{"sub":"root"}""")}.{Base64Url.EncodeToString(signature)}";
-        Assert.False(JwtToken.Parse(forged)!.IsSignedBy(key));
-        foreach (string algorithm in (string[])["none", "HS256", "RS1", "ES256", ""])
-            Assert.False(JwtToken.Parse($"{Encode($$"""{"alg":"{{algorithm}}"}""")}.{Encode("{}")}.")!.IsSignedBy(key));
-    }
 
     [Theory]
     [InlineData("")]
@@ -102,7 +97,7 @@ public sealed class JwtTokenTests
     public void A_scope_that_is_missing_is_named(string scope, string answer) =>
         Assert.Equal(answer, Encoding.UTF8.GetString(Exchange(Rules with { Scopes = [scope] }).Take(Showing(Good)).Answer));
 
-    private static OAuthExchange Exchange(JwtRules rules) => new(rules, static _ => true, static () => NowMs);
+    private static OAuthExchange Exchange(JwtRules rules) => new(rules, static _ => null, static () => NowMs);
 
     private static byte[] Showing(string claims) => new OAuthClient($"{Encode("{}")}.{Encode(claims)}.", [("x", "y")]).First();
 
