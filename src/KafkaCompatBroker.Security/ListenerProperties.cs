@@ -33,6 +33,36 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
     /// <summary>The properties of a client, which have the same names and no prefixes.</summary>
     public static ListenerProperties OfClient(IReadOnlyDictionary<string, string> properties) => new("", new ConfigResolver(properties));
 
+    /// <summary>The properties of the TLS client that reaches an OAuth issuer: options of a login module, and system properties.</summary>
+    internal ListenerProperties ForIssuer(JaasModule? module)
+    {
+        Dictionary<string, string> properties = new(module?.Options ?? new Dictionary<string, string>());
+        foreach (string name in JavaOptions.SecurityNames)
+        {
+            if (SystemProperty(name) is { } value) properties[name] = value;
+        }
+
+        return OfClient(properties);
+    }
+
+    /// <summary>One of <see cref="JavaOptions.SecurityNames"/>; null when it is not set or empty.</summary>
+    public string? SystemProperty(string name) => resolver.StaticConfigs.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
+
+    /// <summary>A text that changes whenever a dynamic property of this listener changes whose name contains one of some parts.</summary>
+    internal string DynamicValues(string[] nameParts)
+    {
+        if (dynamic?.Invoke() is not { } configs || configs.OfBroker.Count + configs.OfCluster.Count == 0) return "";
+        return string.Join('\0', configs.OfBroker.Concat(configs.OfCluster).Where(pair => HasPart(pair.Key, nameParts)));
+    }
+
+    /// <summary>Whether a property applies to this listener, and its name after the prefix contains one of some parts.</summary>
+    internal bool HasPart(string name, string[] nameParts)
+    {
+        string rest = name.StartsWith(_prefix, StringComparison.Ordinal) ? name[_prefix.Length..] : name;
+        return !rest.StartsWith("listener.name.", StringComparison.Ordinal)
+            && nameParts.Any(part => rest.Contains(part, StringComparison.Ordinal));
+    }
+
     /// <summary>A value, or null where neither the operator nor a default gives one.</summary>
     public string? Text(string name, string? mechanism = null)
     {
@@ -74,12 +104,9 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
     {
         foreach (string property in (string[])[JaasProperty(mechanism), $"{mechanism.ToLowerInvariant()}.{JaasConfig}"])
             if (Given(property) is { } text) return OperatorInput.Read(property, () => JaasText.ReadModule(text));
-        if (resolver.StaticConfigs.GetValueOrDefault(JaasFile) is not { Length: > 0 } path) return null;
-        var contexts = OperatorInput.Read(path, () => JaasText.ReadFile(File.ReadAllText(path), JavaOptions.OfProcess));
-        string ownContext = $"{Listener.ToLowerInvariant()}.{JaasContext}";
-        JaasModule[] modules = [.. contexts[contexts.Contains(ownContext) ? ownContext : JaasContext]];
-        JaasModule? own = Array.Find(modules, one => one.ClassName.EndsWith(SaslMechanisms.ModuleOf(mechanism), StringComparison.Ordinal));
-        return own is { Options.Count: > 0 } ? own : Array.Find(modules, one => one.Options.ContainsKey(orWithOption)) ?? own;
+        return SystemProperty(JavaOptions.JaasFile) is { } location
+            ? Sasl.JaasFile.FindModule(location, [$"{Listener.ToLowerInvariant()}.{JaasContext}", JaasContext], mechanism, orWithOption)
+            : null;
     }
 
     private T Parse<T>(string name, string? mechanism)

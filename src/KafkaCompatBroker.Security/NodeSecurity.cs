@@ -23,6 +23,9 @@ public sealed class NodeSecurity
     /// <summary>Neither.</summary>
     public static NodeSecurity None { get; } = new(null, null);
 
+    /// <summary>Null without TLS.</summary>
+    internal TlsStores? Stores => _tls?.Stores;
+
     /// <summary>Reads the properties of a listener as this node uses it as a client.</summary>
     /// <param name="properties">Those of the listener.</param>
     /// <param name="protocol">PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.</param>
@@ -36,14 +39,21 @@ public sealed class NodeSecurity
         bool mayBeAlone = false)
     {
         TlsClient? tls = protocol.EndsWith("SSL", StringComparison.Ordinal) ? new TlsClient(properties, refused) : null;
-        try
+        if (!protocol.StartsWith("SASL_", StringComparison.Ordinal)) return new(tls, null);
+        Reconfigurable<LogIn> logIn = new(properties, ["sasl."], ReadLogIn, refused);
+        return new(tls, (host, token) => logIn.Current(host, token));
+
+        LogIn ReadLogIn()
         {
-            return new(tls, protocol.StartsWith("SASL_", StringComparison.Ordinal) ? LogInOf(properties, mechanism, time, refused) : null);
-        }
-        catch (BrokerConfigException cause) when (mayBeAlone)
-        {
-            refused($"This node cannot log in at listener {properties.Listener} of other nodes. {cause.Message}");
-            return new(tls, (_, _) => throw new IOException(cause.Message));
+            try
+            {
+                return LogInOf(properties, mechanism, time, refused);
+            }
+            catch (BrokerConfigException cause) when (mayBeAlone)
+            {
+                refused($"This node cannot log in at listener {properties.Listener} of other nodes. {cause.Message}");
+                return (_, _) => throw new IOException(cause.Message);
+            }
         }
     }
 

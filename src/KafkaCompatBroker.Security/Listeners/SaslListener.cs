@@ -9,73 +9,91 @@ using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Security.Listeners;
 
-/// <summary>How clients log in at one listener: its mechanisms, their users, and how long a log-in is good.</summary>
+/// <summary>
+/// SASL at one listener: its mechanisms, their users, and the lifetime of sessions. Dynamic changes apply from the next authentication on.
+/// </summary>
 public sealed class SaslListener
 {
     private const int SaltBytes = 24;
     private const int TokenIterations = 4096;
+    private const string EnabledMechanisms = "sasl.enabled.mechanisms";
 
     private readonly ListenerProperties _properties;
     private readonly Func<MetadataImage> _image;
     private readonly TimeProvider _time;
-    private readonly TokenSecret? _tokens;
-    private readonly TokenIssuer? _issuer;
-    private readonly Dictionary<string, Func<ISaslExchange>> _exchanges = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, long> _lifetimesMs = new(StringComparer.Ordinal);
+    private readonly Action<string> _warn;
 
-    /// <summary>Reads the properties of a listener.</summary>
-    /// <param name="properties">They.</param>
+    // Separate from the other settings, so that a change of users does not discard the keys of the issuer.
+    private readonly Reconfigurable<TokenIssuer?> _issuer;
+    private readonly Reconfigurable<Settings> _settings;
+
+    /// <param name="properties">The properties of the listener.</param>
     /// <param name="image">The latest metadata image, which has the users of SCRAM and the delegation tokens.</param>
-    /// <param name="time">Says when tokens are over.</param>
-    /// <param name="failed">Told what goes wrong later.</param>
-    /// <exception cref="BrokerConfigException">A property cannot be read, or nobody could log in.</exception>
-    public SaslListener(ListenerProperties properties, Func<MetadataImage> image, TimeProvider time, Action<string> failed)
+    /// <param name="time">Decides when tokens expire.</param>
+    /// <param name="warn">Logs mechanisms without users, and what fails later.</param>
+    /// <exception cref="BrokerConfigException">A property cannot be read, or nobody could authenticate.</exception>
+    public SaslListener(ListenerProperties properties, Func<MetadataImage> image, TimeProvider time, Action<string> warn)
     {
-        _properties = properties;
-        _image = image;
-        _time = time;
-        _tokens = properties.Text("delegation.token.secret.key") is { Length: > 0 } key ? new TokenSecret(key) : null;
-        IReadOnlyList<string> enabled = properties.Items("sasl.enabled.mechanisms");
-        _issuer = enabled.Contains(SaslMechanisms.OAuth) ? TokenIssuer.From(properties, time, failed) : null;
-        foreach (string mechanism in enabled)
-        {
-            if (ExchangesOf(mechanism) is { } exchanges) _exchanges[mechanism] = exchanges;
-            _lifetimesMs[mechanism] = properties.Number("connections.max.reauth.ms", mechanism);
-        }
-
-        // The property is often one for all listeners, of which each has users for a part only.
-        foreach (string unused in enabled.Except(_exchanges.Keys))
-        {
-            string problem = $"Listener {properties.Listener} has no user for {unused}. {WhatIsMissing(unused)}";
-            if (_exchanges.Count == 0) throw new BrokerConfigException(problem);
-            failed(problem);
-        }
-
-        MessageBytesMax = (int)properties.Number("sasl.server.max.receive.size");
-        FailureDelay = TimeSpan.FromMilliseconds(properties.Number("connection.failed.authentication.delay.ms"));
+        (_properties, _image, _time, _warn) = (properties, image, time, warn);
+        _issuer = new Reconfigurable<TokenIssuer?>(
+            properties, ["oauthbearer.", EnabledMechanisms, "sasl.server.callback", "sasl.login."],
+            () => properties.Items(EnabledMechanisms).Contains(SaslMechanisms.OAuth) ? TokenIssuer.From(properties, time, warn) : null,
+            warn);
+        // A listener whose last user is removed while it runs must not keep that user, so only the first reading insists on one.
+        _settings = new Reconfigurable<Settings>(properties, NameParts, () => ReadSettings(needsUser: _settings is null), warn);
     }
 
     /// <summary>Names as Kafka writes them, in the order of the property.</summary>
-    public string[] Mechanisms => [.. _exchanges.Keys];
+    public string[] Mechanisms => [.. _settings.Current.Exchanges.Keys];
 
     /// <summary>sasl.server.max.receive.size</summary>
-    public int MessageBytesMax { get; }
+    public int MessageBytesMax => _settings.Current.MessageBytesMax;
 
     /// <summary>connection.failed.authentication.delay.ms</summary>
-    public TimeSpan FailureDelay { get; }
+    public TimeSpan FailureDelay => _settings.Current.FailureDelay;
 
-    /// <summary>Completes when what is fetched at the start is there, or it was told why not.</summary>
-    public Task Opened => _issuer?.Opened ?? Task.CompletedTask;
+    /// <summary>Completes when the keys of the issuer are fetched, or the failure is logged.</summary>
+    public Task Opened => _issuer.Current?.Opened ?? Task.CompletedTask;
 
-    /// <summary>Begins a log-in; null for a mechanism that is not enabled.</summary>
-    public ISaslExchange? Begin(string mechanism) => _exchanges.GetValueOrDefault(mechanism)?.Invoke();
+    /// <summary>The names of all properties that SASL depends on contain one of these.</summary>
+    internal static string[] NameParts { get; } = ["sasl.", "connections.max.reauth.", "authentication.delay.", "delegation.token."];
 
-    /// <summary>connections.max.reauth.ms; 0 when a log-in is good for as long as the connection.</summary>
-    public long LifetimeMs(string mechanism) => _lifetimesMs[mechanism];
+    /// <summary>Begins an authentication; null for a mechanism that is not enabled.</summary>
+    public ISaslExchange? Begin(string mechanism) => _settings.Current.Exchanges.GetValueOrDefault(mechanism)?.Invoke();
 
-    /// <summary>Completes when a message can be judged: a token may have to wait for the keys of its issuer.</summary>
+    /// <summary>connections.max.reauth.ms; 0 when a session lasts as long as the connection.</summary>
+    public long LifetimeMs(string mechanism) => _settings.Current.LifetimesMs[mechanism];
+
+    /// <summary>Completes when a message can be validated: a token may have to wait for the keys of its issuer.</summary>
     public Task PrepareFor(string mechanism, ReadOnlySpan<byte> message) =>
-        mechanism == SaslMechanisms.OAuth ? _issuer!.PrepareFor(message) : Task.CompletedTask;
+        mechanism == SaslMechanisms.OAuth && _issuer.Current is { } issuer ? issuer.PrepareFor(message) : Task.CompletedTask;
+
+    private Settings ReadSettings(bool needsUser)
+    {
+        IReadOnlyList<string> enabled = _properties.Items(EnabledMechanisms);
+        Dictionary<string, Func<ISaslExchange>> exchanges = new(StringComparer.Ordinal);
+        foreach (string mechanism in enabled)
+        {
+            if (ExchangesOf(mechanism) is { } begin) exchanges[mechanism] = begin;
+        }
+
+        // The property is often one for all listeners, of which each has users for a part only.
+        foreach (string unused in enabled.Except(exchanges.Keys))
+        {
+            string problem = $"Listener {_properties.Listener} has no user for {unused}. {WhatIsMissing(unused)}";
+            if (needsUser && exchanges.Count == 0) throw new BrokerConfigException(problem);
+            _warn(problem);
+        }
+
+        // For all mechanisms: an authentication may finish after its mechanism was disabled.
+        string[] known =
+            [SaslMechanisms.Plain, SaslMechanisms.OAuth, SaslMechanisms.Kerberos, ScramHash.Sha256.Mechanism, ScramHash.Sha512.Mechanism];
+        return new Settings(
+            exchanges, known.ToDictionary(static name => name, name => _properties.Number("connections.max.reauth.ms", name)),
+            (int)_properties.Number("sasl.server.max.receive.size"),
+            TimeSpan.FromMilliseconds(_properties.Number("connection.failed.authentication.delay.ms")),
+            _properties.Text("delegation.token.secret.key") is { Length: > 0 } key ? new TokenSecret(key) : null);
+    }
 
     private Func<ISaslExchange>? ExchangesOf(string mechanism)
     {
@@ -83,7 +101,7 @@ public sealed class SaslListener
             return () => new ScramExchange(hash, (name, isTokenId) => Find(hash, name, isTokenId), NodeSecurity.NewNonce());
         return (mechanism, _properties.JaasModule(mechanism)) switch
         {
-            (SaslMechanisms.OAuth, _) when _issuer is not null => _issuer.Begin,
+            (SaslMechanisms.OAuth, _) when _issuer.Current is { } issuer => issuer.Begin,
             (SaslMechanisms.Kerberos, { } module) => new KerberosService(_properties, module).Begin,
             (SaslMechanisms.Plain, { } module) when new PlainUsers(module.Options) is { Count: > 0 } users =>
                 () => new PlainExchange(users),
@@ -112,7 +130,7 @@ public sealed class SaslListener
     /// <summary>A token's password follows from its id, so nothing of it is kept.</summary>
     private ScramCredential? FindToken(ScramHash hash, MetadataImage image, string tokenId)
     {
-        if (_tokens is null || !image.DelegationTokens.TryGetValue(tokenId, out DelegationTokenRecord? token)
+        if (_settings.Current.Tokens is not { } secret || !image.DelegationTokens.TryGetValue(tokenId, out DelegationTokenRecord? token)
             || token.ExpirationTimestamp < _time.GetUtcNow().ToUnixTimeMilliseconds())
         {
             return null;
@@ -120,7 +138,11 @@ public sealed class SaslListener
 
         string owner = token.Owner[(token.Owner.IndexOf(':', StringComparison.Ordinal) + 1)..];
         return ScramCredential.Of(
-            hash, _tokens.PasswordOf(tokenId), RandomNumberGenerator.GetBytes(SaltBytes), TokenIterations,
+            hash, secret.PasswordOf(tokenId), RandomNumberGenerator.GetBytes(SaltBytes), TokenIterations,
             new SaslIdentity(owner, IsByToken: true, token.ExpirationTimestamp));
     }
+
+    private sealed record Settings(
+        Dictionary<string, Func<ISaslExchange>> Exchanges, Dictionary<string, long> LifetimesMs, int MessageBytesMax, TimeSpan FailureDelay,
+        TokenSecret? Tokens);
 }

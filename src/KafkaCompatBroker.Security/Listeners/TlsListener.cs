@@ -4,12 +4,13 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Tls;
 
 namespace KafkaCompatBroker.Security.Listeners;
 
-/// <summary>TLS at one listener: what it shows, what it asks of clients, and who they are by their certificates.</summary>
+/// <summary>
+/// TLS at one listener: its certificate, what it requires of clients, and their principals. Dynamic changes apply to new connections.
+/// </summary>
 public sealed class TlsListener
 {
     private const string None = "none";
@@ -17,68 +18,64 @@ public sealed class TlsListener
     private const string ClientAuth = "ssl.client.auth";
     private const string Rules = "ssl.principal.mapping.rules";
 
-    private readonly PrincipalRules _rules;
-    private readonly string _clientAuth;
-    private readonly SslProtocols _protocols;
-    private readonly CipherSuitesPolicy? _suites;
+    // Java clients reject a handshake message of more than 32 KiB.
+    private const int AuthorityNamesBytesMax = 30_000;
+
+    private readonly Reconfigurable<Settings> _settings;
     private volatile KnownOptions? _known;
 
-    /// <param name="properties">Those of the listener.</param>
-    /// <param name="withSasl">Clients log in as well: then only the listener's own ssl.client.auth counts.</param>
-    /// <param name="refused">Told of stores that are not taken.</param>
-    /// <exception cref="BrokerConfigException">A store cannot be opened, or a property not read.</exception>
-    public TlsListener(ListenerProperties properties, bool withSasl, Action<string> refused)
+    /// <param name="properties">The properties of the listener.</param>
+    /// <param name="withSasl">Clients authenticate by SASL as well: then only the listener's own ssl.client.auth counts.</param>
+    /// <param name="warn">Logs changes that are not applied.</param>
+    /// <exception cref="BrokerConfigException">A store or a property cannot be used.</exception>
+    public TlsListener(ListenerProperties properties, bool withSasl, Action<string> warn)
     {
-        Stores = new TlsStores(properties, refused);
+        _settings = new Reconfigurable<Settings>(properties, ["ssl."], () => ReadSettings(properties, withSasl), warn);
+        Stores = new TlsStores(properties, warn, isServer: true);
         if (Stores.Now().Own is null)
         {
             throw new BrokerConfigException(
                 $"Listener {properties.Listener} uses TLS and has no certificate: set ssl.keystore.location, or ssl.keystore.key with "
                 + "ssl.keystore.certificate.chain.");
         }
-
-        _clientAuth = (withSasl ? properties.Own(ClientAuth) ?? None : properties.Text(ClientAuth) ?? None).Trim().ToLowerInvariant();
-        if (_clientAuth is not (None or Required or "requested"))
-            throw new BrokerConfigException($"{ClientAuth}={_clientAuth} of {properties.Listener}: expected required, requested or none.");
-        _protocols = TlsNames.Protocols(properties);
-        _suites = TlsNames.Suites(properties);
-        _rules = OperatorInput.Read(Rules, () => new PrincipalRules(properties.Text(Rules) ?? ""));
     }
 
     public TlsStores Stores { get; }
 
-    public bool AsksForCertificates => _clientAuth != None;
+    public bool AsksForCertificates => _settings.Current.ClientAuth != None;
 
-    public bool RequiresCertificates => _clientAuth == Required;
+    public bool RequiresCertificates => _settings.Current.ClientAuth == Required;
 
-    /// <summary>What the next handshake goes by.</summary>
+    /// <summary>The options for the next handshake.</summary>
     public SslServerAuthenticationOptions Options()
     {
-        TlsStores.Contents contents = Stores.Now();
-        if (_known is { } known && ReferenceEquals(known.Contents, contents)) return known.Options;
+        (TlsStores.Contents contents, Settings settings) = (Stores.Now(), _settings.Current);
+        if (_known is { } known && known.Contents == contents && ReferenceEquals(known.Settings, settings)) return known.Options;
+        bool asksForCertificates = settings.ClientAuth != None;
         SslServerAuthenticationOptions options = new()
         {
-            ServerCertificateContext = contents.Shown,
+            ServerCertificateContext = SslStreamCertificateContext.Create(
+                contents.Own!.Certificate, contents.Own.Chain, offline: true, asksForCertificates ? AuthoritiesOf(contents.Trusted) : null),
             CertificateChainPolicy = PeerTrust.PolicyOf(contents.Trusted),
-            EnabledSslProtocols = _protocols,
-            CipherSuitesPolicy = _suites,
-            ClientCertificateRequired = _clientAuth != None,
+            EnabledSslProtocols = settings.Algorithms.Protocols,
+            CipherSuitesPolicy = settings.Algorithms.Suites,
+            ClientCertificateRequired = asksForCertificates,
             // A resumed session would not show the client's certificate again.
-            AllowTlsResume = _clientAuth == None,
+            AllowTlsResume = !asksForCertificates,
             AllowRenegotiation = false,
-            RemoteCertificateValidationCallback = (_, certificate, chain, _) => IsWelcome(certificate, chain, contents.Trusted),
+            RemoteCertificateValidationCallback = (_, certificate, chain, _) => Accepts(certificate, chain, contents, settings.ClientAuth),
         };
-        _known = new KnownOptions(contents, options);
+        _known = new KnownOptions(contents, settings, options);
         return options;
     }
 
-    /// <summary>Who a client is by its certificate; null when no rule gives it a name.</summary>
+    /// <summary>The principal of a client; null when no mapping rule gives its certificate a name.</summary>
     public Principal? PrincipalOf(X509Certificate2? certificate)
     {
         if (certificate is null) return Principal.Anonymous;
         try
         {
-            return _rules.NameOf(DistinguishedName.Print(certificate.SubjectName.RawData)) is { } name
+            return _settings.Current.Rules.NameOf(DistinguishedName.Print(certificate.SubjectName.RawData)) is { } name
                 ? new Principal(Principal.UserType, name) : null;
         }
         catch (Exception cause) when (cause is AsnContentException or RegexMatchTimeoutException)
@@ -87,14 +84,40 @@ public sealed class TlsListener
         }
     }
 
-    private bool IsWelcome(X509Certificate? shown, X509Chain? chain, X509Certificate2Collection? trusted)
+    private static Settings ReadSettings(ListenerProperties properties, bool withSasl)
     {
-        if (_clientAuth == None) return true;
-        string? problem = shown is X509Certificate2 certificate ? PeerTrust.ProblemOf(certificate, chain!, trusted)
-            : _clientAuth == Required ? "there is none, and ssl.client.auth is required" : null;
+        string clientAuth = ((withSasl ? properties.Own(ClientAuth) : properties.Text(ClientAuth)) ?? None).Trim().ToLowerInvariant();
+        if (clientAuth is not (None or Required or "requested"))
+        {
+            throw new BrokerConfigException($"{ClientAuth}={clientAuth} of {properties.Listener}: expected required, requested or none.");
+        }
+
+        return new Settings(
+            clientAuth, TlsAlgorithms.From(properties), OperatorInput.Read(Rules, () => new PrincipalRules(properties.Text(Rules) ?? "")));
+    }
+
+    /// <summary>The authorities that a certificate request names: Java clients choose their key by them. Null names none.</summary>
+    private static SslCertificateTrust? AuthoritiesOf(X509Certificate2Collection? trusted)
+    {
+        // Windows can only name those of a system store.
+        if (trusted is null or [] || OperatingSystem.IsWindows()) return null;
+        // A client whose own certificate is the anchor would not find its issuer in the list, and would send nothing.
+        bool pinsIssuedCertificate = trusted.Any(anchor =>
+            CertificateRules.ProblemAsIssuer(anchor) is not null && !trusted.Any(issuer => issuer.Subject == anchor.Issuer));
+        return pinsIssuedCertificate || trusted.Sum(static anchor => anchor.SubjectName.RawData.Length + 2) > AuthorityNamesBytesMax
+            ? null : SslCertificateTrust.CreateForX509Collection(trusted, sendTrustInHandshake: true);
+    }
+
+    private static bool Accepts(X509Certificate? shown, X509Chain? chain, TlsStores.Contents contents, string clientAuth)
+    {
+        if (clientAuth == None) return true;
+        string? problem = shown is X509Certificate2 certificate ? PeerTrust.ProblemOf(certificate, chain!, contents.Trusted)
+            : clientAuth == Required ? "there is none, and ssl.client.auth is required" : null;
         return problem is null ? true : throw new InvalidCredentialException($"the client's certificate is refused: {problem}");
     }
 
-    // One object, so that handshakes on other threads see both or neither.
-    private sealed record KnownOptions(TlsStores.Contents Contents, SslServerAuthenticationOptions Options);
+    private sealed record Settings(string ClientAuth, TlsAlgorithms Algorithms, PrincipalRules Rules);
+
+    // One object, so that handshakes on other threads see all or nothing of a change.
+    private sealed record KnownOptions(TlsStores.Contents Contents, Settings Settings, SslServerAuthenticationOptions Options);
 }

@@ -13,7 +13,7 @@ internal sealed class IssuerEndpoint
     private const int DefaultTimeoutMs = 10_000;
 
     private readonly Uri _address;
-    private readonly TlsClient _tls;
+    private readonly TlsClient? _tls;
     private readonly TimeSpan _connectTime;
     private readonly TimeSpan _readTime;
 
@@ -21,12 +21,17 @@ internal sealed class IssuerEndpoint
     public IssuerEndpoint(ListenerProperties properties, string property, JaasModule? module, Action<string> refused)
     {
         string text = properties.Text(property, SaslMechanisms.OAuth)?.Trim() ?? "";
+        if (properties.SystemProperty(JavaOptions.AllowedOAuthUrls)?.Split(',', StringSplitOptions.TrimEntries).Contains(text) == false)
+        {
+            throw new BrokerConfigException($"{property}: the URL is not among those of -D{JavaOptions.AllowedOAuthUrls}.");
+        }
+
         // Java writes file:/path, which is no address to .NET.
         if (text.StartsWith("file:/", StringComparison.Ordinal)) text = "file:///" + text["file:".Length..].TrimStart('/');
         _address = Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https" or "file"
             ? address : throw new BrokerConfigException($"{property}: expected a URL that begins with https:, http: or file:.");
         Name = $"{property}={_address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)}";
-        _tls = new TlsClient(ListenerProperties.OfClient(module?.Options ?? new Dictionary<string, string>()), refused);
+        _tls = IsFile ? null : new TlsClient(properties.ForIssuer(module), refused);
         _connectTime = TimeOf("sasl.login.connect.timeout.ms");
         _readTime = TimeOf("sasl.login.read.timeout.ms");
 
@@ -55,7 +60,7 @@ internal sealed class IssuerEndpoint
         string? distrust = null;
         using SocketsHttpHandler handler = new()
         {
-            SslOptions = _tls.Options(_address.IdnHost, problem => distrust = problem),
+            SslOptions = _tls!.Options(_address.IdnHost, problem => distrust = problem),
             ConnectTimeout = _connectTime,
             // Secrets go to the address that the operator has named and to no other; Java reads no proxy from the environment either.
             AllowAutoRedirect = fill is null,

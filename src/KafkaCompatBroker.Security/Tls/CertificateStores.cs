@@ -1,107 +1,125 @@
+using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
 namespace KafkaCompatBroker.Security.Tls;
 
-/// <summary>A certificate with its key, and those that lead from it to a root.</summary>
+/// <summary>A certificate with its private key, and the certificates that lead from it to a root.</summary>
 public sealed record OwnCertificate(X509Certificate2 Certificate, X509Certificate2Collection Chain);
 
-/// <summary>
-/// Opens the stores that people have for Apache Kafka: PEM, PKCS#12, JKS and JCEKS, told apart by content, not by name or ssl.*.type.
-/// </summary>
+/// <summary>Opens stores in PEM, PKCS#12, JKS and JCEKS. The format is recognized by content, not by name or ssl.*.type.</summary>
 internal static class CertificateStores
 {
-    private const string PemMark = "-----BEGIN ";
-    private const string CertificateLabel = "CERTIFICATE";
-    private const string EncryptedKeyLabel = "ENCRYPTED PRIVATE KEY";
     private const string RsaKey = "1.2.840.113549.1.1.1";
     private const string CurveKey = "1.2.840.10045.2.1";
+    private const byte SequenceTag = 0x30;
 
-    /// <summary>Opens a store with a key.</summary>
-    /// <exception cref="FormatException">It has none that can be opened; the message says why.</exception>
-    public static OwnCertificate OpenKeys(byte[] store, string? storePassword, string? keyPassword)
+    private enum Format
     {
-        if (IsPem(store)) return FromPem(Encoding.UTF8.GetString(store), Encoding.UTF8.GetString(store), keyPassword ?? storePassword);
-        if (JksStore.IsJks(store)) return FromJks(JksStore.Read(store, storePassword ?? "", keyPassword));
-        X509Certificate2Collection all = OpenPkcs12WithKeys(store, storePassword);
-        X509Certificate2 own = all.FirstOrDefault(static one => one.HasPrivateKey)
-            ?? throw new FormatException("the store has no private key");
-        RequireUsableKey(own);
-        all.Remove(own);
-        return new OwnCertificate(own, all);
+        Pem,
+        Jks,
+        Pkcs12,
+        DerCertificate,
     }
 
-    /// <summary>Opens a store of certificates that are trusted.</summary>
-    /// <exception cref="FormatException">It cannot be opened; the message says why.</exception>
-    public static X509Certificate2Collection OpenTrusted(byte[] store, string? password)
+    /// <summary>The RSA and EC keys of a store, in its order; at least one.</summary>
+    /// <exception cref="FormatException">The store has no key that can be used; the message says why.</exception>
+    public static IReadOnlyList<OwnCertificate> OpenKeys(byte[] store, string? storePassword, string? keyPassword) => Parse(() =>
+        FormatOf(store) switch
+        {
+            Format.Pem => FromPem(Encoding.UTF8.GetString(store), Encoding.UTF8.GetString(store), keyPassword ?? storePassword),
+            Format.Jks => Pair(JksStore.Read(store, storePassword ?? "", keyPassword).Keys),
+            Format.Pkcs12 => Pair(new Pkcs12Store(store, storePassword).OpenKeys(keyPassword)),
+            _ => Pair([]),
+        });
+
+    /// <summary>Combines a key and its certificates, both in PEM.</summary>
+    /// <exception cref="FormatException">They do not belong together, or the password is wrong.</exception>
+    public static IReadOnlyList<OwnCertificate> FromPem(string certificates, string key, string? keyPassword) => Parse(() =>
     {
-        X509Certificate2Collection trusted = [];
-        if (IsPem(store)) trusted.ImportFromPem(Apart(Encoding.UTF8.GetString(store)));
-        else if (JksStore.IsJks(store))
-            foreach (byte[] one in JksStore.ReadTrusted(store, password)) trusted.Add(X509CertificateLoader.LoadCertificate(one));
-        else trusted = OpenPkcs12(store, password, withKeys: false);
-        return trusted.Count > 0 ? trusted : throw new FormatException("the store has no certificate");
-    }
+        IReadOnlyList<byte[]> chain = PemText.Certificates(certificates);
+        return Pair([.. PemText.Keys(key, keyPassword).Select(pkcs8 => new StoredKey(pkcs8, chain))]);
+    });
 
-    /// <summary>Puts a key and its certificates together, both in PEM.</summary>
-    /// <exception cref="FormatException">They do not fit, or the password is wrong.</exception>
-    public static OwnCertificate FromPem(string certificates, string key, string? keyPassword)
+    /// <summary>The certificates that Java would trust; a JKS or PKCS#12 store may have none.</summary>
+    /// <exception cref="FormatException">The store cannot be opened; the message says why.</exception>
+    public static X509Certificate2Collection OpenTrusted(byte[] store, string? password) => Parse(() => Load(FormatOf(store) switch
     {
-        X509Certificate2Collection chain = [];
-        chain.ImportFromPem(Apart(certificates));
-        if (chain.Count == 0) throw new FormatException($"there is no {CertificateLabel}");
-        X509Certificate2 own = chain[0];
-        RequireUsableKey(own);
-        chain.RemoveAt(0);
-        string first = own.ExportCertificatePem();
-        bool isEncrypted = key.Contains(EncryptedKeyLabel, StringComparison.Ordinal);
-        if (isEncrypted && keyPassword is null) throw new FormatException("the key is encrypted and there is no ssl.key.password");
-        own = isEncrypted ? X509Certificate2.CreateFromEncryptedPem(first, key, keyPassword) : X509Certificate2.CreateFromPem(first, key);
-        return new OwnCertificate(own, chain);
-    }
+        Format.Pem => PemText.Certificates(Encoding.UTF8.GetString(store)),
+        Format.Jks => JksStore.ReadTrusted(store, password),
+        Format.Pkcs12 => new Pkcs12Store(store, password).Trusted(),
+        _ => [store],
+    }));
 
-    // In a property that goes on over several lines, nothing is left between one certificate and the next.
-    private static string Apart(string pem) => pem.Replace(PemMark, "\n" + PemMark, StringComparison.Ordinal);
-
-    private static bool IsPem(ReadOnlySpan<byte> store) => store.IndexOf(Encoding.ASCII.GetBytes(PemMark)) >= 0;
-
-    // The limits are against strangers; an operator's trust store may hold hundreds of certificates.
-    private static X509Certificate2Collection OpenPkcs12(byte[] store, string? password, bool withKeys) => store switch
-    {
-        [] => throw new FormatException("the file is empty"),
-        [not 0x30, ..] => throw new FormatException("expected PEM, PKCS#12, JKS or JCEKS; keytool -importkeystore converts other stores"),
-        _ => X509CertificateLoader.LoadPkcs12Collection(
-            store, password, X509KeyStorageFlags.EphemeralKeySet,
-            new(Pkcs12LoaderLimits.DangerousNoLimits) { IgnorePrivateKeys = !withKeys }),
-    };
-
-    private static X509Certificate2Collection OpenPkcs12WithKeys(byte[] store, string? password)
+    private static T Parse<T>(Func<T> parse)
     {
         try
         {
-            return OpenPkcs12(store, password, withKeys: true);
+            return parse();
         }
-        catch (CryptographicException)
+        catch (Exception cause) when (cause is CryptographicException or AsnContentException or PlatformNotSupportedException)
         {
-            // .NET does not say that it is the kind of the key.
-            foreach (X509Certificate2 one in OpenPkcs12(store, password, withKeys: false)) RequireUsableKey(one);
-            throw;
+            throw new FormatException($"the store is damaged or uses an unsupported algorithm: {cause.Message}", cause);
         }
     }
 
-    private static void RequireUsableKey(X509Certificate2 certificate)
+    private static Format FormatOf(byte[] store) => store switch
     {
-        if (certificate.PublicKey.Oid is { Value: not (RsaKey or CurveKey) } kind)
-            throw new FormatException($"the key of {certificate.Subject} is {kind.FriendlyName ?? kind.Value}: expected RSA or EC");
+        [] => throw new FormatException("the file is empty"),
+        _ when JksStore.IsJks(store) => Format.Jks,
+        _ when store.AsSpan().IndexOf("-----BEGIN "u8) >= 0 => Format.Pem,
+        [SequenceTag, ..] => new AsnReader(store, AsnEncodingRules.BER).ReadSequence().PeekTag() == Asn1Tag.Integer
+            ? Format.Pkcs12 : Format.DerCertificate,
+        _ => throw new FormatException("expected PEM, PKCS#12, JKS or JCEKS; keytool -importkeystore converts other stores"),
+    };
+
+    private static X509Certificate2Collection Load(IEnumerable<byte[]> certificates) =>
+        [.. certificates.Select(static der => X509CertificateLoader.LoadCertificate(der))];
+
+    // Old versions of keytool make DSA keys unless told otherwise, so a store may hold one beside the key that is meant.
+    private static List<OwnCertificate> Pair(IReadOnlyList<StoredKey> keys)
+    {
+        if (keys.Count == 0) throw new FormatException("the store has no private key");
+        List<OwnCertificate> usable = [.. keys.Where(static key => AlgorithmOf(key) is RsaKey or CurveKey).Select(Pair)];
+        if (usable.Count > 0) return usable;
+        Oid algorithm = new(AlgorithmOf(keys[0]));
+        throw new FormatException($"the key is {algorithm.FriendlyName ?? algorithm.Value}: expected RSA or EC");
     }
 
-    private static OwnCertificate FromJks(JksStore store)
+    private static OwnCertificate Pair(StoredKey stored)
     {
-        JksKey key = store.Keys.FirstOrDefault() ?? throw new FormatException("the store has no private key");
-        X509Certificate2Collection chain = [.. key.Certificates.Select(static one => X509CertificateLoader.LoadCertificate(one))];
-        if (chain.Count == 0) throw new FormatException("the private key has no certificate");
-        string pem = PemEncoding.WriteString("PRIVATE KEY", key.Pkcs8);
-        return FromPem(string.Join('\n', chain.Select(static one => one.ExportCertificatePem())), pem, null);
+        using AsymmetricAlgorithm key = AlgorithmOf(stored) == RsaKey ? RSA.Create() : ECDsa.Create();
+        key.ImportPkcs8PrivateKey(stored.Pkcs8, out _);
+        X509Certificate2Collection chain = Load(stored.Certificates);
+        for (int at = 0; at < chain.Count; at++)
+        {
+            if (WithKey(chain[at], key) is not { } own) continue;
+            chain.RemoveAt(at);
+            // Windows does TLS only with a key that it has imported itself.
+            if (OperatingSystem.IsWindows()) own = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null);
+            return new OwnCertificate(own, chain);
+        }
+
+        throw new FormatException("no certificate belongs to the private key");
+    }
+
+    private static X509Certificate2? WithKey(X509Certificate2 certificate, AsymmetricAlgorithm key)
+    {
+        try
+        {
+            return key is RSA rsa ? certificate.CopyWithPrivateKey(rsa) : certificate.CopyWithPrivateKey((ECDsa)key);
+        }
+        catch (ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    private static string AlgorithmOf(StoredKey key)
+    {
+        AsnReader info = new AsnReader(key.Pkcs8, AsnEncodingRules.BER).ReadSequence();
+        _ = info.ReadInteger();
+        return info.ReadSequence().ReadObjectIdentifier();
     }
 }

@@ -5,11 +5,6 @@ using System.Text;
 
 namespace KafkaCompatBroker.Security.Tls;
 
-/// <summary>A private key of a key store with its certificates, the own one first.</summary>
-/// <param name="Pkcs8">The key in PKCS#8.</param>
-/// <param name="Certificates">Certificates in DER.</param>
-public sealed record JksKey(byte[] Pkcs8, IReadOnlyList<byte[]> Certificates);
-
 /// <summary>Reads Java's own key store formats (JKS, JCEKS), which no other library reads: keys and trusted certificates.</summary>
 public sealed class JksStore
 {
@@ -28,7 +23,7 @@ public sealed class JksStore
 
     private JksStore(byte[] bytes) => _bytes = bytes;
 
-    public List<JksKey> Keys { get; } = [];
+    public List<StoredKey> Keys { get; } = [];
 
     public List<byte[]> Trusted { get; } = [];
 
@@ -95,15 +90,19 @@ public sealed class JksStore
                 continue;
             }
 
-            // A serialized Java object, whose length is not written.
-            if (kind == SecretEntry) throw new FormatException("the JCEKS store has a secret key: remove it with keytool -delete");
+            if (kind == SecretEntry)
+            {
+                _ = Take(SealedSecret.LengthOf(_bytes.AsSpan(_at)));
+                continue;
+            }
+
             if (kind != KeyEntry) throw new FormatException($"the key store has an entry of an unknown kind {kind}");
             ReadOnlySpan<byte> key = Take(Number());
             int certificates = Number();
             List<byte[]> chain = [];
             for (int at = 0; at < certificates; at++) chain.Add(Certificate(version));
             _ofKeys.AddRange(chain.Take(1));
-            if (keyPassword is not null) Keys.Add(new JksKey(Unprotect(key, keyPassword), chain));
+            if (keyPassword is not null) Keys.Add(new StoredKey(Unprotect(key, keyPassword), chain));
         }
     }
 

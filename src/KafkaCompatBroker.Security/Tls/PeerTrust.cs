@@ -2,13 +2,16 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace KafkaCompatBroker.Security.Tls;
 
-/// <summary>Whether a peer's certificate is good: as in Java, each certificate of the trust store is an anchor, not only roots.</summary>
+/// <summary>Validates the certificate of a peer. As in Java, each certificate of the trust store is an anchor.</summary>
 internal static class PeerTrust
 {
     private const X509ChainStatusFlags Unanchored = X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.PartialChain;
 
-    /// <summary>How the chain of a peer is built. No address that a stranger's certificate names is visited.</summary>
-    /// <param name="trusted">The anchors; null for the system's.</param>
+    // A peer that is not yet authenticated chooses the names of issuers, and each candidate costs one validation.
+    private const int CandidatesMax = 16;
+
+    /// <summary>How the chain of a peer is built. No address that a peer's certificate names is visited.</summary>
+    /// <param name="trusted">The anchors; null for those of the system.</param>
     public static X509ChainPolicy PolicyOf(X509Certificate2Collection? trusted)
     {
         X509ChainPolicy policy = new() { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
@@ -18,20 +21,54 @@ internal static class PeerTrust
         return policy;
     }
 
-    /// <summary>Null when it is good, else what is wrong with it.</summary>
-    /// <param name="certificate">The peer's.</param>
-    /// <param name="chain">Its chain, built by <see cref="PolicyOf"/>.</param>
-    /// <param name="trusted">The anchors; null for the system's.</param>
+    /// <summary>Null when the certificate is trusted, otherwise the reason why it is not.</summary>
+    /// <param name="certificate">The peer's certificate.</param>
+    /// <param name="chain">Its chain, built by <see cref="PolicyOf"/> with the other certificates of the peer as the extra store.</param>
+    /// <param name="trusted">The anchors; null for those of the system.</param>
     public static string? ProblemOf(X509Certificate2 certificate, X509Chain chain, X509Certificate2Collection? trusted)
     {
-        foreach (X509ChainElement element in chain.ChainElements)
+        string? problem = ProblemOfPath(certificate, chain, trusted);
+        if (problem is null || trusted is null) return problem;
+
+        // Without key identifiers the system takes the first certificate with the issuer's name, whichever key it has.
+        HashSet<string> issuers = [certificate.Issuer, .. chain.ChainPolicy.ExtraStore.Select(static sent => sent.Issuer)];
+        return trusted.Where(anchor => issuers.Contains(anchor.Subject)).Take(CandidatesMax)
+            .Any(anchor => LeadsTo(anchor, certificate, chain.ChainPolicy)) ? null : problem;
+    }
+
+    private static bool LeadsTo(X509Certificate2 anchor, X509Certificate2 certificate, X509ChainPolicy policy)
+    {
+        // The system takes a certificate with the subject of its issuer for self-signed, so here the signature is checked separately.
+        bool isNamedLikeIssuer = certificate.Subject == anchor.Subject && certificate.Issuer == anchor.Subject;
+        using X509Chain chain = new() { ChainPolicy = policy.Clone() };
+        chain.ChainPolicy.CustomTrustStore.Clear();
+        chain.ChainPolicy.ExtraStore.Clear();
+        chain.ChainPolicy.CustomTrustStore.Add(isNamedLikeIssuer ? certificate : anchor);
+        chain.ChainPolicy.ExtraStore.AddRange(isNamedLikeIssuer ? [] : policy.ExtraStore.Where(IsOther).ToArray());
+        chain.Build(certificate);
+        if (!isNamedLikeIssuer) return ProblemOfPath(certificate, chain, [anchor]) is null;
+        return chain.ChainStatus.All(static status => (status.Status & ~(Unanchored | X509ChainStatusFlags.NotSignatureValid)) == 0)
+            && CertificateRules.IsValidAt(anchor, DateTimeOffset.UtcNow) && CertificateRules.ProblemAsIssuer(anchor) is null
+            && CertificateRules.FindWeakness(certificate) is null && CertificateRules.IsSignedBy(certificate, anchor);
+
+        bool IsOther(X509Certificate2 sent) => sent.Subject != anchor.Subject;
+    }
+
+    private static string? ProblemOfPath(X509Certificate2 certificate, X509Chain chain, X509Certificate2Collection? trusted)
+    {
+        for (int depth = 0; depth < chain.ChainElements.Count; depth++)
         {
-            bool isAnchor = trusted?.Any(one => one.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span)) ?? false;
-            // Who signed an anchor does not matter; one that is no authority still signs for nobody else.
+            X509ChainElement element = chain.ChainElements[depth];
+            X509Certificate2 link = element.Certificate;
+            bool isAnchor = trusted?.Any(anchor => anchor.RawDataMemory.Span.SequenceEqual(link.RawDataMemory.Span))
+                ?? (depth > 0 && depth == chain.ChainElements.Count - 1 && chain.ChainStatus.Length == 0);
+            // The issuer and the signature of an anchor do not matter.
             X509ChainStatusFlags faults = isAnchor
                 ? X509ChainStatusFlags.NotTimeValid | X509ChainStatusFlags.InvalidBasicConstraints : ~Unanchored;
-            X509ChainStatus problem = element.ChainElementStatus.FirstOrDefault(one => (one.Status & faults) != 0);
-            if (problem.Status != 0) return $"{element.Certificate.Subject}: {problem.StatusInformation.Trim()}";
+            X509ChainStatus fault = element.ChainElementStatus.FirstOrDefault(status => (status.Status & faults) != 0);
+            string? problem = fault.Status != 0 ? fault.StatusInformation.Trim()
+                : (depth > 0 ? CertificateRules.ProblemAsIssuer(link) : null) ?? (isAnchor ? null : CertificateRules.FindWeakness(link));
+            if (problem is not null) return $"{link.Subject}: {problem}";
             if (isAnchor) return null;
         }
 

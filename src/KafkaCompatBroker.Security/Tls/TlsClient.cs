@@ -4,15 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace KafkaCompatBroker.Security.Tls;
 
-/// <summary>TLS for the side that connects, as the properties ssl.* say.</summary>
-/// <param name="properties">They.</param>
-/// <param name="refused">Told of stores that are not taken.</param>
-public sealed class TlsClient(ListenerProperties properties, Action<string> refused)
+/// <summary>TLS for the side that connects. Dynamic changes apply to new connections.</summary>
+/// <param name="properties">The properties ssl.* of a client, or of the listener that a node connects to.</param>
+/// <param name="warn">Logs changes that are not applied.</param>
+public sealed class TlsClient(ListenerProperties properties, Action<string> warn)
 {
-    private readonly TlsStores _stores = new(properties, refused);
-    private readonly SslProtocols _protocols = TlsNames.Protocols(properties);
-    private readonly CipherSuitesPolicy? _suites = TlsNames.Suites(properties);
-    private readonly bool _checksNames = !string.IsNullOrWhiteSpace(properties.Text("ssl.endpoint.identification.algorithm"));
+    private readonly Reconfigurable<TlsAlgorithms> _algorithms = new(properties, ["ssl."], () => TlsAlgorithms.From(properties), warn);
+
+    internal TlsStores Stores { get; } = new(properties, warn);
 
     /// <summary>A node connects for one of its users: it does not lend its certificate, and knows itself by it under any name.</summary>
     public bool IsForUser { get; init; }
@@ -39,19 +38,20 @@ public sealed class TlsClient(ListenerProperties properties, Action<string> refu
     /// <param name="distrusted">Told what is wrong with its certificate.</param>
     public SslClientAuthenticationOptions Options(string host, Action<string> distrusted)
     {
-        TlsStores.Contents contents = _stores.Now();
+        (TlsStores.Contents contents, TlsAlgorithms algorithms) = (Stores.Now(), _algorithms.Current);
+        bool checksNames = !string.IsNullOrWhiteSpace(properties.Text("ssl.endpoint.identification.algorithm"));
         return new SslClientAuthenticationOptions
         {
             TargetHost = host,
-            EnabledSslProtocols = _protocols,
-            CipherSuitesPolicy = _suites,
-            ClientCertificateContext = IsForUser ? null : contents.Shown,
+            EnabledSslProtocols = algorithms.Protocols,
+            CipherSuitesPolicy = algorithms.Suites,
+            ClientCertificateContext = IsForUser ? null : contents.ClientContext,
             CertificateChainPolicy = PeerTrust.PolicyOf(contents.Trusted),
             RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
             {
                 string? problem = shown is not X509Certificate2 certificate ? $"{host} shows no certificate"
                     : IsForUser && contents.Own?.Certificate.RawData.SequenceEqual(certificate.RawData) == true ? null
-                    : _checksNames && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+                    : checksNames && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
                         ? $"the certificate of {certificate.Subject} is not for {host}"
                     : PeerTrust.ProblemOf(certificate, chain!, contents.Trusted);
                 if (problem is not null) distrusted(problem);

@@ -1,157 +1,196 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using KafkaCompatBroker.Configuration;
-using static KafkaCompatBroker.Security.OperatorInput;
 
 namespace KafkaCompatBroker.Security.Tls;
 
 /// <summary>
-/// The stores of one listener, or of this node as a client: opened once, and again when one of their files changes. A new store that cannot
-/// be opened, or whose names are others, leaves the old one in use.
+/// The key store and the trust store of one listener or client. Each is opened again when its file or its properties change. A new store
+/// that cannot be used leaves the previous one in use; that never holds back a change of the other store.
 /// </summary>
 public sealed class TlsStores
 {
-    private const string KeyLocation = "ssl.keystore.location";
-    private const string TrustLocation = "ssl.truststore.location";
-
-    private static readonly string[] Renewable =
-    [
-        KeyLocation, TrustLocation, "ssl.keystore.password", "ssl.key.password", "ssl.truststore.password", "ssl.keystore.key",
-        "ssl.keystore.certificate.chain", "ssl.truststore.certificates",
-    ];
+    // Automatic renewal usually happens 30 days before the end, and should cause no warning.
+    private static readonly TimeSpan ExpiryNotice = TimeSpan.FromDays(21);
 
     private readonly ListenerProperties _properties;
-    private readonly Action<string> _refused;
+    private readonly bool _isServer;
+    private readonly Action<string> _warn;
     private readonly Lock _gate = new();
-    private volatile Contents _contents;
+    private volatile State _state;
 
-    /// <param name="properties">Where the stores are.</param>
-    /// <param name="refused">Told why a store that changed is not used.</param>
-    /// <exception cref="BrokerConfigException">A store cannot be opened.</exception>
-    public TlsStores(ListenerProperties properties, Action<string> refused)
+    /// <param name="properties">Name the stores.</param>
+    /// <param name="warn">Logs why a changed store is not used, and a renewed certificate that expires.</param>
+    /// <param name="isServer">Whether the key must be able to serve handshakes.</param>
+    /// <exception cref="BrokerConfigException">A store cannot be used.</exception>
+    public TlsStores(ListenerProperties properties, Action<string> warn, bool isServer = false)
     {
-        _properties = properties;
-        _refused = refused;
-        _contents = Open();
+        (_properties, _isServer, _warn) = (properties, isServer, warn);
+        if (bool.TryParse(properties.SystemProperty(JavaOptions.CheckRevocation), out bool checksRevocation) && checksRevocation)
+        {
+            throw new BrokerConfigException(
+                $"-D{JavaOptions.CheckRevocation}=true: revocation lists and OCSP are not supported. Remove the option, and deny the "
+                + "principals of revoked certificates by ACLs.");
+        }
+
+        (StoreSource? keys, StoreSource? trust) = (StoreSource.OfKeys(properties), StoreSource.OfTrust(properties));
+        _state = new State(keys, trust, new Contents(OpenKeys(keys), OpenTrusted(trust)));
+        if (_state.Contents.Trusted is []) throw new BrokerConfigException($"{trust}: the store has no certificate.");
     }
 
-    /// <summary>What is in them now. The same object as long as nothing changes.</summary>
+    /// <summary>The current contents; the same object for as long as nothing changes.</summary>
     public Contents Now()
     {
-        Contents known = _contents;
-        long stamp = Stamp();
-        if (known.Stamp == stamp) return known;
+        State known = _state;
+        if (known.Keys == StoreSource.OfKeys(_properties) && known.Trust == StoreSource.OfTrust(_properties)) return known.Contents;
         lock (_gate)
         {
-            if (!ReferenceEquals(known, _contents)) return _contents;
-            try
-            {
-                Contents opened = Open();
-                RequireSameNames(known.Own, opened.Own);
-                return _contents = opened;
-            }
-            catch (BrokerConfigException cause)
-            {
-                _refused(cause.Message);
-                return _contents = known with { Stamp = stamp };
-            }
+            // Sources first: a file that changes while it is read is read again.
+            (StoreSource? keys, StoreSource? trust) = (StoreSource.OfKeys(_properties), StoreSource.OfTrust(_properties));
+            Contents contents = _state.Contents;
+            if (trust != _state.Trust) TryChange(() => contents = new Contents(contents.Keys, OpenTrusted(trust)));
+            if (keys != _state.Keys) TryChange(() => contents = RenewKeys(contents, keys));
+            _state = new State(keys, trust, contents);
+            return contents;
         }
     }
 
-    /// <summary>Checks that the stores of other properties could take the place of these.</summary>
+    /// <summary>One line for each certificate in use that has expired or expires soon.</summary>
+    public IEnumerable<string> FindExpiring(DateTimeOffset now) => FindExpiring(Now(), _state.Keys, now);
+
+    /// <summary>Checks that the stores of other properties could replace these.</summary>
     /// <param name="changed">The other properties.</param>
     /// <param name="isBetweenBrokers">Brokers change one by one, so the old stores and the new ones must trust each other.</param>
     /// <exception cref="BrokerConfigException">They could not.</exception>
     public void CheckChange(ListenerProperties changed, bool isBetweenBrokers)
     {
-        (Contents now, Contents then) = (Now(), new TlsStores(changed, _refused)._contents);
+        (Contents now, Contents then) = (Now(), new TlsStores(changed, _warn, _isServer)._state.Contents);
         RequireSameNames(now.Own, then.Own);
         if (isBetweenBrokers && (now.Distrusts(then.Own!) ?? then.Distrusts(now.Own!)) is { } problem && now.Distrusts(now.Own!) is null)
+        {
             throw new BrokerConfigException($"Brokers could not reach each other any more: {problem}.");
+        }
     }
 
-    // The stamp first: a file that changes while it is read is read again.
-    private Contents Open() => new(Stamp: Stamp(), Own: OpenKeys(), Trusted: OpenTrusted());
+    private static X509Certificate2Collection? OpenTrusted(StoreSource? source) => source is null ? null : Read(source, () =>
+        CertificateStores.OpenTrusted(
+            source.Path is { } path ? File.ReadAllBytes(path) : Encoding.UTF8.GetBytes(source.Certificates!), source.Password));
 
-    private OwnCertificate? OpenKeys()
+    private static T Read<T>(StoreSource source, Func<T> read) => source.Conflict is { } other
+        ? throw new BrokerConfigException($"{source} and {other} are both set: remove one of them.")
+        : OperatorInput.Read(source.Name, read);
+
+    private static IEnumerable<string> NamesOf(X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(static names =>
+            names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(static address => address.ToString())));
+
+    private IEnumerable<string> FindExpiring(Contents contents, StoreSource? source, DateTimeOffset now) =>
+        from certificate in (_isServer ? contents.Own : contents.OwnAsClient) is { } own ? PathOf(own) : []
+        let end = certificate.NotAfter.ToUniversalTime()
+        where end < now.UtcDateTime + ExpiryNotice
+        select $"{source}: the certificate of {certificate.Subject} {(end < now.UtcDateTime ? "has expired" : "expires")} on "
+            + $"{end:yyyy-MM-dd HH:mm} UTC. Peers refuse an expired certificate; replace it.";
+
+    // A store may hold further certificates that are never sent.
+    private static IEnumerable<X509Certificate2> PathOf(OwnCertificate own)
     {
-        string? keyPassword = _properties.Text("ssl.key.password");
-        if (_properties.Text("ssl.keystore.key") is { Length: > 0 } key)
+        List<X509Certificate2> path = [own.Certificate];
+        while (own.Chain.Where(issuer => issuer.Subject == path[^1].Issuer).MaxBy(static issuer => issuer.NotAfter) is { } next
+            && !path.Contains(next))
         {
-            string chain = _properties.Text("ssl.keystore.certificate.chain") ?? "";
-            return Read("ssl.keystore.key", () => CertificateStores.FromPem(chain, key, keyPassword));
+            path.Add(next);
         }
 
-        return _properties.Text(KeyLocation) is { Length: > 0 } path
-            ? Read($"{KeyLocation}={path}", () =>
-                CertificateStores.OpenKeys(File.ReadAllBytes(path), _properties.Text("ssl.keystore.password"), keyPassword))
-            : null;
+        return path;
     }
 
-    private X509Certificate2Collection? OpenTrusted()
+    private void TryChange(Action change)
     {
-        if (_properties.Text("ssl.truststore.certificates") is { Length: > 0 } pem)
-            return Read("ssl.truststore.certificates", () => CertificateStores.OpenTrusted(System.Text.Encoding.UTF8.GetBytes(pem), null));
-        return _properties.Text(TrustLocation) is { Length: > 0 } path
-            ? Read($"{TrustLocation}={path}", () =>
-                CertificateStores.OpenTrusted(File.ReadAllBytes(path), _properties.Text("ssl.truststore.password")))
-            : null;
+        try
+        {
+            change();
+        }
+        catch (BrokerConfigException cause)
+        {
+            _warn($"{cause.Message} The previous store stays in use.");
+        }
     }
+
+    private Contents RenewKeys(Contents contents, StoreSource? source)
+    {
+        Contents renewed = OperatorInput.Read($"{source}", () =>
+        {
+            Contents opened = new(OpenKeys(source), contents.Trusted);
+            RequireSameNames(contents.Own, opened.Own);
+            return opened;
+        });
+        foreach (string warning in FindExpiring(renewed, source, DateTimeOffset.UtcNow)) _warn(warning);
+        return renewed;
+    }
+
+    private IReadOnlyList<OwnCertificate> OpenKeys(StoreSource? source) => source is null ? [] : Read(source, () =>
+    {
+        IReadOnlyList<OwnCertificate> keys = source.Path is { } path
+            ? CertificateStores.OpenKeys(File.ReadAllBytes(path), source.Password, source.KeyPassword)
+            : CertificateStores.FromPem(source.Certificates ?? "", source.Key!, source.KeyPassword);
+        OwnCertificate own = new Contents(keys, null).Own!;
+        return _isServer && TrialHandshake.FindProblem(own, TlsAlgorithms.From(_properties)) is { } problem
+            ? throw new FormatException(
+                $"no handshake succeeds with the certificate of {own.Certificate.Subject} ({problem}). Usually OpenSSL requires RSA keys "
+                + "of 2048 bits and signatures by SHA-256, and ssl.cipher.suites must have a suite for the type of the key")
+            : keys;
+    });
 
     private void RequireSameNames(OwnCertificate? old, OwnCertificate? renewed)
     {
+        const string Property = "ssl.keystore.location";
         if (old?.Certificate is not { } before) return;
-        X509Certificate2 after = renewed?.Certificate ?? throw new BrokerConfigException($"{KeyLocation}: a key store cannot be removed.");
+        X509Certificate2 after = renewed?.Certificate ?? throw new BrokerConfigException($"{Property}: a key store cannot be removed.");
         if (!before.Subject.Equals(after.Subject, StringComparison.OrdinalIgnoreCase) && !_properties.IsOn("ssl.allow.dn.changes"))
-            throw new BrokerConfigException($"{KeyLocation}: the subject was {before.Subject} and is {after.Subject} now.");
+        {
+            throw new BrokerConfigException($"{Property}: the subject was {before.Subject} and is {after.Subject} now.");
+        }
+
         if (NamesOf(before).Except(NamesOf(after)).FirstOrDefault() is { } lost && !_properties.IsOn("ssl.allow.san.changes"))
-            throw new BrokerConfigException($"{KeyLocation}: the new certificate lacks the alternative name {lost}.");
-    }
-
-    private static IEnumerable<string> NamesOf(X509Certificate2 certificate) =>
-        certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(static one =>
-            one.EnumerateDnsNames().Concat(one.EnumerateIPAddresses().Select(static address => address.ToString())));
-
-    /// <summary>Of what operators may set again, and of the files.</summary>
-    private long Stamp()
-    {
-        HashCode stamp = new();
-        foreach (string name in Renewable) stamp.Add(_properties.Text(name));
-        stamp.Add(StampOf(KeyLocation));
-        stamp.Add(StampOf(TrustLocation));
-        return stamp.ToHashCode();
-    }
-
-    private DateTime StampOf(string location)
-    {
-        if (_properties.Text(location) is not { Length: > 0 } path) return default;
-        try
         {
-            // Opened, so that links are followed: Kubernetes and certbot renew what a link points to.
-            using var file = File.OpenHandle(path, share: FileShare.ReadWrite);
-            return File.GetLastWriteTimeUtc(file);
-        }
-        catch (Exception cause) when (IsUnreadable(cause))
-        {
-            return default;
+            throw new BrokerConfigException($"{Property}: the new certificate lacks the alternative name {lost}.");
         }
     }
 
-    /// <param name="Own">The certificate that this node shows; null when it has none.</param>
-    /// <param name="Trusted">Whom it trusts; null for those whom the system trusts.</param>
-    /// <param name="Stamp">Tells one state of the files from another.</param>
-    public sealed record Contents(OwnCertificate? Own, X509Certificate2Collection? Trusted, long Stamp)
+    /// <summary>What the stores hold at one moment.</summary>
+    /// <param name="keys">The keys of the key store.</param>
+    /// <param name="trusted">The anchors; null for those of the system.</param>
+    public sealed class Contents(IReadOnlyList<OwnCertificate> keys, X509Certificate2Collection? trusted)
     {
-        /// <summary>The own certificate, ready for handshakes.</summary>
-        public SslStreamCertificateContext? Shown { get; } =
-            Own is null ? null : SslStreamCertificateContext.Create(Own.Certificate, Own.Chain, offline: true);
+        private SslStreamCertificateContext? _clientContext;
+
+        public IReadOnlyList<OwnCertificate> Keys => keys;
+
+        public X509Certificate2Collection? Trusted => trusted;
+
+        /// <summary>The certificate for accepted connections; null without a key store.</summary>
+        public OwnCertificate? Own { get; } = Choose(keys, CertificateRules.ServerUsage);
+
+        internal OwnCertificate? OwnAsClient { get; } = Choose(keys, CertificateRules.ClientUsage);
+
+        internal SslStreamCertificateContext? ClientContext => _clientContext ??=
+            OwnAsClient is { } own ? SslStreamCertificateContext.Create(own.Certificate, own.Chain, offline: true) : null;
 
         internal string? Distrusts(OwnCertificate peer)
         {
-            using X509Chain chain = new() { ChainPolicy = PeerTrust.PolicyOf(Trusted) };
+            using X509Chain chain = new() { ChainPolicy = PeerTrust.PolicyOf(trusted) };
             chain.ChainPolicy.ExtraStore.AddRange(peer.Chain);
             chain.Build(peer.Certificate);
-            return PeerTrust.ProblemOf(peer.Certificate, chain, Trusted);
+            return PeerTrust.ProblemOf(peer.Certificate, chain, trusted);
         }
+
+        // A store may still hold the key of last year, or one key for each side of a connection.
+        private static OwnCertificate? Choose(IReadOnlyList<OwnCertificate> keys, string usage) => keys
+            .OrderByDescending(key => CertificateRules.Permits(key.Certificate, usage))
+            .ThenByDescending(static key => CertificateRules.IsValidAt(key.Certificate, DateTimeOffset.UtcNow))
+            .FirstOrDefault();
     }
+
+    private sealed record State(StoreSource? Keys, StoreSource? Trust, Contents Contents);
 }

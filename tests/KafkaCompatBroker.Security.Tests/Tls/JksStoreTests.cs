@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Security.Tls;
+using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Security.Tests.Tls;
 
@@ -38,7 +39,7 @@ public sealed class JksStoreTests
     public void The_key_of_a_jceks_store_opens_with_its_password_and_fits_its_certificate()
     {
         byte[] store = Convert.FromBase64String(JceKeyStore);
-        JksKey key = Assert.Single(JksStore.Read(store, "storepass", "keypass1").Keys);
+        StoredKey key = Assert.Single(JksStore.Read(store, "storepass", "keypass1").Keys);
         using ECDsa own = ECDsa.Create();
         own.ImportPkcs8PrivateKey(key.Pkcs8, out _);
         Assert.True(key.Certificates[0].AsSpan().IndexOf(own.ExportSubjectPublicKeyInfo()) > 0);
@@ -48,7 +49,7 @@ public sealed class JksStoreTests
     [Fact]
     public void Keys_and_certificates_are_read()
     {
-        JksKey key = Assert.Single(JksStore.Read(Convert.FromBase64String(KeyStore), "storepass", "keypass1").Keys);
+        StoredKey key = Assert.Single(JksStore.Read(Convert.FromBase64String(KeyStore), "storepass", "keypass1").Keys);
         byte[] certificate = Assert.Single(JksStore.Read(Convert.FromBase64String(TrustStore), "trustpass").Trusted);
         Assert.Equal(certificate, Assert.Single(key.Certificates));
         using ECDsa own = ECDsa.Create();
@@ -64,25 +65,8 @@ public sealed class JksStoreTests
         Assert.Throws<FormatException>(() => JksStore.Read(Convert.FromBase64String(KeyStore), storePassword, keyPassword)).Message,
         StringComparison.Ordinal);
 
-    /// <summary>Whatever a file holds, it is read or refused.</summary>
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void Damaged_stores_are_refused(int seed)
-    {
-        Random random = new(seed);
-        for (int round = 0; round < 2000; round++)
-        {
-            byte[] bytes = Convert.FromBase64String(KeyStore)[..random.Next(4, 683)];
-            for (int change = random.Next(4); change >= 0; change--) bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
-            try
-            {
-                JksStore.Read(bytes, null, "keypass1");
-            }
-            catch (FormatException)
-            {
-                // That is the other answer.
-            }
-        }
-    }
+    [Fact]
+    public void Fuzzed_keys_are_read_or_rejected() => Fuzz.Bytes(
+        [Convert.FromBase64String(KeyStore)],
+        static store => Fuzz.RunsWithout<FormatException>(() => JksStore.Read(store, null, "keypass1")));
 }
