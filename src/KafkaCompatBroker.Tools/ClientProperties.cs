@@ -26,14 +26,13 @@ internal static class ClientProperties
         return new ClusterClient(Settings(context, servers, properties));
     }
 
-    /// <summary>The properties of a file, if one is named, and over them <c>key=value</c> words; a key alone has an empty value.</summary>
-    public static Dictionary<string, string> Read(ToolContext context, string? file, params IEnumerable<string> pairs)
-    {
-        Dictionary<string, string> properties = string.IsNullOrEmpty(file) ? [] : new(context.ReadProperties(file));
-        foreach (string[] parts in pairs.Select(static pair => pair.Split('=', 2)))
-            properties[parts[0]] = parts.ElementAtOrDefault(1) ?? "";
-        return properties;
-    }
+    /// <summary>The properties of a client: those of a file, if one is named, and over them <c>key=value</c> arguments.</summary>
+    public static Dictionary<string, string> Read(ToolContext context, string? file, params IEnumerable<string> pairs) =>
+        Resolve(context, PropertyArguments.Read(context, file, pairs));
+
+    /// <summary>Takes values from config providers, and trims all values as Apache Kafka's clients do.</summary>
+    public static Dictionary<string, string> Resolve(ToolContext context, IReadOnlyDictionary<string, string> properties) =>
+        properties.ToDictionary(static property => property.Key, static property => property.Value.Trim());
 
     /// <summary>A property that is one of some words, in any case; the first is the default.</summary>
     /// <exception cref="ToolFailure">It is another.</exception>

@@ -17,6 +17,8 @@ internal sealed class TopicPattern
         if (pattern.All(static one => char.IsAsciiLetterOrDigit(one) || one is '.' or '_' or '-' or ',')) return;
         try
         {
+            // On its own first: within the anchors, a)|(b would be valid and match every topic that begins with a.
+            _ = new Regex(pattern, RegexOptions.CultureInvariant);
             _expression = new Regex($"^(?:{Alternatives(pattern)})$", RegexOptions.CultureInvariant);
         }
         catch (ArgumentException)

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Client;
-using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Tests;
@@ -29,39 +28,18 @@ public sealed class StreamsToolTests(ToolCluster cluster)
     {
         string input = await cluster.NewTopicAsync("a\nb\nc\n");
         string store = await cluster.NewTopicAsync(name: "words-counts-changelog");
-        using ClusterClient client = new(new ClientSettings([new("127.0.0.1", cluster.Nodes.Brokers[0].Port)]));
-        await UntilAsync(() => Beat(client, Joining(input, store)).ActiveTasks is [_]);
+        using ClusterClient client = cluster.Connect();
+        await UntilAsync(() => StreamsMember.Heartbeat(client, "words", StreamsMember.Joining(input, store)).ActiveTasks is [_]);
         Assert.EndsWith("ACTIVE: 0:[0]; \n", await cluster.RunAsync("streams-groups --describe --group words --members"));
         Assert.Matches($@"\nwords +{input} +0 +3\n$", await cluster.RunAsync("streams-groups --describe --group words"));
         const string Delete = "streams-groups --delete --group words --delete-all-internal-topics";
         Assert.Contains("is not EMPTY", await cluster.RunAsync(Delete));
         Assert.Equal(1, (await ToolRun.ToEndAsync(cluster.Line("streams-application-reset --application-id words --force"))).ExitCode);
 
-        Beat(client, new() { MemberEpoch = -1 });
+        StreamsMember.Heartbeat(client, "words", new() { MemberEpoch = -1 });
         GroupOffsets.Alter(client, "words", new Dictionary<TopicPartition, long> { [new(input, 0)] = 3 });
         await cluster.RunAsync("streams-groups --reset-offsets --group words --all-input-topics --shift-by -2 --execute");
         Assert.Equal(1, Assert.Single(GroupOffsets.Of(client, "words")).Value);
         Assert.EndsWith("internal topics of the streams groups ('words') was successful.\n", await cluster.RunAsync(Delete));
         await UntilAsync(() => cluster.RunAsync($"topics --list --topic {input},{store}"), left => left == $"{input}\n");
-    }
-
-    private static StreamsGroupHeartbeatRequest Joining(string input, string store) => new()
-    {
-        ProcessId = "process",
-        RebalanceTimeoutMs = 300_000,
-        Topology = new()
-        {
-            Subtopologies = [new() { SubtopologyId = "0", SourceTopics = [input], StateChangelogTopics = [new() { Name = store }] }],
-        },
-        ActiveTasks = [],
-        StandbyTasks = [],
-        WarmupTasks = [],
-    };
-
-    private static StreamsGroupHeartbeatResponse Beat(ClusterClient client, StreamsGroupHeartbeatRequest request)
-    {
-        (request.GroupId, request.MemberId) = ("words", "member");
-        return client.CallCoordinator<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(
-            "heartbeat", CoordinatorKind.Group, request.GroupId, request, answer => (answer.ErrorCode, answer.ErrorMessage));
-    }
-}
+    }}

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.Testing;
 
@@ -26,6 +27,8 @@ public sealed class ToolCluster : IAsyncLifetime
     });
 
     public Task DisposeAsync() => Nodes.DisposeAsync().AsTask();
+
+    public ClusterClient Connect() => new(new ClientSettings([new("127.0.0.1", Nodes.Brokers[0].Port)]));
 
     /// <summary>A command line with this cluster's address.</summary>
     public string Line(string line) => $"{line} --bootstrap-server {Servers}";

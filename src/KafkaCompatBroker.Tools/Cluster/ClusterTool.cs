@@ -21,7 +21,7 @@ internal static class ClusterTool
             Unregister),
         new Subcommand(
             "unregister-controller", "Unregister a controller.", [new("id", 'i', "Its node.id.") { IsRequired = true }, .. Place],
-            static (context, given) => UnregisterController(context, given, given.Int("id")!.Value)),
+            UnregisterController),
         new Subcommand("api-versions", "What each node serves.", Place, PrintApiVersions),
         new Subcommand("list-endpoints", "List endpoints.", [
             new("include-fenced-brokers", '\0', "Brokers that do not serve at the moment, too.") { TakesValue = false }, .. Place,
@@ -32,11 +32,15 @@ internal static class ClusterTool
 
     public static int Run(ToolContext context, string[] arguments) => Commands.Run(context, arguments);
 
-    public static int UnregisterController(ToolContext context, CommandArguments given, int id)
+    public static void UnregisterController(ClusterClient client, int id) =>
+        client.Call<UnregisterControllerRequest, UnregisterControllerResponse>(
+            "unregisterController", new() { ControllerId = id }, static response => (response.ErrorCode, response.ErrorMessage));
+
+    private static int UnregisterController(ToolContext context, CommandArguments given)
     {
         using ClusterClient client = ClusterOptions.Connect(context, given);
-        client.Call<UnregisterControllerRequest, UnregisterControllerResponse>(
-            "unregisterController", new() { ControllerId = id }, static answer => (answer.ErrorCode, answer.ErrorMessage));
+        int id = given.Int("id")!.Value;
+        UnregisterController(client, id);
         context.Out.WriteLine($"Controller {id} is no longer registered.");
         return 0;
     }

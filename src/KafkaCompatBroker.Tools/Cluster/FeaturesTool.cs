@@ -122,12 +122,13 @@ internal static class FeaturesTool
         {
             int equals = text.IndexOf('=', StringComparison.Ordinal);
             short level = 0;
+            if (action == "disable" && equals >= 0) throw new ToolFailure($"disable takes the name of a feature without a level: {text}");
             if (action != "disable" && equals < 0)
                 throw new ToolFailure($"Can't parse feature=level string {text}: equals sign not found.");
             if (equals >= 0 && !ReleaseFeatures.TryParseLevel(text[(equals + 1)..].Trim(), out level))
                 throw new ToolFailure($"Can't parse feature=level string {text}: unable to parse {text[(equals + 1)..]} as a short.");
             if (!levels.TryAdd((equals < 0 ? text : text[..equals]).Trim(), level))
-                throw new ToolFailure($"Feature {text[..Math.Max(equals, 0)]} was specified more than once.");
+                throw new ToolFailure($"Feature {text.Split('=')[0]} was specified more than once.");
         }
 
         return levels;

@@ -51,6 +51,11 @@ internal static class LeaderElectionTool
             return Print(context, type, client.Call<ElectLeadersRequest, ElectLeadersResponse>(
                 "electLeaders", request, static answer => (answer.ErrorCode, null)));
         }
+        catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.ClusterAuthorizationFailed)
+        {
+            context.Out.WriteLine("Not authorized to perform leader election");
+            throw;
+        }
         catch (TimeoutException)
         {
             context.Out.WriteLine("Timeout waiting for election results");

@@ -111,9 +111,9 @@ internal static class MetadataQuorumTool
         JoiningController joining = JoiningController.Read(context.ReadProperties(file));
         string places = string.Join(", ", joining.Listeners.Select(static one => $"{one.Name}://{one.Host}:{one.Port}"));
         string text = $"controller {joining.Id} with directory id {joining.DirectoryId} and endpoints: {places}";
+        using ClusterClient client = ClusterOptions.Connect(context, given);
         if (!given.Has("dry-run"))
         {
-            using ClusterClient client = ClusterOptions.Connect(context, given);
             AddRaftVoterRequest request = new()
             {
                 TimeoutMs = client.Settings.RequestTimeoutMs,
@@ -137,17 +137,21 @@ internal static class MetadataQuorumTool
         string directory = given.Value("controller-directory-id")!;
         if (!Uuid.TryParse(directory, out Uuid directoryId))
             throw new ToolFailure($"Failed to parse --controller-directory-id: {directory}");
+        using ClusterClient client = ClusterOptions.Connect(context, given);
         if (given.Has("dry-run"))
         {
             context.Out.WriteLine($"DRY RUN of removing  KRaft controller {id} with directory id {directoryId}");
+            if (given.Has("unregister")) context.Out.WriteLine($"DRY RUN of unregistering KRaft controller {id}");
             return 0;
         }
 
-        using ClusterClient client = ClusterOptions.Connect(context, given);
         client.Call<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(
             "removeRaftVoter", new RemoveRaftVoterRequest { ClusterId = null, VoterId = id, VoterDirectoryId = directoryId },
             static answer => (answer.ErrorCode, answer.ErrorMessage));
         context.Out.WriteLine($"Removed  KRaft controller {id} with directory id {directoryId}");
-        return given.Has("unregister") ? ClusterTool.UnregisterController(context, given, id) : 0;
+        if (!given.Has("unregister")) return 0;
+        ClusterTool.UnregisterController(client, id);
+        context.Out.WriteLine($"Unregistered KRaft controller {id}");
+        return 0;
     }
 }

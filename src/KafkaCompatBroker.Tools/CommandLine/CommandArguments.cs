@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>
-/// The options that a storage command was given. Accepted are `--name VALUE`, `--name=VALUE`, `-n VALUE`, `-nVALUE` and unambiguous
-/// beginnings of long names.
+/// The options that a command was given. Accepted are `--name VALUE`, `--name=VALUE`, `-n VALUE`, `-nVALUE`, `-n=VALUE`,
+/// several letters after one dash, and unambiguous beginnings of long names.
 /// </summary>
 internal sealed class CommandArguments
 {
@@ -34,13 +34,25 @@ internal sealed class CommandArguments
                 return arguments;
             }
             var (option, attached) = Find(word, options);
+            while (!option.TakesValue && attached is [not '=', ..] && word[1] != '-')
+            {
+                arguments.Add(option, "", options);
+                (option, attached) = Find($"-{attached}", options);
+            }
+
+            if (word[1] != '-' && attached is ['=', .. var rest]) attached = rest;
             if (!option.TakesValue)
             {
                 if (attached is not null) throw new UsageFailure($"argument {option.Label}: ignored explicit argument '{attached}'");
                 arguments.Add(option, "", options);
                 continue;
             }
-            if (attached is null && i + 1 >= words.Count) throw new UsageFailure($"argument {option.Label}: expected one argument");
+
+            if (attached is null && (i + 1 >= words.Count || NamesOption(words[i + 1], options)))
+            {
+                throw new UsageFailure($"argument {option.Label}: expected one argument");
+            }
+
             arguments.Add(option, attached ?? words[++i], options);
         }
         if (options.FirstOrDefault(option => option.IsRequired && !arguments.Has(option.Name)) is { } missing)
@@ -56,6 +68,10 @@ internal sealed class CommandArguments
         if (!_given.TryGetValue(option.Name, out var values)) _given[option.Name] = values = [];
         values.Add(value);
     }
+
+    // Other words that begin with a dash are values: negative numbers, and some ids.
+    private static bool NamesOption(string word, IReadOnlyList<CommandOption> options) =>
+        options.Any(option => word.Split('=')[0] == $"--{option.Name}" || word == $"-{option.Letter}");
 
     private static (CommandOption Option, string? Attached) Find(string word, IReadOnlyList<CommandOption> options)
     {

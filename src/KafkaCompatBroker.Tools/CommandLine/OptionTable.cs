@@ -4,12 +4,13 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>
 /// The options of most tools: <c>--name value</c> or <c>--name=value</c> with one dash or two, in any order, again and again, never
-/// shortened.
+/// shortened. Words after <c>--</c> are not options.
 /// </summary>
 /// <param name="about">What the tool does.</param>
 /// <param name="options">Its options but for --help and --version.</param>
 internal sealed class OptionTable(string about, params Option[] options)
 {
+    private const string EndOfOptions = "--";
     private const string HelpName = "help";
     private const string VersionName = "version";
     private const int HelpColumn = 42;
@@ -17,6 +18,14 @@ internal sealed class OptionTable(string about, params Option[] options)
 
     // As with Apache Kafka, --name=false switches an option on. For these that would destroy what was meant to be kept.
     private static readonly string[] Drastic = ["execute", "force", "delete", "remove", "reject", "delete-all-internal-topics"];
+
+    // Without one of these a command changes more than was meant, so they are refused where they would not count as options.
+    private static readonly string[] Limiting =
+    [
+        "dry-run", "internal-topics", "input-topics", "intermediate-topics", "from-file", "allow-principal", "deny-principal", "allow-host",
+        "deny-host", "operation", "throttle", "replica-alter-log-dirs-throttle", "preserve-throttles", "disallow-replication-factor-change",
+        "release",
+    ];
 
     private readonly Option[] _options =
         [.. options, new(HelpName, null, "Print usage information."), new(VersionName, null, "Display Kafka version.")];
@@ -26,20 +35,16 @@ internal sealed class OptionTable(string about, params Option[] options)
     public GivenOptions Parse(IReadOnlyList<string> words)
     {
         List<KeyValuePair<string, string?>> given = [];
-        for (int i = 0; i < words.Count; i++)
+        int next = 0;
+        while (next < words.Count && words[next] != EndOfOptions)
         {
-            string word = words[i];
-            if (!IsOption(word)) continue;
-            int equals = word.IndexOf('=', StringComparison.Ordinal);
-            string name = (equals < 0 ? word : word[..equals]).TrimStart('-');
-            Option option = Array.Find(_options, one => one.Name == name) ?? throw Unknown(name);
-            string? value = equals < 0 ? null : word[(equals + 1)..];
-            if (value is null && option.Value is not null && i + 1 < words.Count && (!option.MayLackValue || !IsOption(words[i + 1])))
-                value = words[++i];
-            if (value is null && !option.MayLackValue) throw new UsageException(this, $"Option {name} requires an argument");
-            if (value is not null && option.Value is null && value != "true" && Drastic.Contains(name))
-                throw new UsageException(this, $"Option {name} takes no argument");
-            given.Add(new(name, value));
+            string word = words[next++];
+            if (IsOption(word)) given.Add(ReadOption(word, words, ref next));
+        }
+
+        if (words.Skip(next).FirstOrDefault(IsLimiting) is { } lost)
+        {
+            throw new UsageException(this, $"Option {NameOf(lost)} must come before {EndOfOptions}, which ends the options");
         }
 
         if (words.Count == 0 || given.Exists(static one => one.Key == HelpName)) throw new UsageException(this, about);
@@ -77,6 +82,33 @@ internal sealed class OptionTable(string about, params Option[] options)
     }
 
     private static bool IsOption(string word) => word is not ("" or "-" or "--") && word[0] == '-';
+
+    private static string NameOf(string word) => word[(word[1] == '-' ? 2 : 1)..].Split('=')[0];
+
+    private bool IsLimiting(string word) =>
+        IsOption(word) && Limiting.Contains(NameOf(word)) && Array.Exists(_options, option => option.Name == NameOf(word));
+
+    private KeyValuePair<string, string?> ReadOption(string word, IReadOnlyList<string> words, ref int next)
+    {
+        string name = NameOf(word);
+        Option option = Array.Find(_options, known => known.Name == name) ?? throw Unknown(name);
+        string? value = word.Split('=', 2).ElementAtOrDefault(1);
+        string? following = words.ElementAtOrDefault(next);
+        if (value is null && option.Value is not null && following is not null)
+        {
+            // An empty shell variable makes the next option look like the value.
+            bool isValue = option.MayLackValue ? !IsOption(following) && following != EndOfOptions : !IsLimiting(following);
+            if (isValue) value = words[next++];
+        }
+
+        if (value is null && !option.MayLackValue) throw new UsageException(this, $"Option {name} requires an argument");
+        if (option.Value is null && Drastic.Contains(name) && (value is not (null or "true") || following == "false"))
+        {
+            throw new UsageException(this, $"Option {name} takes no argument");
+        }
+
+        return new(name, value);
+    }
 
     private UsageException Unknown(string name)
     {

@@ -34,9 +34,4 @@ internal sealed class RenamedOptions(ToolContext context, GivenOptions given, Fu
         if (given.Has(name)) throw given.Refuse($"Options --{old} and --{name} cannot be specified together.");
         context.Out.WriteLine(wording(old, name));
         return old;
-    }
-
-    /// <summary>The properties of a repeated <c>key=value</c> option, over those in the file of another one.</summary>
-    public Dictionary<string, string> Properties(string pairsOption, string fileOption) =>
-        ClientProperties.Read(context, given.Value(fileOption), given.Values(pairsOption));
-}
+    }}

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Configs;
@@ -63,6 +65,18 @@ internal sealed record ConfigEntities(IReadOnlyList<string> Types, IReadOnlyList
         return entities;
     }
 
+    private static bool IsAddress(string name)
+    {
+        try
+        {
+            return IPAddress.TryParse(name, out _) || Dns.GetHostAddresses(name).Length > 0;
+        }
+        catch (Exception problem) when (problem is SocketException or ArgumentException)
+        {
+            return false;
+        }
+    }
+
     private void Check(bool isChange)
     {
         if (Types.GroupBy(static one => one).FirstOrDefault(static one => one.Count() > 1) is { } twice)
@@ -80,6 +94,11 @@ internal sealed record ConfigEntities(IReadOnlyList<string> Types, IReadOnlyList
         if (Names.Count > Types.Count) throw new ToolFailure("More entity names specified than entity types");
         if (Type is Brokers or Loggers && Name is { Length: > 0 } && !int.TryParse(Name, out _))
             throw new ToolFailure($"The entity name for {Type} must be a valid integer broker id, but it is: {Name}");
+        if (Type == Ips && Name is { Length: > 0 } && !IsAddress(Name))
+        {
+            throw new ToolFailure($"The entity name for {Type} must be a valid IP or resolvable host, but it is: {Name}");
+        }
+
         if (!isChange && Type == Loggers && string.IsNullOrEmpty(Name))
             throw new ToolFailure($"An entity name must be specified with --describe of {Type}");
         if (!isChange && Type is Topics or Groups or Metrics && Name is "")

@@ -78,7 +78,7 @@ internal static class ConfigsTool
             throw new ToolFailure("Only one of --add-config or --add-config-file must be specified");
         if (!given.Has("add-config") && !given.Has("add-config-file") && !given.Has("delete-config"))
             throw new ToolFailure("At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter");
-        Dictionary<string, string> added = ClientProperties.Read(context, given.Value("add-config-file"));
+        Dictionary<string, string> added = PropertyArguments.Read(context, given.Value("add-config-file"));
         foreach (string pair in Split(given.Value("add-config")?.TrimEnd(',') ?? "", ','))
         {
             List<string> parts = [.. Split(pair, '=')];
@@ -86,7 +86,17 @@ internal static class ConfigsTool
             added[parts[0].Trim()] = parts[1].Replace("[", "", StringComparison.Ordinal).Replace("]", "", StringComparison.Ordinal).Trim();
         }
 
-        return new ConfigChange(added, given.Items("delete-config"));
+        if (added.Keys.FirstOrDefault(static key => !key.All(IsKeyCharacter)) is { } invalid)
+        {
+            throw new ToolFailure($"Invalid character found for config key: {invalid}");
+        }
+
+        if (added.Count == 0 && given.Has("add-config")) throw new ToolFailure(BadPairs);
+        string[] removed = given.Items("delete-config");
+        return added.Count + removed.Length > 0 ? new ConfigChange(added, removed)
+            : throw new ToolFailure("--add-config-file and --delete-config name no config: there is nothing to alter.");
+
+        static bool IsKeyCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character is '$' or '.' or '_' or '-';
     }
 
     /// <summary>Cuts at a sign, but not within brackets.</summary>

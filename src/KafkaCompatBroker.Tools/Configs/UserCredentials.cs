@@ -59,7 +59,8 @@ internal static class UserCredentials
         string before = at < 0 ? "" : text[..at].TrimEnd(',', ' ');
         int iterations = IterationsStandard;
         bool isGood = at >= 0 && (before.Length == 0 || (before.StartsWith(IterationsPart, StringComparison.Ordinal)
-            && int.TryParse(before.AsSpan(IterationsPart.Length), NumberStyles.None, CultureInfo.InvariantCulture, out iterations)));
+            && int.TryParse(before.AsSpan(IterationsPart.Length), NumberStyles.Integer, CultureInfo.InvariantCulture, out iterations)));
+        if (iterations == -1) iterations = IterationsStandard;
         if (!isGood) throw new ToolFailure($"Invalid credential property {mechanism}: expected [iterations=NUMBER,password=TEXT]");
         if (iterations is < IterationsStandard or > IterationsMax)
         {

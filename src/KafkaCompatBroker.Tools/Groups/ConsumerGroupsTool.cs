@@ -36,7 +36,7 @@ internal static class ConsumerGroupsTool
             return 0;
         }
 
-        GroupCommand.Check(given, action, GroupCommand.Consumer);
+        GroupOptionRules.Check(given, action, GroupCommand.Consumer);
         GroupCommand.TryRun(context, given, GroupCommand.Consumer, action switch
         {
             "list" => List,
@@ -91,11 +91,17 @@ internal static class ConsumerGroupsTool
         }
 
         OffsetReset reset = new(command);
+        Dictionary<string, Dictionary<TopicPartition, long>> plans = [];
         foreach (string group in command.Chosen().InHashOrder())
         {
             if (!reset.IsInactive(group, GroupCommand.UnlessMissing(() => GroupDescription.Read(client, group))?.State)) continue;
-            Dictionary<TopicPartition, long> offsets = reset.Plan(group, GroupOffsets.Of(client, group));
-            if (given.Has("execute")) GroupOffsets.Alter(client, group, offsets);
+            plans[group] = reset.Plan(group, GroupOffsets.Of(client, group));
+        }
+
+        // No group is changed before all have a plan.
+        foreach ((string group, Dictionary<TopicPartition, long> offsets) in given.Has("execute") ? plans : [])
+        {
+            GroupOffsets.Alter(client, group, offsets);
         }
 
         reset.Print();

@@ -42,8 +42,6 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
 
     private const int TimeoutMs = 30_000;
 
-    private static readonly string[] Views = ["members", "offsets", "state", "topology"];
-
     public bool IsVerbose => Given.Has("verbose");
 
     /// <summary>False when it failed; scripts look for the line that says so.</summary>
@@ -66,31 +64,6 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
             context.Log("ERROR", KafkaErrors.WithName(problem));
             return false;
         }
-    }
-
-    /// <exception cref="UsageException">The options do not fit the action.</exception>
-    public static void Check(GivenOptions given, string action, string kind)
-    {
-        string topic = kind == Streams ? "input-topic" : "topic";
-        given.Required("bootstrap-server");
-        given.Exclude("group", "all-groups", "list");
-        given.Exclude(topic, "list", "describe");
-        if (action != "describe") given.Exclude(action, "members", "offsets", "verbose");
-        if (action is "describe" or "delete" or "reset-offsets" && !given.Has("group") && !given.Has("all-groups"))
-            throw given.Refuse($"Option [{action}] takes one of these options: [all-groups], [group]");
-        if (action == "describe" && Views.Count(given.Has) > 1)
-            throw given.Refuse("Option [describe] takes at most one of these options: [members], [offsets], [state]");
-        if (action == "describe" && given.Value("state") is not null)
-            throw given.Refuse("Option [describe] does not take a value for [state]");
-        if (action == "delete" && given.Has(topic))
-            throw given.Refuse($"Option [delete] does not support topic-specific offset deletion: use [delete-offsets] with [{topic}]");
-        if (action == "delete-offsets" && !(given.Has("group") && (given.Has(topic) || given.Has("all-input-topics"))))
-            throw given.Refuse($"Option [delete-offsets] takes the following options: [group], [{topic}]");
-        if (action != "reset-offsets") return;
-        given.Exclude("dry-run", "execute");
-        OffsetTargets.Check(given);
-        if (kind != Consumer && !given.Has("dry-run") && !given.Has("execute"))
-            throw given.Refuse("Option [reset-offsets] takes the option: [execute] or [dry-run]");
     }
 
     /// <summary>Null for a group that is not there.</summary>

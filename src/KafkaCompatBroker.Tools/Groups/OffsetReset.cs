@@ -45,14 +45,13 @@ internal sealed class OffsetReset(GroupCommand command)
         return false;
     }
 
-    /// <summary>The new offsets of a group that has these now.</summary>
+    /// <summary>The new offsets of a group that has these now; -1 is that of a share partition which has not started.</summary>
     public Dictionary<TopicPartition, long> Plan(string group, Dictionary<TopicPartition, long> current)
     {
         Dictionary<TopicPartition, long> offsets = _given.Value("from-file") is { } file
             ? FromFile(group, file)
-            : _targets.Find(Scope(current), current) ?? throw _given.Refuse(
-                "Option '[reset-offsets]' requires one of the following scenarios: "
-                + string.Join(", ", OffsetTargets.Options.Select(static one => $"[{one.Name}]")));
+            : _targets.Find(Scope(current), current.Where(static offset => offset.Value >= 0).ToDictionary())
+                ?? throw OffsetTargets.Missing(_given);
         _planned.AddRange(offsets.Keys.InHashOrder().Select(one => (group, one, offsets[one])));
         return offsets;
     }
@@ -88,13 +87,18 @@ internal sealed class OffsetReset(GroupCommand command)
         {
             plan = OffsetPlan.Read(file, group, IsForOneGroup);
         }
-        catch (ToolFailure problem)
+        catch (ToolFailure problem) when (command.Kind != GroupCommand.Streams)
         {
             command.Context.Log("ERROR", problem.Message);
         }
 
         if (plan.Count == 0) command.PrintError($"No reset plan for group {group} found");
         Existing([.. plan.Keys]);
+        if (_given.Has(TopicWord) && plan.Keys.Except(Named(command, TopicWord)).ToArray() is [_, ..] outside)
+        {
+            throw new ToolFailure($"{file} has offsets of partitions that --{TopicWord} does not include: {string.Join(',', outside)}");
+        }
+
         return _targets.WithinLogs(plan);
     }
 

@@ -31,6 +31,10 @@ internal sealed class OffsetTargets(ToolContext context, ClusterClient client, G
         if (Options.Select(static one => one.Name).Where(given.Has).ToArray() is [var first, .. var others]) given.Exclude(first, others);
     }
 
+    public static UsageException Missing(GivenOptions given) => given.Refuse(
+        "Option '[reset-offsets]' requires one of the following scenarios: "
+        + string.Join(", ", Options.Select(static option => $"[{option.Name}]")));
+
     /// <summary>Null when no target was given, or a file.</summary>
     public Dictionary<TopicPartition, long>? Find(List<TopicPartition> partitions, Dictionary<TopicPartition, long> current)
     {

@@ -20,7 +20,7 @@ internal static class ShareGroupsTool
     {
         GivenOptions given = Options.Parse(arguments);
         string action = given.Action(GroupCommand.Actions);
-        GroupCommand.Check(given, action, GroupCommand.Share);
+        GroupOptionRules.Check(given, action, GroupCommand.Share);
         GroupCommand.TryRun(context, given, GroupCommand.Share, action switch
         {
             "list" => static command => command.List(States),

@@ -10,8 +10,8 @@ namespace KafkaCompatBroker.Tools.Groups;
 /// <summary>kafka-streams-groups.sh: lists and describes streams groups, deletes them, and moves their offsets.</summary>
 internal static class StreamsGroupsTool
 {
-    private const string AllInternal = "delete-all-internal-topics";
-    private const string OneInternal = "delete-internal-topic";
+    private const string AllInternal = GroupOptionRules.AllInternalTopics;
+    private const string OneInternal = GroupOptionRules.InternalTopic;
 
     private static readonly string[] States = ["NotReady", "Stable", "Dead", "Assigning", "Empty", "Reconciling"];
 
@@ -30,10 +30,7 @@ internal static class StreamsGroupsTool
     {
         GivenOptions given = Options.Parse(arguments);
         string action = given.Action(GroupCommand.Actions);
-        GroupCommand.Check(given, action, GroupCommand.Streams);
-        given.Exclude(AllInternal, "list", "describe", "delete-offsets", "dry-run");
-        given.Exclude(OneInternal, "list", "describe", "delete-offsets", "delete");
-        if (action != "reset-offsets") given.Exclude(action, "dry-run", "execute");
+        GroupOptionRules.Check(given, action, GroupCommand.Streams);
         bool isDone = GroupCommand.TryRun(context, given, GroupCommand.Streams, action switch
         {
             "list" => static command => command.List(States),
@@ -72,6 +69,7 @@ internal static class StreamsGroupsTool
     {
         (_, ClusterClient client, GivenOptions given, _) = command;
         OffsetReset reset = new(command);
+        List<(string Group, Dictionary<TopicPartition, long> Offsets, List<string> TopicsToDelete)> plans = [];
         foreach (string group in command.Chosen())
         {
             Described? known = GroupCommand.UnlessMissing(() => Read(command, group));
@@ -93,9 +91,21 @@ internal static class StreamsGroupsTool
             if (given.Values(OneInternal).Except(own).FirstOrDefault() is { } foreign)
                 throw new ToolFailure($"'{foreign}' is not an internal topic of the group '{group}'.");
             Dictionary<TopicPartition, long> offsets = reset.Plan(group, current);
-            if (!given.Has("execute")) continue;
+            List<string> topicsToDelete = [.. given.Has(AllInternal) ? own : own.Intersect(given.Values(OneInternal))];
+            if (topicsToDelete.Count > 0 && given.Value("from-file") is { } file
+                && !InputTopics(known!).Overlaps(offsets.Keys.Select(static partition => partition.Topic)))
+            {
+                throw new ToolFailure($"{file} has no offset for an input topic of the group '{group}'. Nothing was changed.");
+            }
+
+            plans.Add((group, offsets, topicsToDelete));
+        }
+
+        // No group is changed before all have a plan.
+        foreach ((string group, Dictionary<TopicPartition, long> offsets, List<string> topicsToDelete) in given.Has("execute") ? plans : [])
+        {
             GroupOffsets.Alter(client, group, offsets);
-            TopicsTool.DeleteTopics(client, [.. given.Has(AllInternal) ? own : own.Intersect(given.Values(OneInternal))]);
+            TopicsTool.DeleteTopics(client, topicsToDelete);
         }
 
         reset.Print();

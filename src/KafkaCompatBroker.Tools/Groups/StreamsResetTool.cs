@@ -44,37 +44,95 @@ internal static partial class StreamsResetTool
         Dictionary<string, string> properties = ClientProperties.Read(context, file);
         string servers = given.Value("bootstrap-server") ?? properties.GetValueOrDefault("bootstrap.servers", "localhost:9092");
         using ClusterClient client = new(ClientProperties.Settings(context, servers, properties));
-        RequireInactive(context, client, given, group);
-        if (given.Has("dry-run"))
-            context.Out.WriteLine("----Dry run displays the actions which will be performed when running Streams Reset Tool----");
+        List<ListGroupsResponse.ListedGroup> groups = GroupListing.All(client);
+        IReadOnlyList<DescribedMember> members = MembersToRemove(client, given, group, groups);
         List<string> topics = TopicsTool.Find(client, null, withoutInternal: true);
         string[] named = [.. given.Items(Inputs), .. given.Items(Intermediates)];
+        List<string> topicsToDelete = TopicsToDelete(context, given, [.. topics.Except(named)], groups);
+        if (topicsToDelete.Count > 0 && !given.Has("dry-run")) RequireResettableInputs(given, [.. named.Except(topics)]);
+        StringWriter report = new() { NewLine = "\n" };
+        Dictionary<TopicPartition, long>? offsets = named.Intersect(topics).Any() ? PlanOffsets(context, client, given, report) : null;
+
+        // Everything is checked; the first change comes after this line.
+        if (members.Count > 0) RemoveMembers(context, client, given, members);
+        if (given.Has("dry-run"))
+        {
+            context.Out.WriteLine("----Dry run displays the actions which will be performed when running Streams Reset Tool----");
+        }
+
         if (named.Length == 0) context.Out.WriteLine("No input or intermediate topics specified. Skipping seek.");
-        List<string> inferred = [.. topics.Except(named).Where(topic => IsInternal(topic, group))];
-        if (given.Items(Internals).Except(inferred).FirstOrDefault() is { } foreign)
-            throw new ToolFailure($"ERROR: Invalid topic specified in the --internal-topics option: {foreign}. See a dry run without it.");
         Announce(context.Out, given, topics);
-        if (named.Intersect(topics).Any()) MoveOffsets(context, client, given, group);
-        List<string> doomed = given.Has(Internals) ? [.. given.Items(Internals).Distinct()] : inferred;
-        context.Say($"Deleting {(given.Has(Internals) ? "specified" : "inferred")} internal topics {JavaText.List(doomed)}");
-        if (!given.Has("dry-run")) TopicsTool.DeleteTopics(client, doomed);
+        if (offsets is not null)
+        {
+            context.Out.Write(report);
+            if (!given.Has("dry-run")) GroupOffsets.Alter(client, group, offsets);
+            context.Out.WriteLine("Done.");
+        }
+
+        context.Say($"Deleting {(given.Has(Internals) ? "specified" : "inferred")} internal topics {JavaText.List(topicsToDelete)}");
+        if (!given.Has("dry-run")) TopicsTool.DeleteTopics(client, topicsToDelete);
         context.Out.WriteLine("Done.");
         return named.Except(topics).Any() ? 1 : 0;
     }
 
-    private static void RequireInactive(ToolContext context, ClusterClient client, GivenOptions given, string group)
+    private static List<string> TopicsToDelete(
+        ToolContext context, GivenOptions given, List<string> topics, List<ListGroupsResponse.ListedGroup> groups)
     {
-        // Members of the streams protocol are not described as consumers, and nobody else can remove them.
-        if (GroupListing.All(client).Exists(one => one.GroupId == group && one is { GroupType: "streams", GroupState: not "Empty" }))
-            throw new ToolFailure($"ERROR: Streams group '{group}' is still active. Stop all instances of the application first.");
-        if (GroupCommand.UnlessMissing(() => GroupDescription.Read(client, group)) is not { Members: [_, ..] members }) return;
-        if (!given.Has("force"))
+        string application = given.Required(Application);
+        List<string> inferred = topics.FindAll(topic => IsInternal(topic, application));
+        if (given.Items(Internals).Except(inferred).FirstOrDefault() is { } foreign)
         {
-            throw new ToolFailure(
-                $"ERROR: Consumer group '{group}' is still active and has members: {JavaText.List(members.Select(one => one.Id))}. "
-                + "Stop all instances of the application first; --force removes members that have ended without leaving.");
+            throw new ToolFailure($"ERROR: Invalid topic specified in the --internal-topics option: {foreign}. See a dry run without it.");
         }
 
+        if (given.Has(Internals)) return [.. given.Items(Internals).Distinct()];
+
+        // The topics of the application shop-v2 also begin with "shop-".
+        foreach (string other in groups.Select(static group => group.GroupId).Where(id => id.Length > application.Length))
+        {
+            foreach (string topic in inferred.FindAll(name => IsInternal(name, other) && InternalEnding().IsMatch(name, other.Length + 1)))
+            {
+                context.Log("WARN", $"{topic} may belong to the application {other} and is kept. Name it in --{Internals} to delete it.");
+                inferred.Remove(topic);
+            }
+        }
+
+        return inferred;
+    }
+
+    /// <summary>State that is deleted while the input is not read again cannot be rebuilt.</summary>
+    private static void RequireResettableInputs(GivenOptions given, string[] missingTopics)
+    {
+        if (missingTopics.Length > 0)
+        {
+            throw new ToolFailure($"ERROR: These topics are not found: {JavaText.List(missingTopics)}. Nothing was changed.");
+        }
+
+        bool hasInputs = given.Items(Inputs).Length > 0;
+        if (!hasInputs && OffsetTargets.Options.Select(static option => option.Name).Append(Inputs).FirstOrDefault(given.Has) is { } unused)
+        {
+            throw new ToolFailure($"ERROR: --{unused} was given, but no input topic. Nothing was changed.");
+        }
+    }
+
+    private static IReadOnlyList<DescribedMember> MembersToRemove(
+        ClusterClient client, GivenOptions given, string group, List<ListGroupsResponse.ListedGroup> groups)
+    {
+        // Members of the streams protocol are not described as consumers, and LeaveGroup cannot remove them.
+        if (groups.Exists(listed => listed.GroupId == group && listed is { GroupType: "streams", GroupState: not "Empty" }))
+        {
+            throw new ToolFailure($"ERROR: Streams group '{group}' is still active. Stop all instances of the application first.");
+        }
+
+        IReadOnlyList<DescribedMember> members = GroupCommand.UnlessMissing(() => GroupDescription.Read(client, group))?.Members ?? [];
+        return members.Count == 0 || given.Has("force") ? members : throw new ToolFailure(
+            $"ERROR: Consumer group '{group}' is still active and has members: {JavaText.List(members.Select(member => member.Id))}. "
+            + "Stop all instances of the application first; --force removes members that have ended without leaving.");
+    }
+
+    private static void RemoveMembers(ToolContext context, ClusterClient client, GivenOptions given, IReadOnlyList<DescribedMember> members)
+    {
+        string group = given.Required(Application);
         context.Out.WriteLine($"Force deleting all active members in the group: {group}");
         if (given.Has("dry-run")) return;
         LeaveGroupRequest request = new()
@@ -87,7 +145,9 @@ internal static partial class StreamsResetTool
             })],
         };
         client.CallCoordinator<LeaveGroupRequest, LeaveGroupResponse>(
-            "removeMembersFromConsumerGroup", CoordinatorKind.Group, group, request, static answer => (answer.ErrorCode, null));
+            "removeMembersFromConsumerGroup", CoordinatorKind.Group, group, request,
+            static response => (response.Members.Select(static member => member.ErrorCode).Prepend(response.ErrorCode)
+                .FirstOrDefault(static error => error is not (ErrorCode.None or ErrorCode.UnknownMemberId)), null));
     }
 
     private static void Announce(TextWriter output, GivenOptions given, List<string> topics)
@@ -105,9 +165,10 @@ internal static partial class StreamsResetTool
         }
     }
 
-    private static void MoveOffsets(ToolContext context, ClusterClient client, GivenOptions given, string group)
+    private static Dictionary<TopicPartition, long> PlanOffsets(
+        ToolContext context, ClusterClient client, GivenOptions given, TextWriter output)
     {
-        TextWriter output = context.Out;
+        string group = given.Required(Application);
         OffsetTargets targets = new(context, client, given)
         {
             TooLate = one => output.WriteLine(
@@ -120,7 +181,7 @@ internal static partial class StreamsResetTool
         Dictionary<TopicPartition, long> current =
             GroupOffsets.Of(client, group).UnionBy(targets.Ends(inputs), static one => one.Key).ToDictionary();
         Dictionary<TopicPartition, long> offsets = given.Value("from-file") is { } file
-            ? targets.WithinLogs(OffsetPlan.Read(file, group, isSingle: true).IntersectBy(inputs, static one => one.Key).ToDictionary())
+            ? targets.WithinLogs(ReadOffsets(file, group, inputs))
             : targets.Find(inputs, current) ?? PartitionOffsets.Find(client, inputs, PartitionOffsets.Earliest);
         foreach (TopicPartition one in offsets.Keys.InHashOrder())
             output.WriteLine($"Topic: {one.Topic} Partition: {one.Partition} Offset: {offsets[one]}");
@@ -132,8 +193,15 @@ internal static partial class StreamsResetTool
             offsets[one] = end;
         }
 
-        if (!given.Has("dry-run")) GroupOffsets.Alter(client, group, offsets);
-        output.WriteLine("Done.");
+        return offsets;
+    }
+
+    private static Dictionary<TopicPartition, long> ReadOffsets(string file, string group, List<TopicPartition> inputs)
+    {
+        Dictionary<TopicPartition, long> plan = OffsetPlan.Read(file, group, isSingle: true);
+        return inputs.Except(plan.Keys).ToArray() is [_, ..] missing
+            ? throw new ToolFailure($"ERROR: {file} has no offset for {string.Join(", ", missing)}. Nothing was changed.")
+            : inputs.ToDictionary(static partition => partition, partition => plan[partition]);
     }
 
     [GeneratedRegex(@"-(changelog|repartition|(subscription-(registration|response)|"

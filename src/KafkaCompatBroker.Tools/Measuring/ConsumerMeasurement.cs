@@ -48,8 +48,18 @@ internal sealed class ConsumerMeasurement
         given.RequireOne("messages", "num-records");
         RenamedOptions renamed = new(context, given, RenamedOptions.Brief);
         _wanted = given.Long(renamed.Name("num-records", "messages"))!.Value;
-        Properties = renamed.Properties("command-property", renamed.Name("command-config", "consumer.config"));
-        if (given.Value("group") is { } group) Properties["group.id"] = group;
+        string? file = given.Value(renamed.Name("command-config", "consumer.config"));
+        Properties = ClientProperties.Read(context, file, given.Values("command-property"));
+        if (given.Value("group") is { } group)
+        {
+            Properties["group.id"] = group;
+        }
+        else if (Properties.Remove("group.id", out string? configured))
+        {
+            // As in Apache Kafka. A test that is run with an application's properties must not consume that application's records.
+            context.Log("WARN", $"group.id={configured} is not used; give --group to read as a member of that group.");
+        }
+
         _timeoutMs = given.Long("timeout") ?? 10_000;
         _everyMs = given.Long("reporting-interval") ?? 5_000;
         if (_everyMs <= 0) throw new ToolFailure("Reporting interval must be greater than 0.");

@@ -59,6 +59,8 @@ internal static class EndToEndLatencyTool
         }
 
         if (count <= 0) throw new ToolFailure("Value for --num-records must be a positive integer.");
+        foreach (string size in (string[])["record-size", "record-key-size", "record-header-key-size", "num-headers"]) Size(given, size);
+        if (given.Int("record-header-size") != -1) Size(given, "record-header-size");
         using ClusterClient client = ClientProperties.Connect(context, given);
         if (client.Partitions([topic]).Count == 0)
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Measuring;
@@ -34,13 +35,25 @@ internal static class Payloads
         string file = given.Value("payload-file")
             ?? throw new UsageFailure("one of the arguments --record-size --payload-file --payload-monotonic is required");
         context.Out.WriteLine($"Reading payloads from: {Path.GetFullPath(file)}");
-        string separator = (given.Value("payload-delimiter") ?? "\n").Replace("\\n", "\n", StringComparison.Ordinal);
-        byte[][] values = File.Exists(file)
-            ? [.. File.ReadAllText(file).Split(separator, StringSplitOptions.RemoveEmptyEntries).Select(Encoding.UTF8.GetBytes)]
-            : [];
+        string text = File.Exists(file) ? File.ReadAllText(file) : "";
+        byte[][] values = [.. Split(text, given.Value("payload-delimiter") ?? "\n").Select(Encoding.UTF8.GetBytes)];
         if (values.Length == 0) throw new ToolFailure("File does not exist or empty file provided.");
         context.Out.WriteLine($"Number of records read: {values.Length}");
         return _ => values[random.Next(values.Length)];
+    }
+
+    /// <summary>The delimiter is a regular expression, as for Java's Scanner; a single character stands for itself.</summary>
+    private static IEnumerable<string> Split(string text, string delimiter)
+    {
+        try
+        {
+            string[] parts = delimiter.Length == 1 ? text.Split(delimiter) : Regex.Split(text, delimiter, RegexOptions.ExplicitCapture);
+            return parts.Where(static part => part.Length > 0);
+        }
+        catch (ArgumentException problem)
+        {
+            throw new UsageFailure($"argument --payload-delimiter: {problem.Message}");
+        }
     }
 
     private static ReadOnlyMemory<byte> Digits(long number) => Encoding.UTF8.GetBytes($"{number}");

@@ -54,6 +54,9 @@ internal static class ReassignPartitionsTool
         {
             using ClusterClient client = ClientProperties.Connect(context, given);
             ClusterMoves moves = new(client);
+
+            // An invalid value must be refused before the first change.
+            _ = (given.Int("timeout"), given.Long("throttle"), given.Long("replica-alter-log-dirs-throttle"));
             switch (action)
             {
                 case "list": List(context, moves); break;

@@ -48,6 +48,7 @@ internal static class ConsoleConsumerTool
     {
         given.RequireOne("topic", "include");
         if (given.Has("partition") && !given.Has("topic")) throw given.Refuse("The topic is required when partition is specified.");
+        if (given.Int("partition") is < 0 and var partition) throw given.Refuse($"Invalid partition {partition}: it must not be negative.");
         if (given.Has("offset") && !given.Has("partition")) throw given.Refuse("The partition is required when offset is specified.");
         if (given.Has("offset") && given.Has("from-beginning"))
             throw given.Refuse("Options from-beginning and offset cannot be specified together.");

@@ -52,9 +52,11 @@ internal static class ConsoleProducerTool
         if (given.Value("line-reader") is { } reader && reader != LineReader) throw new ToolFailure(JavaOnly.Class(reader));
 
         RenamedOptions renamed = new(context, given, RenamedOptions.OfProducer);
-        Dictionary<string, string> properties =
-            renamed.Properties(renamed.Name("command-property", "producer-property"), renamed.Name("command-config", "producer.config"));
-        LineParser parser = new(renamed.Properties(renamed.Name("reader-property", "property"), "reader-config"));
+        IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "producer-property"));
+        string? file = given.Value(renamed.Name("command-config", "producer.config"));
+        Dictionary<string, string> properties = ClientProperties.Read(context, file, pairs);
+        LineParser parser = new(
+            PropertyArguments.Read(context, given.Value("reader-config"), given.Values(renamed.Name("reader-property", "property"))));
         if (given.Has("max-partition-memory-bytes"))
         {
             context.Out.WriteLine(

@@ -54,18 +54,17 @@ internal sealed class RecordPrinter
     public RecordPrinter(ToolContext context, GivenOptions given, string oldConfig, bool outlastsErrors)
     {
         (_context, _given, _outlastsErrors) = (context, given, outlastsErrors);
-        _most = given.Int("max-messages") is { } limit and >= 0 ? limit : long.MaxValue;
+        _most = given.Int("max-messages") is { } limit and not -1 ? limit : long.MaxValue;
         _patienceMs = given.Long("timeout-ms") is { } timeout and >= 0 ? timeout : long.MaxValue;
         RenamedOptions renamed = new(context, given, RenamedOptions.OfConsumers);
-        Properties = renamed.Properties(renamed.Name("command-property", "consumer-property"), renamed.Name("command-config", oldConfig));
-        if (given.Value("group") is { } group && !Properties.TryAdd("group.id", group) && Properties["group.id"] != group)
-        {
-            throw given.Refuse(
-                "The group ids provided in different places (directly using '--group', via '--command-property', or via "
-                + $"'--command-config') do not match. Detected group ids: '{group}', '{Properties["group.id"]}'");
-        }
+        IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "consumer-property"));
+        Dictionary<string, string> ofFile = PropertyArguments.Read(context, given.Value(renamed.Name("command-config", oldConfig)));
+        Properties = ClientProperties.Resolve(context, PropertyArguments.Merge(ofFile, pairs));
+        if (ofFile.ContainsKey("group.id")) SetGroup(ClientProperties.Resolve(context, ofFile)["group.id"]);
+        SetGroup(given.Value("group"));
 
-        Dictionary<string, string> form = renamed.Properties(renamed.Name("formatter-property", "property"), "formatter-config");
+        Dictionary<string, string> form =
+            PropertyArguments.Read(context, given.Value("formatter-config"), given.Values(renamed.Name("formatter-property", "property")));
         if (given.Value("key-deserializer") is { } key) form["key.deserializer"] = key;
         if (given.Value("value-deserializer") is { } value) form["value.deserializer"] = value;
         _formatter = Formatters.Find(context, given.Value("formatter"), form);
@@ -127,6 +126,14 @@ internal sealed class RecordPrinter
         _context.Error.WriteLine($"Processed a total of {_count} messages");
         if (_given.Has("enable-systest-events")) _context.Out.WriteLine("shutdown_complete");
         return _hasFailed ? 1 : signals.ExitCode;
+    }
+
+    private void SetGroup(string? group)
+    {
+        if (group is null || Properties.TryAdd("group.id", group) || Properties["group.id"] == group) return;
+        throw _given.Refuse(
+            "The group ids provided in different places (directly using '--group', via '--command-property', or via "
+            + $"'--command-config') do not match. Detected group ids: '{group}', '{Properties["group.id"]}'");
     }
 
     private void Poll(ClusterClient client, Func<int, int> poll)

@@ -43,6 +43,7 @@ internal static class AclsTool
     {
         GivenOptions given = Options.Parse(arguments);
         Check(given);
+        if (!given.Has("list")) RequirePrincipals(given);
         try
         {
             AclSelection selection = AclSelection.Read(given);
@@ -80,6 +81,26 @@ internal static class AclsTool
             throw given.Refuse(
                 "With --consumer you must specify a --topic and a --group and no --cluster or --transactional-id option should be "
                     + "specified.");
+        }
+    }
+
+    /// <summary>Apache Kafka drops these options without a principal, and then removes every ACL or allows every host.</summary>
+    private static void RequirePrincipals(GivenOptions given)
+    {
+        bool hasPrincipal = given.Has("allow-principal") || given.Has("deny-principal");
+        if (given.Has("add") && !hasPrincipal) return;
+        foreach (string side in new[] { "allow", "deny" }.Where(side => given.Has($"{side}-host") && !given.Has($"{side}-principal")))
+        {
+            throw given.Refuse($"The --{side}-host option is only available if --{side}-principal is set");
+        }
+
+        bool isNarrowed = given.Has("producer") || given.Has("consumer")
+            || given.Values("operation").Any(static name => !name.Trim().Equals("All", StringComparison.OrdinalIgnoreCase));
+        if (isNarrowed && !hasPrincipal)
+        {
+            throw given.Refuse(
+                "--operation, --producer and --consumer need --allow-principal or --deny-principal. "
+                + "Leave them out to remove all ACLs of the resource.");
         }
     }
 
@@ -171,8 +192,10 @@ internal static class AclsTool
             };
             client.Call<DeleteAclsRequest, DeleteAclsResponse>(
                 "deleteAcls", request,
-                    static answer => answer.FilterResults.FirstOrDefault(static one => one.ErrorCode != ErrorCode.None) is { } refusal
-                    ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
+                static response => response.FilterResults
+                    .SelectMany(static filter => filter.MatchingAcls.Select(static acl => (acl.ErrorCode, acl.ErrorMessage))
+                        .Prepend((filter.ErrorCode, filter.ErrorMessage)))
+                    .FirstOrDefault(static result => result.ErrorCode != ErrorCode.None));
         }
     }
 

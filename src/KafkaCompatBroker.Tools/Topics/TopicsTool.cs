@@ -49,6 +49,12 @@ internal static class TopicsTool
             : throw given.Refuse("Command must include exactly one action: --list, --describe, --create, --alter or --delete");
         Check(given, action);
         if (given.Has("delete-config")) context.Error.WriteLine("--delete-config is deprecated and has no effect; use kafka-configs.sh.");
+        if (action == Describe && given.Has("if-exists") && given.Has("topic") && given.Has("topic-id"))
+        {
+            context.Out.WriteLine(
+                "Only topic id will be used when both --topic and --topic-id are specified and topicId is not Uuid.ZERO_UUID");
+        }
+
         using ClusterClient client = ClientProperties.Connect(context, given);
         try
         {
@@ -116,6 +122,7 @@ internal static class TopicsTool
         Only("replica-assignment", Create, Alter);
         Only("if-exists", Alter, Delete, Describe);
         Only("if-not-exists", Create);
+        if (action is Alter or Delete) given.Exclude("topic-id", action);
         Only("exclude-internal", List, Describe);
         string[] health =
             ["under-replicated-partitions", "unavailable-partitions", "under-min-isr-partitions", "at-min-isr-partitions"];

@@ -175,20 +175,25 @@ internal static class TransactionsTool
                 + "--producer-epoch, and --coordinator-epoch (for older brokers)");
         }
 
+        int? epoch = given.Int("producer-epoch");
+        int? coordinatorEpoch = given.Int("coordinator-epoch");
+        if (epoch is < short.MinValue or > short.MaxValue) throw new UsageFailure($"argument --producer-epoch: {epoch} is out of range");
         using ClusterClient client = ClusterOptions.Connect(context, given);
         Producer producer = start is null
             ? new Producer
             {
                 ProducerId = id!.Value,
-                ProducerEpoch =
-                    (int)(given.Number("producer-epoch")
-                        ?? throw new ToolFailure("Missing required argument --producer-epoch")),
-                CoordinatorEpoch =
-                    (int)(given.Number("coordinator-epoch")
-                        ?? throw new ToolFailure("Missing required argument --coordinator-epoch")),
+                ProducerEpoch = epoch ?? throw new ToolFailure("Missing required argument --producer-epoch"),
+                CoordinatorEpoch = coordinatorEpoch ?? throw new ToolFailure("Missing required argument --coordinator-epoch"),
             }
-            : Array.Find(Producers(client, [partition], null)[partition], one => one.CurrentTxnStartOffset == start)
+            : Array.Find(Producers(client, [partition], null)[partition], active => start >= 0 && active.CurrentTxnStartOffset == start)
                 ?? throw new ToolFailure($"Could not find any open transactions starting at offset {start} on partition {partition}");
+        if (producer.ProducerId != (id ?? producer.ProducerId) || producer.ProducerEpoch != (epoch ?? producer.ProducerEpoch))
+        {
+            throw new ToolFailure(
+                $"The transaction at offset {start} has --producer-id {producer.ProducerId} --producer-epoch {producer.ProducerEpoch}");
+        }
+
         WriteTxnMarkersRequest request = new()
         {
             Markers =

@@ -28,6 +28,16 @@ public sealed class StorageCommandTests : IDisposable
 
     public void Dispose() => _root.Dispose();
 
+    [Theory]
+    [InlineData("-t=" + ClusterId, "-c=x", "-s")]
+    [InlineData("-t" + ClusterId, "-cx", "-gs")]
+    [InlineData("-st=" + ClusterId, "--conf=x", "-g")]
+    public void Short_options_are_read_as_by_Apache_Kafka(string clusterId, string config, string flags)
+    {
+        Assert.Equal(0, Run("format", clusterId, config, flags));
+        Assert.Equal(ClusterId, MetaProperties.Read(new MappedFileStore(_root["b"]))!.ClusterId);
+    }
+
     [Fact]
     public void Standalone_writes_the_voter_and_the_features_into_the_bootstrap_snapshot()
     {
