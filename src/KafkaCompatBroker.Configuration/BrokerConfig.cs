@@ -33,6 +33,9 @@ public sealed record BrokerConfig
     /// <summary>The HTTP endpoint for those who watch the node.</summary>
     public required ObservationConfig Observation { get; init; }
 
+    /// <summary>What the node does about full disks and dead brokers.</summary>
+    public required FailureConfig Failures { get; init; }
+
     /// <inheritdoc cref="Network.NetworkOptions.Link"/>
     public NetworkLink? Link { get; init; }
 
@@ -70,6 +73,7 @@ public sealed record BrokerConfig
     {
         Dictionary<string, string> given = new(properties, StringComparer.Ordinal);
         ObservationConfig observation = ObservationConfig.Take(given);
+        FailureConfig failures = FailureConfig.Take(given);
         // KIP-1232: broker.id is the old name.
         if (!given.ContainsKey("node.id") && given.TryGetValue("broker.id", out string? brokerId))
             given["node.id"] = brokerId;
@@ -97,6 +101,7 @@ public sealed record BrokerConfig
             Listeners = ListenerConfig.Of(values, given),
             LogDirectories = directories,
             Observation = observation,
+            Failures = failures,
             MetadataDirectory = values.Text("metadata.log.dir") is { Length: > 0 } own ? DirectoryPath.Of(own) : directories[0],
         };
         return NodeRules.FindProblem(config) is { } problem ? throw new BrokerConfigException(problem) : config;
@@ -151,6 +156,7 @@ public sealed record BrokerConfig
     {
         Directories = [.. LogDirectories.Append(MetadataDirectory).Distinct(StringComparer.Ordinal)],
         IsDiskFull = IsDiskFull,
+        ReserveBytes = Failures.ReserveBytes,
         RecoveryThreads = Values.Int("num.recovery.threads.per.data.dir"),
         OffsetCheckpointMs = Values.Int("log.flush.offset.checkpoint.interval.ms"),
         LogStartCheckpointMs = Values.Int("log.flush.start.offset.checkpoint.interval.ms"),

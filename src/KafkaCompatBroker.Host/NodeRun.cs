@@ -35,7 +35,8 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         foreach (var name in properties.Keys.Order(StringComparer.Ordinal))
         {
             if (!BrokerConfigRules.IsKnown(name) && !ConfigProviders.Owns(name) && !Authorizer.Owns(name)
-                && name != ListenerProperties.JaasFile && !ObservationConfig.Owns(name) && name != InitialQuorum.Property)
+                && name != ListenerProperties.JaasFile && !ObservationConfig.Owns(name) && name != InitialQuorum.Property
+                && !FailureConfig.Owns(name))
             {
                 HostLog.UnknownProperty(logger, name);
             }

@@ -1,3 +1,4 @@
+using System.Net;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Coordinators.Groups;
@@ -107,8 +108,11 @@ internal sealed class BrokerRole
     /// Opens the logs, registers the broker with what they say of its last run, takes its replicas as the cluster has them then, and waits
     /// until it is unfenced.
     /// </summary>
-    public async Task StartAsync(MetadataPublisher publisher, Uuid incarnationId, List<NodeEndpoint> advertised, CancellationToken token)
+    public async Task StartAsync(
+        MetadataPublisher publisher, Uuid incarnationId, List<NodeEndpoint> advertised, IReadOnlyDictionary<string, IPEndPoint> bound,
+        CancellationToken token)
     {
+        Task<string[]> ownSockets = OwnSockets.FindAsync(_node.Config.Failures.FencesEarly ? advertised : [], bound);
         _node.Observation.Health.State = NodeState.Recovery;
         NodeLog.Recovering(_node.Logger, NodeId);
         _directories.Tiered.ThrowIfAny(publisher.Image);
@@ -116,6 +120,7 @@ internal sealed class BrokerRole
         AreLogsOpen = true;
         BrokerRegistrationRequest registration = _lifecycle.Describe(
             incarnationId, _node.Config.Rack, advertised, _directories.Ids, _directories.PreviousEpoch);
+        registration.Features = [.. registration.Features, .. (await ownSockets.ConfigureAwait(false)).Select(DirectListeners.Declare)];
         TimeSpan registrationTimeout = TimeSpan.FromMilliseconds(_node.Config.Values.Int("initial.broker.registration.timeout.ms"));
         await _lifecycle.RegisterAsync(registration, registrationTimeout, token).ConfigureAwait(false);
         _directories.Logs.BeginRun(_lifecycle.BrokerEpoch);

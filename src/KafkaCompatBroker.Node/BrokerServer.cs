@@ -193,7 +193,7 @@ public sealed class BrokerServer : IAsyncDisposable
         if (shell is not null) StartController(shell, controller, cluster, timers, transport.OwnEndpoints);
         if (_broker is not null)
         {
-            await _broker.StartAsync(publisher, _incarnationId, Advertised(isController: false), token).ConfigureAwait(false);
+            await _broker.StartAsync(publisher, _incarnationId, Advertised(isController: false), Endpoints, token).ConfigureAwait(false);
             administration.RecentlyFenced.Follow(publisher);
             _listeners.Start(isController: false);
             _listeners.Follow(publisher);
@@ -213,7 +213,7 @@ public sealed class BrokerServer : IAsyncDisposable
         new ControllerHandlers(shell, cluster, metadataLog).AddTo(controllers);
         BrokerWatch watch = new(NodeId, shell, publisher, endpoints, _time, _logger);
         _stops.Add("watch over brokers", _ => watch.Stop());
-        watch.Start();
+        if (_config.Failures.FencesEarly) watch.Start();
         new QuorumHandlers(shell, cluster, metadataLog, endpoints, quotas, watch).AddTo(controllers);
         return shell;
     }

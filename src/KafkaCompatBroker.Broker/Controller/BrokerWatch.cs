@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination;
+using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Coordination.Image;
 using Microsoft.Extensions.Logging;
 
@@ -11,8 +12,8 @@ namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>
 /// Fences a broker whose process is gone without waiting for the end of its session. It is gone when no connection of its heartbeats is
-/// open and its host refuses connections at all the listeners where it took them before, in the same start. Silence proves nothing, nor
-/// does a listener that was never seen open: those brokers have their session. Any thread.
+/// open and its host refuses connections at all of its <see cref="DirectListeners"/> that took them before, in the same start. Silence
+/// proves nothing, nor does a proxy or a listener that was never seen open: those brokers have their session. Any thread.
 /// </summary>
 public sealed class BrokerWatch(
     int nodeId, ControllerShell controller, MetadataPublisher publisher, QuorumEndpoints endpoints, TimeProvider time, ILogger logger)
@@ -25,15 +26,17 @@ public sealed class BrokerWatch(
 
     private readonly Lock _lock = new();
     private readonly Dictionary<int, Watched> _watched = [];
-    private volatile bool _isStopped;
+    private volatile bool _isWatching;
 
+    /// <summary>Without this it does nothing.</summary>
     public void Start()
     {
+        _isWatching = true;
         publisher.Follow(image => MeetVoters(image, image.Brokers.Keys), (_, after, changes) => MeetVoters(after, changes.ChangedBrokers));
         _ = FollowLeadershipAsync();
     }
 
-    public void Stop() => _isStopped = true;
+    public void Stop() => _isWatching = false;
 
     /// <summary>A heartbeat was accepted.</summary>
     /// <param name="brokerId">Whose.</param>
@@ -41,7 +44,7 @@ public sealed class BrokerWatch(
     /// <param name="closed">Cancelled when its connection ends.</param>
     public void Heard(int brokerId, IPAddress from, CancellationToken closed)
     {
-        if (publisher.Image.Brokers.GetValueOrDefault(brokerId) is not { IsFenced: false } broker) return;
+        if (!_isWatching || publisher.Image.Brokers.GetValueOrDefault(brokerId) is not { IsFenced: false } broker) return;
 
         Watched watched = Meet(broker, (from.IsIPv4MappedToIPv6 ? from.MapToIPv4() : from).ToString());
         lock (_lock)
@@ -79,12 +82,12 @@ public sealed class BrokerWatch(
         }
     }
 
-    // A listener that is advertised at another host is that of a proxy, or means something else from here.
+    // An address that is the broker's own where it runs may mean something else from here, such as localhost in a container.
     private static async Task<List<IPEndPoint>> FindOpenAsync(BrokerImage broker, string host)
     {
         IPEndPoint[] own = await Knocking.PortsAsync(host, 0).ConfigureAwait(false);
         List<IPEndPoint> open = [];
-        foreach (NodeEndpoint listener in broker.Endpoints)
+        foreach (NodeEndpoint listener in DirectListeners.Of(broker))
         {
             foreach (IPEndPoint port in await Knocking.PortsAsync(listener.Host, listener.Port).ConfigureAwait(false))
             {
@@ -110,7 +113,7 @@ public sealed class BrokerWatch(
 
     private async Task FollowLeadershipAsync()
     {
-        while (!_isStopped)
+        while (_isWatching)
         {
             Task change = endpoints.LeaderChange;
             Watched[] unheard;
@@ -139,19 +142,20 @@ public sealed class BrokerWatch(
     private bool IsSuspect(Watched watched)
     {
         lock (_lock)
-            return !_isStopped && watched.Closed.IsCancellationRequested && _watched.GetValueOrDefault(watched.Broker.Id) == watched;
+            return _isWatching && watched.Closed.IsCancellationRequested && _watched.GetValueOrDefault(watched.Broker.Id) == watched;
     }
 
     private async Task FenceAsync(Watched watched)
     {
         try
         {
-            bool isFenced = await controller.ExecuteAsync(
-                (active, _) => IsSuspect(watched)
-                    ? active.FenceDeadBroker(watched.Broker.Id, watched.Broker.Epoch)
-                    : Decision<bool>.Answer(false),
+            EarlyFencingOutcome outcome = await controller.ExecuteAsync(
+                (active, nowMs) => IsSuspect(watched)
+                    ? active.FenceEarly(watched.Broker.Id, watched.Broker.Epoch, nowMs)
+                    : Decision<EarlyFencingOutcome>.Answer(EarlyFencingOutcome.None),
                 CancellationToken.None).ConfigureAwait(false);
-            if (isFenced) BrokerLog.BrokerGone(logger, watched.Broker.Id);
+            if (outcome == EarlyFencingOutcome.Fenced) BrokerLog.BrokerGone(logger, watched.Broker.Id);
+            if (outcome == EarlyFencingOutcome.PartitionsMoved) EarlyFencingLog.PartitionsMoved(logger, watched.Broker.Id);
         }
         catch (NotLeaderException cause)
         {

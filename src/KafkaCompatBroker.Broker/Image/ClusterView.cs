@@ -85,9 +85,14 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
 
     private async Task UntilFencedAsync(int brokerId, Task givenUp)
     {
-        while (!givenUp.IsCompleted && Image is var image && image.IsActive(brokerId))
+        while (!givenUp.IsCompleted && Image is var image && image.IsActive(brokerId) && !LeadsOnlyAlone(image, brokerId))
             await Task.WhenAny(publisher.AppliedAsync(image.Offset + 1), givenUp).ConfigureAwait(false);
     }
+
+    // Such a broker is not fenced before the end of its session: the failover is complete when its other partitions have moved.
+    private static bool LeadsOnlyAlone(MetadataImage image, int brokerId) =>
+        image.TopicsById.Values.SelectMany(static topic => topic.Partitions).Where(partition => partition.Leader == brokerId)
+            .Max(static partition => (int?)partition.Isr.Length) == 1;
 
     // The quorum keeps its own version in control records; 0 means static voters and is not shown.
     private IEnumerable<FinalizedFeature> OfQuorum() =>

@@ -12,15 +12,37 @@ internal sealed class BrokerSessions(int timeoutMs)
     private readonly Dictionary<int, long> _heardMs = [];
     private readonly Dictionary<int, long> _readOffsets = [];
     private readonly Dictionary<int, (long Epoch, long Offset)> _leaving = [];
+    private readonly HashSet<int> _refusing = [];
+    private readonly HashSet<int> _removedEarly = [];
 
     public void Forget()
     {
         _heardMs.Clear();
         _readOffsets.Clear();
         _leaving.Clear();
+        _refusing.Clear();
+        _removedEarly.Clear();
     }
 
-    public void Hear(int broker, long nowMs) => _heardMs[broker] = nowMs;
+    public void Hear(int broker, long nowMs)
+    {
+        _heardMs[broker] = nowMs;
+        _refusing.Remove(broker);
+        _removedEarly.Remove(broker);
+    }
+
+    /// <summary>Notes that a broker's listeners refuse connections, and whether it was taken out of service for that.</summary>
+    public void NoteRefusal(int broker, bool isRemoved)
+    {
+        _refusing.Add(broker);
+        if (isRemoved) _removedEarly.Add(broker);
+    }
+
+    /// <summary>Whether a broker's listeners have refused connections since it was last heard.</summary>
+    public bool RefusesConnections(int broker) => _refusing.Contains(broker);
+
+    /// <summary>The brokers that were taken out of service for refusing connections, and whose sessions still run.</summary>
+    public HashSet<int> RemovedEarly(long nowMs) => [.. _removedEarly.Where(broker => IsHeard(broker, nowMs))];
 
     /// <summary>Notes what a heartbeat says of the broker's metadata.</summary>
     public void Read(int broker, long offset) => _readOffsets[broker] = offset;
@@ -39,6 +61,7 @@ internal sealed class BrokerSessions(int timeoutMs)
         if (!_leaving.TryGetValue(leaving.Id, out (long Epoch, long Offset) asked) || asked.Epoch != leaving.Epoch)
             _leaving[leaving.Id] = asked = (leaving.Epoch, image.Offset);
         return image.Brokers.Values.All(
-            other => !other.IsActive || other.Id == leaving.Id || _readOffsets.GetValueOrDefault(other.Id, -1) >= asked.Offset);
+            other => !other.IsActive || other.Id == leaving.Id || RefusesConnections(other.Id)
+                || _readOffsets.GetValueOrDefault(other.Id, -1) >= asked.Offset);
     }
 }

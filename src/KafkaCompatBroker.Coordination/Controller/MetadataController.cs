@@ -104,7 +104,7 @@ public sealed class MetadataController
     public Decision<BrokerRegistrationResponse> RegisterBroker(BrokerRegistrationRequest request, long nextOffset, long nowMs)
     {
         bool isHeard = !IsOwn(request.IncarnationId) && (IsOwn(Image.Brokers.GetValueOrDefault(request.BrokerId)?.IncarnationId)
-            || _sessions.IsHeard(request.BrokerId, nowMs));
+            || (_sessions.IsHeard(request.BrokerId, nowMs) && !_sessions.RefusesConnections(request.BrokerId)));
         Decision<BrokerRegistrationResponse> decision = BrokerCommands.Register(Context, request, nextOffset, isHeard);
         if (decision.Response.ErrorCode == ErrorCode.None) _sessions.Hear(request.BrokerId, nowMs);
         return decision;
@@ -145,11 +145,17 @@ public sealed class MetadataController
         return [];
     }
 
-    /// <summary>Fences a start of a broker that is known to have ended; false when it is fenced already, or another has come.</summary>
-    public Decision<bool> FenceDeadBroker(int brokerId, long brokerEpoch) =>
-        Image.Brokers.GetValueOrDefault(brokerId) is { IsFenced: false } broker && broker.Epoch == brokerEpoch
-            ? new Decision<bool>([.. BrokerCommands.Fence(Context, broker)], true) { IsAtomic = false }
-            : Decision<bool>.Answer(false);
+    /// <summary>Takes a start of a broker whose listeners refuse connections out of service, as far as that is harmless.</summary>
+    public Decision<EarlyFencingOutcome> FenceEarly(int brokerId, long brokerEpoch, long nowMs)
+    {
+        if (Image.Brokers.GetValueOrDefault(brokerId) is not { IsFenced: false } broker || broker.Epoch != brokerEpoch)
+            return Decision<EarlyFencingOutcome>.Answer(EarlyFencingOutcome.None);
+
+        _sessions.Expect(brokerId, nowMs);
+        Decision<EarlyFencingOutcome> decision = EarlyFencing.Decide(Context, broker, _sessions.RemovedEarly(nowMs));
+        _sessions.NoteRefusal(brokerId, isRemoved: decision.Response != EarlyFencingOutcome.None);
+        return decision;
+    }
 
     /// <summary>Forgets a broker. BROKER_ID_NOT_REGISTERED when it is not there.</summary>
     public Decision<UnregisterBrokerResponse> UnregisterBroker(UnregisterBrokerRequest request) =>

@@ -1,3 +1,7 @@
+using System.Net;
+using System.Net.Sockets;
+using KafkaCompatBroker.Broker.Membership;
+using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 
@@ -17,22 +21,49 @@ public sealed class BrokerWatchTests
         using PlayedFollower listening = await PlayedFollower.StartAsync(3, node, listens: true);
         using PlayedFollower connected = await PlayedFollower.StartAsync(4, node, listens: true);
         using PlayedFollower dead = await PlayedFollower.StartAsync(5, node, listens: true);
+        using PlayedFollower proxied = await PlayedFollower.StartAsync(6, node, listens: true, isBehindProxy: true);
         await Task.WhenAll(KnockAsync(listening), KnockAsync(connected), KnockAsync(dead));
 
+        proxied.Dispose();
         neverReached.HangUp();
         connected.Listener.Dispose();
         listening.HangUp();
         for (int knock = 0; knock < 3; knock++) await KnockAsync(listening);
         dead.Dispose();
 
-        Assert.Equal(Enumerable.Range(1, 4), await BrokersWithoutAsync(node, dead.Id));
+        Assert.Equal((int[])[1, 2, 3, 4, 6], await BrokersWithoutAsync(node, dead.Id));
+    }
+
+    [Theory]
+    [InlineData("127.0.0.1", "127.0.0.1", 9092, true)]
+    [InlineData("127.0.0.1", "localhost", 9092, true)]
+    [InlineData("0.0.0.0", "127.0.0.2", 9092, true)]
+    [InlineData("127.0.0.1", "127.0.0.1", 19092, false)]
+    [InlineData("127.0.0.1", "127.0.0.2", 9092, false)]
+    public async Task A_listener_is_direct_when_it_is_advertised_where_it_is_bound(string bound, string host, ushort port, bool isDirect)
+    {
+        string[] direct = await OwnSockets.FindAsync(
+            [new NodeEndpoint("A", host, port, 0)], new Dictionary<string, IPEndPoint> { ["A"] = new(IPAddress.Parse(bound), 9092) });
+
+        Assert.Equal(isDirect, direct.Contains("A"));
+    }
+
+    [Fact]
+    public async Task A_controller_with_early_fencing_turned_off_waits_for_the_end_of_the_session()
+    {
+        await using TestBroker node = await TestBroker.StartAsync(
+            new Dictionary<string, string> { ["broker.session.timeout.ms"] = "1500", ["broker.early.fencing.enable"] = "false" });
+        using PlayedFollower silent = await PlayedFollower.StartAsync(2, node, listens: true);
+
+        await BrokersWithoutAsync(node, silent.Id);
+
+        Assert.False(silent.Listener.Poll(0, SelectMode.SelectRead), "the controller has probed the listener");
     }
 
     [Fact]
     public async Task A_broker_that_dies_with_the_active_controller_is_fenced_by_the_next_and_the_rest_stop_without_a_quorum()
     {
         await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, PatientVoters.Properties(LongSessions));
-        foreach (TestBroker node in quorum.Nodes) await node.CreateTopicAsync($"t{node.Server.NodeId}");
         // The next controller watches only those that it has seen alive.
         foreach (TestBroker node in quorum.Nodes) await UntilAsync(() => BrokersAsync(node), static ids => ids.Length == 3);
         using TestClient client = await quorum.Nodes[0].ConnectAsync();

@@ -29,12 +29,15 @@ internal sealed class PlayedFollower : IDisposable
 
     public int Id { get; }
 
+    public bool IsBehindProxy { get; private set; }
+
     public long Epoch { get; private set; }
 
-    public static async Task<PlayedFollower> StartAsync(int id, TestBroker node, bool listens = false)
+    public static async Task<PlayedFollower> StartAsync(int id, TestBroker node, bool listens = false, bool isBehindProxy = false)
     {
         PlayedFollower follower = new(
             id, await node.ConnectAsync(), await TestClient.ConnectAsync(node.Server.Endpoints["CONTROLLER"].Port));
+        follower.IsBehindProxy = isBehindProxy;
         if (listens) follower.Listener.Listen();
         await follower.RegisterAsync(node.Server.ClusterId);
         await follower.BeatAsync();
@@ -55,7 +58,7 @@ internal sealed class PlayedFollower : IDisposable
                     [.. FeatureCatalog.Supported.Select(static one => new BrokerRegistrationRequest.Feature
                     {
                         Name = one.Key, MinSupportedVersion = one.Value.Lowest, MaxSupportedVersion = one.Value.Highest,
-                    })],
+                    }), .. IsBehindProxy ? [] : (BrokerRegistrationRequest.Feature[])[DirectListeners.Declare("PLAINTEXT")]],
                 LogDirs = [RandomId.Next()],
                 PreviousBrokerEpoch = -1,
             },

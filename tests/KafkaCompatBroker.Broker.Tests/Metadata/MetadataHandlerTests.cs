@@ -87,7 +87,10 @@ public class MetadataHandlerTests
 
         fixture.Cluster.LostTouchWith(1, new StandingTime());
         Task<MetadataResponse> answer = AskAsync(fixture, 12, Named(false));
-        await fixture.Shell.ExecuteAsync(static (active, _) => active.FenceDeadBroker(1, active.Image.Brokers[1].Epoch), default);
+        await fixture.Shell.ExecuteAsync(
+            static (active, nowMs) => active.BrokerHeartbeat(
+                new() { BrokerId = 1, BrokerEpoch = active.Image.Brokers[1].Epoch, WantFence = true }, nowMs),
+            default);
 
         Assert.Empty((await answer.WaitAsync(TimeSpan.FromMinutes(1))).Brokers);
     }

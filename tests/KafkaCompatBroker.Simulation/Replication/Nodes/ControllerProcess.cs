@@ -79,7 +79,7 @@ internal sealed class ControllerProcess : Actor
 
     /// <summary>The connection of a broker breaks, and a new one is refused.</summary>
     public void NoticeDeath(int broker, long epoch) => After(
-        Random.Exponential(30), () => _commands.Enqueue(() => Propose(_controller.FenceDeadBroker(broker, epoch).Records, false)));
+        Random.Exponential(30), () => _commands.Enqueue(() => Propose(_controller.FenceEarly(broker, epoch, NowMs).Records, false)));
 
     public override void Settle()
     {

@@ -1,0 +1,12 @@
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Broker.Controller;
+
+/// <summary>What the controller logs about a broker that refuses connections and is not fenced for it.</summary>
+internal static partial class EarlyFencingLog
+{
+    [LoggerMessage(191, LogLevel.Warning,
+        "Broker {Broker} refuses connections: it has left the partitions that have other in-sync replicas, and keeps the rest until the "
+        + "end of its session")]
+    public static partial void PartitionsMoved(ILogger logger, int broker);
+}

@@ -1,0 +1,38 @@
+using System.Globalization;
+
+namespace KafkaCompatBroker.Configuration;
+
+/// <summary>Properties about full disks and dead brokers that Apache Kafka does not have.</summary>
+/// <param name="ReserveBytes">log.dir.reserve.bytes; null for the default, which depends on the volume.</param>
+/// <param name="FencesEarly">broker.early.fencing.enable</param>
+public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly)
+{
+    private const string ReserveProperty = "log.dir.reserve.bytes";
+    private const string EarlyFencingProperty = "broker.early.fencing.enable";
+
+    // Twice as much must still be a number.
+    private const long ReserveBytesMax = long.MaxValue / 2;
+
+    /// <summary>Whether a property is one of these.</summary>
+    public static bool Owns(string property) => property is ReserveProperty or EarlyFencingProperty;
+
+    /// <summary>Reads the properties and takes them out: no tool of Apache Kafka knows them.</summary>
+    /// <exception cref="BrokerConfigException">One of them is bad.</exception>
+    internal static FailureConfig Take(Dictionary<string, string> properties)
+    {
+        long? reserveBytes = null;
+        if (properties.Remove(ReserveProperty, out string? text))
+        {
+            reserveBytes = long.TryParse(text, CultureInfo.InvariantCulture, out long bytes) && bytes is >= 0 and <= ReserveBytesMax
+                ? bytes : throw new BrokerConfigException($"{ReserveProperty}={text}: expected a number of bytes, or 0 for no reserve.");
+        }
+
+        bool fencesEarly = true;
+        if (properties.Remove(EarlyFencingProperty, out text) && !bool.TryParse(text, out fencesEarly))
+        {
+            throw new BrokerConfigException($"{EarlyFencingProperty}={text}: expected true or false.");
+        }
+
+        return new FailureConfig(reserveBytes, fencesEarly);
+    }
+}
