@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
@@ -6,7 +7,7 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Client;
 
 /// <summary>Asks the leaders of partitions for records, all at the same time, round after round.</summary>
-internal sealed class FetchRounds(ClusterClient client)
+internal sealed class FetchRounds(ClusterClient client, FetcherSettings settings)
 {
     // A round takes as long as its slowest leader, so an idle one must not be waited for long.
     private const int SharedWaitMs = 100;
@@ -18,12 +19,18 @@ internal sealed class FetchRounds(ClusterClient client)
     /// <summary>Whether the last round brought records: then the next waits for no leader of several.</summary>
     public bool HadRecords { get; set; }
 
+    public FetchStatistics Statistics { get; } = new();
+
     /// <summary>Cuts the next whole batch off what was fetched.</summary>
     /// <exception cref="ServerErrorException">It is damaged.</exception>
-    public static bool TryTake(scoped ref ReadOnlySpan<byte> rest, TopicPartition partition, out RecordBatchView batch)
+    public bool TryTake(scoped ref ReadOnlySpan<byte> rest, TopicPartition partition, out RecordBatchView batch)
     {
         if (RecordBatchView.TryRead(rest, out batch) != RecordBatchStatus.Ok) return false;
-        if (!batch.IsCrcValid()) throw new ServerErrorException(ErrorCode.CorruptMessage, $"The records of {partition} are damaged.");
+        if (settings.ChecksCrcs && !batch.IsCrcValid())
+        {
+            throw new ServerErrorException(ErrorCode.CorruptMessage, $"The records of {partition} are damaged.");
+        }
+
         rest = rest[batch.SizeInBytes..];
         return true;
     }
@@ -52,10 +59,20 @@ internal sealed class FetchRounds(ClusterClient client)
 
         if (asked.Count == 0) Thread.Sleep(Math.Min(waitMs, partitions.Count == 0 ? IdleMs : SharedWaitMs));
         if (asked.Count > 1) waitMs = HadRecords ? 0 : Math.Min(waitMs, SharedWaitMs);
+        waitMs = Math.Min(waitMs, Math.Min(settings.WaitMsMax, client.Settings.RequestTimeoutMs / 2));
+        long sentAt = Stopwatch.GetTimestamp();
         foreach ((ServerConnection leader, IGrouping<int, TopicPartition> own) in asked)
-            leader.Send(question(leader, own, Math.Min(waitMs, client.Settings.RequestTimeoutMs / 2)), Version(leader));
-        List<(ServerConnection, TResponse)> answers =
-            [.. asked.Select(one => (one.Leader, one.Leader.Receive<TRequest, TResponse>(Version(one.Leader), isBorrowed: true)))];
+        {
+            leader.Send(question(leader, own, waitMs), Version(leader));
+        }
+
+        List<(ServerConnection, TResponse)> answers = [];
+        foreach ((ServerConnection leader, _) in asked)
+        {
+            answers.Add((leader, leader.Receive<TRequest, TResponse>(Version(leader), isBorrowed: true)));
+            Statistics.LatencyMs.Add(Stopwatch.GetElapsedTime(sentAt).TotalMilliseconds);
+        }
+
         _wasRefused = isAnyLost;
         return answers;
 

@@ -1,9 +1,10 @@
+using System.Diagnostics;
 using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Client;
 
 /// <summary>The records that wait to be sent to one partition, and the number that the next of them has.</summary>
-internal sealed class PartitionBatch(int partition, CompressionType codec, (long Id, short Epoch) producer, bool isTransactional)
+internal sealed class PartitionBatch(int partition, SenderSettings settings, (long Id, short Epoch) producer)
 {
     private RecordBatchBuilder? _builder;
     private Memory<byte> _built;
@@ -17,7 +18,11 @@ internal sealed class PartitionBatch(int partition, CompressionType codec, (long
 
     public int Count { get; private set; }
 
-    public long Bytes => Count == 0 ? 0 : _builder!.SizeInBytes;
+    /// <summary>The size before compression.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>When the first record was added, as a timestamp of <see cref="Stopwatch"/>.</summary>
+    public long StartedAt { get; private set; }
 
     /// <summary>The batch as it is sent, again and again if need be.</summary>
     public ReadOnlyMemory<byte> Built => _built.IsEmpty ? _built = _builder!.BuildInPlace() : _built;
@@ -26,6 +31,7 @@ internal sealed class PartitionBatch(int partition, CompressionType codec, (long
     {
         if (Count == 0) Begin();
         _builder!.Append(timestampMs, key, value, headers);
+        Bytes = _builder.SizeInBytes;
         Count++;
     }
 
@@ -34,7 +40,7 @@ internal sealed class PartitionBatch(int partition, CompressionType codec, (long
 
     public void Clear()
     {
-        Count = 0;
+        (Count, Bytes) = (0, 0);
         _built = default;
     }
 
@@ -49,8 +55,8 @@ internal sealed class PartitionBatch(int partition, CompressionType codec, (long
     /// <summary>Two batches with half of the records each.</summary>
     public PartitionBatch[] Split()
     {
-        PartitionBatch first = new(Partition, codec, Producer, isTransactional);
-        PartitionBatch second = new(Partition, codec, Producer, isTransactional);
+        PartitionBatch first = new(Partition, settings, Producer);
+        PartitionBatch second = new(Partition, settings, Producer);
         first.CopyFrom(Built.Span, 0, Count / 2);
         second.CopyFrom(Built.Span, Count / 2, int.MaxValue);
         return [first, second];
@@ -70,13 +76,15 @@ internal sealed class PartitionBatch(int partition, CompressionType codec, (long
 
     private void Begin()
     {
+        StartedAt = Stopwatch.GetTimestamp();
         RecordBatchOptions options = new()
         {
-            Codec = codec,
+            Codec = settings.Codec,
+            CompressionLevel = settings.CompressionLevel,
             ProducerId = Producer.Id,
             ProducerEpoch = Producer.Epoch,
             BaseSequence = Producer.Id < 0 ? -1 : Sequence,
-            IsTransactional = isTransactional,
+            IsTransactional = settings.TransactionalId is not null,
         };
         if (_builder is null) _builder = new RecordBatchBuilder(options);
         else _builder.Restart(options);
@@ -91,6 +99,7 @@ internal sealed class PartitionBatch(int partition, CompressionType codec, (long
             if (i < from || i - from >= count) continue;
             if (Count == 0) Begin();
             _builder!.AppendCopy(Count, records.Current);
+            Bytes = _builder.SizeInBytes;
             Count++;
         }
     }

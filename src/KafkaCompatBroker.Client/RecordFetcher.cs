@@ -16,6 +16,19 @@ public sealed record FetcherSettings
 
     public int BytesMax { get; init; } = 50 * 1024 * 1024;
 
+    /// <summary>A leader holds a fetch until it has so many bytes, but no longer than <see cref="WaitMsMax"/>.</summary>
+    public int BytesMin { get; init; } = 1;
+
+    public int WaitMsMax { get; init; } = 500;
+
+    public bool ChecksCrcs { get; init; } = true;
+
+    /// <summary>Whether the broker may create a topic that is subscribed to.</summary>
+    public bool MayCreateTopic { get; init; } = true;
+
+    /// <summary>Whether a share consumer acquires no more than <see cref="AcquiredRecordsMax"/>, even if that splits a batch.</summary>
+    public bool IsRecordLimitStrict { get; init; }
+
     /// <summary>How many records a share consumer asks for at once.</summary>
     public int AcquiredRecordsMax { get; init; } = 500;
 
@@ -31,10 +44,12 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
 
     private readonly Dictionary<TopicPartition, CommittedOffset> _positions = [];
     private readonly HashSet<TopicPartition> _outOfRange = [];
-    private readonly FetchRounds _rounds = new(client);
+    private readonly FetchRounds _rounds = new(client, settings);
 
     /// <summary>The offset after the last record that was given out, by partition.</summary>
     public IReadOnlyDictionary<TopicPartition, CommittedOffset> Positions => _positions;
+
+    public FetchStatistics Statistics => _rounds.Statistics;
 
     /// <summary>What a request says of partitions that are wanted from these offsets on.</summary>
     public static FetchRequest.FetchTopic[] Wanted(IEnumerable<TopicPartition> partitions, Func<TopicPartition, long> offset, int bytes) =>
@@ -91,13 +106,18 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
         foreach ((_, FetchResponse answer) in _rounds.Ask<FetchRequest, FetchResponse>(partitions, waitMs, NamesHighest, Question))
         {
             if (!_rounds.Passes(answer.ErrorCode)) continue;
+            Statistics.ThrottleMs.Add(answer.ThrottleTimeMs);
+            Statistics.Bytes.Add(answer.Responses.Sum(static topic => topic.Partitions.Sum(static data => data.Records?.Length ?? 0L)));
             foreach (FetchResponse.FetchableTopicResponse topic in answer.Responses)
             {
                 foreach (FetchResponse.PartitionData data in topic.Partitions)
                 {
                     TopicPartition partition = new(topic.Topic, data.PartitionIndex);
                     if (data.ErrorCode == ErrorCode.OffsetOutOfRange && settings.ResetTo is not null) _outOfRange.Add(partition);
-                    else if (_rounds.Passes(data.ErrorCode) && !Visit(partition, data, visit, ref count)) return count;
+                    if (_outOfRange.Contains(partition) || !_rounds.Passes(data.ErrorCode)) continue;
+                    bool wantsMore = Visit(partition, data, visit, ref count);
+                    Statistics.LagRecords.Add(Math.Max(0, data.HighWatermark - _positions[partition].Offset));
+                    if (!wantsMore) return count;
                 }
             }
         }
@@ -108,7 +128,7 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
     private FetchRequest Question(ServerConnection leader, IEnumerable<TopicPartition> partitions, int waitMs) => new()
     {
         MaxWaitMs = waitMs,
-        MinBytes = 1,
+        MinBytes = settings.BytesMin,
         MaxBytes = settings.BytesMax,
         IsolationLevel = settings.CommittedOnly ? (sbyte)1 : (sbyte)0,
         Topics = Wanted(partitions, one => _positions[one].Offset, settings.PartitionBytesMax),
@@ -119,7 +139,7 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
         ReadOnlySpan<byte> rest = data.Records.GetValueOrDefault().Span;
         AbortedRecords aborted = new(settings.CommittedOnly ? data.AbortedTransactions ?? [] : []);
         long first = _positions[partition].Offset;
-        while (FetchRounds.TryTake(ref rest, partition, out RecordBatchView batch))
+        while (_rounds.TryTake(ref rest, partition, out RecordBatchView batch))
         {
             if (aborted.Admit(batch))
             {

@@ -1,7 +1,6 @@
+using System.Diagnostics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Protocol.Types;
-
 namespace KafkaCompatBroker.Client;
 
 /// <summary>A record that did not arrive: where it was to go, the bytes of its key and value (-1 for null), and why.</summary>
@@ -15,19 +14,21 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
 {
     private const short NamesHighest = 12;
     private const short TransactionsHighest = 11;
+    // The most that the lengths of a header's key and value take.
+    private const int HeaderOverheadBytes = 10;
     private const string CallName = "produce";
 
     // What Apache Kafka's producer reckons for a batch of one record, beside key and value.
     private const int OverheadBytes = 88;
 
     private readonly Dictionary<int, PartitionBatch> _batches = [];
-    private readonly SenderTransaction? _transaction = settings.TransactionalId is { } id ? new(client, id, topic) : null;
+    private readonly Partitioner _partitioner = new(settings);
+    private readonly SenderTransaction? _transaction =
+        settings.TransactionalId is { } id ? new(client, id, topic, settings.TransactionTimeoutMs) : null;
     private (long Id, short Epoch) _producer = (-1, -1);
     private int[] _leaders = [];
     private long _nextLookMs;
-    private int _unkeyedPartition;
-    private long _unkeyedBytes;
-    private bool _hasStarted;
+    private long _waitingBytes;
     private bool _hasGivenUp;
 
     /// <summary>Told of each record that did not arrive, in the order of its partition.</summary>
@@ -36,10 +37,15 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
     /// <summary>Told how many records of a batch arrived and where: partition, first offset, count.</summary>
     public Action<int, long, int>? Arrived { get; init; }
 
+    /// <summary>Whether <see cref="Start"/> has succeeded.</summary>
+    public bool HasStarted { get; private set; }
+
+    public ProduceStatistics Statistics { get; } = new();
+
     /// <summary>Finds the topic, which may create it, and becomes a producer, unless that is done; why it failed, or null.</summary>
     public ServerErrorException? Start()
     {
-        if (_hasStarted) return null;
+        if (HasStarted) return null;
         try
         {
             for (long deadline = Environment.TickCount64 + settings.TopicTimeoutMs; !client.Attempt(FindLeaders);)
@@ -53,24 +59,22 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             return refusal;
         }
 
-        _unkeyedPartition = Random.Shared.Next(_leaders.Length);
-        TakeNextPartition();
         if (_transaction is not null) _producer = _transaction.Begin();
         else if (settings is { Acks: SenderSettings.AllReplicas, IsIdempotent: true }) _producer = BecomeProducer();
-        _hasStarted = true;
+        HasStarted = true;
         return null;
     }
 
     /// <summary>Where the next record with this key goes, once it has started.</summary>
-    public int PartitionOf(ReadOnlyMemory<byte>? key) =>
-        key is { } bytes ? Murmur2.Partition(bytes.Span, _leaders.Length) : _unkeyedPartition;
+    public int PartitionOf(ReadOnlyMemory<byte>? key) => _partitioner.PartitionOf(key);
 
     /// <summary>Adds a record; sends what is there when its batch is full.</summary>
     public void Add(long timestampMs, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, ReadOnlySpan<RecordHeader> headers = default)
     {
         long bytes = (long)(key?.Length ?? 0) + (value?.Length ?? 0) + OverheadBytes;
-        ServerErrorException? error = Start() ?? (bytes > settings.RecordBytesMax ? TooLarge(bytes) : null);
-        int partition = _hasStarted ? PartitionOf(key) : -1;
+        foreach (RecordHeader header in headers) bytes += header.Key.Length + (header.Value?.Length ?? 0) + HeaderOverheadBytes;
+        ServerErrorException? error = Start() ?? (bytes > settings.RequestBytesMax ? TooLarge(bytes) : null);
+        int partition = HasStarted ? PartitionOf(key) : -1;
         if (error is not null)
         {
             Flush();
@@ -78,22 +82,31 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             return;
         }
 
-        if (!_batches.TryGetValue(partition, out PartitionBatch? batch))
-            _batches[partition] = batch = new PartitionBatch(partition, settings.Codec, _producer, _transaction is not null);
+        // A batch must not grow past its limit: with acks=0 no response would say that the broker refused it.
+        PartitionBatch batch = BatchOf(partition);
+        if (_waitingBytes + bytes > settings.RequestBytesMax || (batch.Count > 0 && batch.Bytes + bytes > settings.BatchBytes))
+        {
+            Flush();
+            batch = BatchOf(partition);
+        }
+
+        _waitingBytes -= batch.Bytes;
         batch.Add(timestampMs, key, value, headers);
+        _waitingBytes += batch.Bytes;
+        _partitioner.RecordAdded();
+        Statistics.RecordBytes.Add(bytes);
         if (batch.Bytes + bytes > settings.BatchBytes) Flush();
     }
 
     /// <summary>Sends all that is there and waits until it has arrived or is refused.</summary>
     public void Flush()
     {
-        if (!_hasStarted) return;
-        _unkeyedBytes += _batches.GetValueOrDefault(_unkeyedPartition)?.Bytes ?? 0;
+        if (!HasStarted) return;
+        _partitioner.BatchSent(_batches.GetValueOrDefault(_partitioner.Current)?.Bytes ?? 0);
+        _waitingBytes = 0;
         Deliver([.. _batches.Values.Where(static batch => batch.Count > 0)]);
         if (Environment.TickCount64 >= _nextLookMs) client.Attempt(FindLeaders);
 
-        // A few records without keys stay together, and so in order, however slowly they come.
-        if (_unkeyedBytes >= settings.BatchBytes / 2 || _leaders[_unkeyedPartition] < 0) TakeNextPartition();
         if (!_hasGivenUp || _producer.Id < 0) return;
 
         // A batch that was given up may have arrived: the next one with its numbers would be dropped as a repetition.
@@ -111,11 +124,13 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
 
     private ServerErrorException TooLarge(long bytes) => new(
         ErrorCode.MessageTooLarge,
-        $"The message is {bytes} bytes when serialized which is larger than {settings.RecordBytesMax}, which is the value of the "
+        $"The message is {bytes} bytes when serialized which is larger than {settings.RequestBytesMax}, which is the value of the "
         + "max.request.size configuration.");
 
     private void Refuse(RefusedRecord record)
     {
+        Statistics.FailedRecords++;
+
         // A transaction that lacks a record must not be committed.
         if (_transaction is not null) throw record.Error;
         Refused(record);
@@ -124,12 +139,8 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
     private void TakeNextEpoch() =>
         _producer = _producer.Epoch < short.MaxValue - 1 ? (_producer.Id, (short)(_producer.Epoch + 1)) : BecomeProducer();
 
-    private void TakeNextPartition()
-    {
-        _unkeyedPartition = Enumerable.Range(_unkeyedPartition + 1, _leaders.Length).Select(at => at % _leaders.Length)
-            .FirstOrDefault(at => _leaders[at] >= 0);
-        _unkeyedBytes = 0;
-    }
+    private PartitionBatch BatchOf(int partition) => _batches.TryGetValue(partition, out PartitionBatch? batch) ? batch
+        : _batches[partition] = new PartitionBatch(partition, settings, _producer);
 
     private void Deliver(List<PartitionBatch> due)
     {
@@ -156,6 +167,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             if (due.Count == 0) return;
             Thread.Sleep(client.Settings.RetryBackoffMs * (1 << Math.Min(retries, 3)));
             if (wasSent) retries++;
+            if (wasSent) Statistics.RetriedRecords += due.Sum(static batch => batch.Count);
             client.Attempt(FindLeaders);
         }
     }
@@ -186,13 +198,33 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
 
             short version = server.VersionOf(ApiKey.Produce, _transaction is null ? NamesHighest : TransactionsHighest);
             answers = [];
+            long sentAt = Stopwatch.GetTimestamp();
+            Count(batches, sentAt);
             server.Send(request, version);
-            answers = request.Acks == 0
-                ? data.ToDictionary(static one => one.Index, static _ => new ProduceResponse.PartitionProduceResponse { BaseOffset = -1 })
-                : server.Receive<ProduceRequest, ProduceResponse>(version).Responses
-                    .SelectMany(static one => one.PartitionResponses).ToDictionary(static one => one.Index);
+            ProduceResponse? response = request.Acks == 0 ? null : server.Receive<ProduceRequest, ProduceResponse>(version);
+            answers = response is null
+                ? data.ToDictionary(static sent => sent.Index, static _ => new ProduceResponse.PartitionProduceResponse { BaseOffset = -1 })
+                : response.Responses.SelectMany(static result => result.PartitionResponses).ToDictionary(static result => result.Index);
+            if (response is null) return;
+            Statistics.RequestLatencyMs.Add(Stopwatch.GetElapsedTime(sentAt).TotalMilliseconds);
+            Statistics.ThrottleMs.Add(response.ThrottleTimeMs);
         });
         return answers;
+    }
+
+    private void Count(IEnumerable<PartitionBatch> batches, long sentAt)
+    {
+        (long bytes, long records) = (0, 0);
+        foreach (PartitionBatch batch in batches)
+        {
+            Statistics.BatchBytes.Add(batch.Built.Length);
+            Statistics.CompressionRate.Add((double)batch.Built.Length / batch.Bytes);
+            Statistics.QueueMs.Add(Stopwatch.GetElapsedTime(batch.StartedAt, sentAt).TotalMilliseconds);
+            (bytes, records) = (bytes + batch.Built.Length, records + batch.Count);
+        }
+
+        Statistics.RequestBytes.Add(bytes);
+        Statistics.RecordsPerRequest.Add(records);
     }
 
     /// <summary>Whether the batch is done with: arrived, or refused for good.</summary>
@@ -206,8 +238,9 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             return true;
         }
 
-        if (error == ErrorCode.MessageTooLarge && batch.Count > 1)
+        if (error is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge && batch.Count > 1)
         {
+            Statistics.SplitBatches++;
             foreach (PartitionBatch half in batch.Split())
             {
                 (half.Producer, half.Sequence) = (batch.Producer, batch.Sequence);
@@ -240,10 +273,12 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
 
     private void FindLeaders()
     {
-        MetadataResponse.MetadataResponseTopic found = client.Metadata(CallName, [topic], mayCreate: true).Topics[0];
+        MetadataResponse metadata = client.Metadata(CallName, [topic], mayCreate: true);
+        MetadataResponse.MetadataResponseTopic found = metadata.Topics[0];
         if (found.ErrorCode != ErrorCode.None && !found.ErrorCode.IsRetriable()) throw KafkaErrors.OfTopic(found);
         if (found.Partitions.Length < Math.Max(1, _leaders.Length)) throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
         _leaders = [.. found.Partitions.OrderBy(static one => one.PartitionIndex).Select(static one => one.LeaderId)];
+        _partitioner.Update(_leaders, metadata.Brokers);
         _nextLookMs = Environment.TickCount64 + settings.MetadataAgeMs;
     }
 

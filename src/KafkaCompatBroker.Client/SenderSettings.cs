@@ -11,7 +11,15 @@ public sealed record SenderSettings
 
     public CompressionType Codec { get; init; }
 
-    /// <summary>A batch is sent when it has so many bytes, or when <see cref="RecordSender.Flush"/> asks for it.</summary>
+    /// <summary>Null for the codec's default.</summary>
+    public int? CompressionLevel { get; init; }
+
+    public Partitioning Partitioning { get; init; }
+
+    /// <summary>Records that no key places go to partitions whose leader is in this rack, if there are any; null for any rack.</summary>
+    public string? Rack { get; init; }
+
+    /// <summary>The most bytes of a batch with more than one record.</summary>
     public int BatchBytes { get; init; } = 16 * 1024;
 
     /// <summary>How long the leader may wait for the others.</summary>
@@ -22,8 +30,8 @@ public sealed record SenderSettings
     /// <summary>How long a batch is tried at most.</summary>
     public int DeliveryTimeoutMs { get; init; } = 120_000;
 
-    /// <summary>A larger record is refused without asking a broker.</summary>
-    public int RecordBytesMax { get; init; } = 1024 * 1024;
+    /// <summary>The most bytes that wait to be sent. A larger record is refused without a request.</summary>
+    public int RequestBytesMax { get; init; } = 1024 * 1024;
 
     /// <summary>How often it looks for new partitions.</summary>
     public int MetadataAgeMs { get; init; } = 300_000;
@@ -32,6 +40,8 @@ public sealed record SenderSettings
 
     /// <summary>Sends in transactions of this id; null without any.</summary>
     public string? TransactionalId { get; init; }
+
+    public int TransactionTimeoutMs { get; init; } = 60_000;
 
     /// <summary>How long to wait for a topic that is not there.</summary>
     public int TopicTimeoutMs { get; init; } = 60_000;

@@ -3,10 +3,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Client;
 
 /// <summary>The transactions of one transactional id, one after another.</summary>
-internal sealed class SenderTransaction(ClusterClient client, string id, string topic)
+internal sealed class SenderTransaction(ClusterClient client, string id, string topic, int timeoutMs)
 {
-    private const int TimeoutMs = 60_000;
-
     // From the next version on the coordinator learns of partitions from their leaders, and the producer's epoch changes with each
     // transaction.
     private const short AddPartitionsHighest = 3;
@@ -20,7 +18,7 @@ internal sealed class SenderTransaction(ClusterClient client, string id, string 
     {
         InitProducerIdResponse made = client.CallCoordinator<InitProducerIdRequest, InitProducerIdResponse>(
             "initTransactions", CoordinatorKind.Transaction, id,
-                new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = TimeoutMs },
+                new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = timeoutMs },
             static answer => (answer.ErrorCode, null));
         return _producer = (made.ProducerId, made.ProducerEpoch);
     }

@@ -21,18 +21,23 @@ public enum AcknowledgeType : sbyte
 public sealed class ShareReader(ClusterClient client, string group, string topic, FetcherSettings settings)
 {
     private const int ClosingEpoch = -1;
+    private const sbyte BatchOptimized = 0;
+    private const sbyte RecordLimit = 1;
+    private const short RecordLimitLowestVersion = 2;
 
     private readonly ShareMember _member = new(client, group);
 
     // A session ends with its connection.
     private readonly Dictionary<ServerConnection, Session> _sessions = [];
-    private readonly FetchRounds _rounds = new(client);
+    private readonly FetchRounds _rounds = new(client, settings);
 
     /// <summary>How often the record that is being given out was delivered, this time included.</summary>
     public short DeliveryCount { get; private set; }
 
     /// <summary>What becomes of records that are given out; a visitor may set it for each.</summary>
     public AcknowledgeType Verdict { get; set; } = AcknowledgeType.Accept;
+
+    public FetchStatistics Statistics => _rounds.Statistics;
 
     /// <summary>Gives out what this member could acquire, or waits for it; the number of records.</summary>
     public int Poll(int waitMs, RecordVisitor visit)
@@ -41,7 +46,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
         client.Attempt(() =>
         {
             // As with any consumer, asking for a topic may create it.
-            if (_member.Epoch == 0) client.Metadata("metadata", [topic], mayCreate: true);
+            if (_member.Epoch == 0) client.Metadata("metadata", [topic], settings.MayCreateTopic);
             _member.KeepUp([topic]);
             foreach (ServerConnection closed in _sessions.Keys.Where(static one => one.IsClosed).ToList()) _sessions.Remove(closed);
             bool wantsMore = true;
@@ -57,6 +62,8 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
                 _rounds.Ask<ShareFetchRequest, ShareFetchResponse>(_member.Assigned, waitMs, short.MaxValue, Question))
             {
                 if (!_rounds.Passes(answer.ErrorCode, answer.ErrorMessage)) _sessions.Remove(leader);
+                Statistics.ThrottleMs.Add(answer.ThrottleTimeMs);
+                Statistics.Bytes.Add(answer.Responses.Sum(static read => read.Partitions.Sum(static data => (long)data.Records.Length)));
                 foreach (ShareFetchResponse.PartitionData data in answer.Responses.SelectMany(static one => one.Partitions))
                 {
                     if (_rounds.Passes(data.ErrorCode, data.ErrorMessage)) count += Visit(_sessions[leader], data, visit, ref wantsMore);
@@ -108,6 +115,11 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
 
     private ShareFetchRequest Question(ServerConnection leader, IEnumerable<TopicPartition> partitions, int waitMs)
     {
+        if (settings.IsRecordLimitStrict && leader.VersionOf(ApiKey.ShareFetch) < RecordLimitLowestVersion)
+        {
+            throw new ServerErrorException(ErrorCode.UnsupportedVersion, "The broker does not support share.acquire.mode=record_limit.");
+        }
+
         if (!_sessions.TryGetValue(leader, out Session? session)) _sessions[leader] = session = new Session();
         int[] wanted = [.. partitions.Select(static one => one.Partition)];
         int[] forgotten = [.. session.Partitions.Except(wanted)];
@@ -120,10 +132,11 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
             MemberId = _member.Id,
             ShareSessionEpoch = session.NextEpoch(),
             MaxWaitMs = waitMs,
-            MinBytes = 1,
+            MinBytes = settings.BytesMin,
             MaxBytes = settings.BytesMax,
             MaxRecords = settings.AcquiredRecordsMax,
             BatchSize = settings.AcquiredRecordsMax,
+            ShareAcquireMode = settings.IsRecordLimitStrict ? RecordLimit : BatchOptimized,
             Topics = [new() { TopicId = id, Partitions = asked }],
             ForgottenTopicsData = forgotten.Length == 0 ? [] : [new() { TopicId = id, Partitions = forgotten }],
         };
@@ -137,7 +150,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
         ShareVerdicts verdicts = new(ranges);
         List<ShareFetchResponse.AcquiredRecordsData> renewed = [];
         int count = 0;
-        for (ReadOnlySpan<byte> rest = data.Records.Span; FetchRounds.TryTake(ref rest, partition, out RecordBatchView batch);)
+        for (ReadOnlySpan<byte> rest = data.Records.Span; _rounds.TryTake(ref rest, partition, out RecordBatchView batch);)
         {
             if (batch.IsControl) continue;
             using RecordReader records = new(batch);

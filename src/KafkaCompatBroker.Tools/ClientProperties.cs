@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Tools.CommandLine;
 
@@ -8,6 +9,8 @@ namespace KafkaCompatBroker.Tools;
 /// <summary>Makes a client from what a command line says: servers and a properties file with the names of Apache Kafka's clients.</summary>
 internal static class ClientProperties
 {
+    private const string CanonicalLookup = "resolve_canonical_bootstrap_servers_only";
+
     /// <summary>The client of a tool with the usual option names.</summary>
     public static ClusterClient Connect(ToolContext context, GivenOptions given, int? timeoutMs = null)
     {
@@ -43,13 +46,20 @@ internal static class ClientProperties
             ?? throw new ToolFailure($"Invalid value {text} for configuration {name}: String must be one of: {string.Join(", ", words)}");
     }
 
+    /// <exception cref="ToolFailure">The value is neither true nor false.</exception>
+    public static bool IsTrue(IReadOnlyDictionary<string, string> properties, string name, bool byDefault) =>
+        properties.ContainsKey(name) ? OneOf(properties, name, "true", "false") == "true" : byDefault;
+
     public static ClientSettings Settings(
         ToolContext context, string servers, IReadOnlyDictionary<string, string> properties, bool areControllers = false,
             int? timeoutMs = null)
     {
+        ClientPropertyRules.CheckCommon(context, properties);
+        bool usesCanonicalNames = OneOf(properties, "client.dns.lookup", "use_all_dns_ips", CanonicalLookup) == CanonicalLookup;
+        DnsEndPoint[] addresses = [.. Addresses(servers)];
         int requestMs = Whole(properties, "request.timeout.ms") ?? 30_000;
         int apiMs = timeoutMs ?? Whole(properties, "default.api.timeout.ms") ?? Math.Max(60_000, requestMs);
-        return new ClientSettings(Addresses(servers))
+        return new ClientSettings(usesCanonicalNames ? [.. addresses.SelectMany(CanonicalNames).Distinct()] : addresses)
         {
             AreControllers = areControllers,
             ClientId = properties.GetValueOrDefault("client.id") ?? "adminclient-1",
@@ -66,26 +76,48 @@ internal static class ClientProperties
     public static int? Whole(IReadOnlyDictionary<string, string> properties, string name)
     {
         if (!properties.TryGetValue(name, out string? text)) return null;
-        return long.TryParse(text.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out long number)
-            ? (int)Math.Min(number, int.MaxValue)
-            : throw new ToolFailure($"Invalid value {text} for configuration {name}: Not a number of type INT, 0 or more");
+        return long.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out long number)
+            ? (int)Math.Clamp(number, int.MinValue, int.MaxValue)
+            : throw new ToolFailure($"Invalid value {text} for configuration {name}: Not a number of type INT");
     }
 
-    /// <summary>Reads <c>host:port,host:port</c>; a name of a protocol before a host is ignored.</summary>
-    /// <exception cref="ToolFailure">One has no port.</exception>
-    public static IReadOnlyList<DnsEndPoint> Addresses(string servers)
+    /// <summary>Reads <c>host:port</c>; a listener name before the host is ignored, and no host means localhost.</summary>
+    /// <exception cref="ToolFailure">It has no port.</exception>
+    public static DnsEndPoint Address(string url)
     {
-        List<DnsEndPoint> found = [];
-        foreach (string one in servers.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        string address = url.Split("://", 2)[^1];
+        int colon = address.LastIndexOf(':');
+        if (colon < 0 || !ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port))
         {
-            int scheme = one.IndexOf("://", StringComparison.Ordinal);
-            string address = scheme < 0 ? one : one[(scheme + 3)..];
-            int colon = address.LastIndexOf(':');
-            if (colon <= 0 || !ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port))
-                throw new ToolFailure($"Invalid url in bootstrap.servers: {one}");
-            found.Add(new DnsEndPoint(address[..colon].Trim('[', ']'), port));
+            throw new ToolFailure($"Invalid url in bootstrap.servers: {url}");
         }
 
-        return found.Count > 0 ? found : throw new ToolFailure("No resolvable bootstrap urls given in bootstrap.servers");
+        return new DnsEndPoint(address[..colon].Trim('[', ']') is { Length: > 0 } host ? host : "localhost", port);
+    }
+
+    private static IEnumerable<DnsEndPoint> Addresses(string servers)
+    {
+        string[] urls = servers.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (urls.Length == 0) throw new ToolFailure("No resolvable bootstrap urls given in bootstrap.servers");
+
+        // Scripts copy the wildcard address from the listeners; Java connects to the local machine then.
+        return urls.Select(Address).Select(static server => !IPAddress.TryParse(server.Host, out IPAddress? address) ? server
+            : address.Equals(IPAddress.Any) ? new DnsEndPoint($"{IPAddress.Loopback}", server.Port)
+            : address.Equals(IPAddress.IPv6Any) ? new DnsEndPoint($"{IPAddress.IPv6Loopback}", server.Port)
+            : server);
+    }
+
+    /// <summary>The hosts behind an alias: Kerberos knows the brokers by those names.</summary>
+    private static DnsEndPoint[] CanonicalNames(DnsEndPoint server)
+    {
+        try
+        {
+            IPAddress[] addresses = Dns.GetHostAddresses(server.Host);
+            return [.. addresses.Select(address => new DnsEndPoint(Dns.GetHostEntry(address).HostName, server.Port))];
+        }
+        catch (SocketException)
+        {
+            return [server];
+        }
     }
 }

@@ -7,6 +7,7 @@ namespace KafkaCompatBroker.Tools.Tests;
 [Collection(nameof(ToolCluster))]
 public sealed class MembershipTests(ToolCluster cluster)
 {
+    private const string Heartbeat = "\nheartbeat.interval.ms=50";
     private const string Classic = "partition.assignment.strategy=org.apache.kafka.clients.consumer.";
 
     [Theory]
@@ -101,5 +102,5 @@ public sealed class MembershipTests(ToolCluster cluster)
 
     private string Member(ScratchDirectory files, string topic, string property) => cluster.Line(
         $"verifiable-consumer --topic {topic} --group-id {topic} --verbose "
-        + $"--command-config {files.Write("consumer.properties", $"{property}\nheartbeat.interval.ms=50")}");
+        + $"--command-config {files.Write("consumer.properties", property + (property.StartsWith(Classic) ? Heartbeat : ""))}");
 }

@@ -42,6 +42,8 @@ internal sealed class ToolRun : IAsyncDisposable
         }
     }
 
+    public static ToolContext Context(Stream input, Stream output, Stream errors) => new(input, output, errors, JavaProperties.ReadFile);
+
     public static async Task<CommandResult> ToEndAsync(string line, string input = "", bool isTerminal = false, TimeProvider? time = null)
     {
         await using ToolRun run = new(line, input, isTerminal, time);

@@ -1,8 +1,6 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
-using KafkaCompatBroker.Storage.Checkpoints;
-
 namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>The tools while a broker is away or silent, or a reader is slow.</summary>
@@ -85,7 +83,7 @@ public sealed class TroubleTests : IAsyncLifetime
     {
         string[] words = _cluster.Line(line).Split(' ');
         return Task.Factory.StartNew(
-            () => Toolbox.Run(words[0], words[1..], () => new ToolContext(input, output, Stream.Null, JavaProperties.ReadFile)),
+            () => Toolbox.Run(words[0], words[1..], () => ToolRun.Context(input, output, Stream.Null)),
             TaskCreationOptions.LongRunning);
     }
 }

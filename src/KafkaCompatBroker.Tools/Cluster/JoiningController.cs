@@ -47,7 +47,7 @@ internal sealed record JoiningController(int Id, Uuid DirectoryId, AddRaftVoterR
             {
                 int colon = text.IndexOf("://", StringComparison.Ordinal);
                 if (colon <= 0) throw new ToolFailure($"{property}: {text} is not NAME://host:port");
-                DnsEndPoint at = ClientProperties.Addresses(text.Replace("://:", "://localhost:", StringComparison.Ordinal))[0];
+                DnsEndPoint at = ClientProperties.Address(text);
                 found[text[..colon]] = new AddRaftVoterRequest.Listener { Name = text[..colon], Host = at.Host, Port = (ushort)at.Port };
             }
         }

@@ -26,7 +26,7 @@ internal sealed class ConsumerMeasurement
         new("reporting-interval", "MS", "The interval; 5000 unless given."),
         new("hide-header", null, "Without the first line."),
         new("date-format", "FORMAT", "How times are written; yyyy-MM-dd HH:mm:ss:SSS unless given."),
-        new("print-metrics", null, "Ends with the totals that this client counts."),
+        new("print-metrics", null, "Ends with the metrics of the client."),
         Option.Config,
         Option.Property,
         new("consumer.config", "FILE", "The former name of --command-config."),
@@ -107,7 +107,7 @@ internal sealed class ConsumerMeasurement
     }
 
     /// <summary>Prints the last lines.</summary>
-    public void Finish(IEnumerable<string> lines, Tally total, string metricGroup)
+    public void Finish(IEnumerable<string> lines, Tally total)
     {
         if (total.Records < _wanted)
         {
@@ -117,9 +117,11 @@ internal sealed class ConsumerMeasurement
         }
 
         foreach (string line in lines) _context.Out.WriteLine(line);
+    }
+
+    public void PrintMetrics(string group, string clientId, FetchStatistics fetched, Tally consumed)
+    {
         if (!_given.Has("print-metrics")) return;
-        MetricLines.Print(
-            _context, metricGroup, Properties["client.id"], ("bytes-consumed-total", total.Bytes),
-            ("records-consumed-rate", Rates(Start, total).Records), ("records-consumed-total", total.Records));
+        new MetricLines(_context, clientId, Start.AtMs, consumed.AtMs).PrintConsumer(group, fetched, consumed, _given.Value("topic"));
     }
 }

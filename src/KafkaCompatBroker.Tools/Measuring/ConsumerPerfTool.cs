@@ -37,7 +37,8 @@ internal static class ConsumerPerfTool
         Tally total = measurement.Read(source.Poll, (from, to) => $"{measurement.Time(to)}, 0, {Figures(from, to, joinedMs)}");
         source.Leave();
         string line = $"{measurement.Time(measurement.Start)}, {measurement.Time(total)}, {Figures(measurement.Start, total, joinedMs)}";
-        measurement.Finish(isDetailed ? [] : [line], total, "consumer-fetch-manager-metrics");
+        measurement.Finish(isDetailed ? [] : [line], total);
+        measurement.PrintMetrics("consumer-fetch-manager-metrics", client.Settings.ClientId, source.Statistics, total);
         return 0;
     }
 

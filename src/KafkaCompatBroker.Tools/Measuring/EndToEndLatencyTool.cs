@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Records;
 using KafkaCompatBroker.Tools.Topics;
 
 namespace KafkaCompatBroker.Tools.Measuring;
@@ -61,17 +62,19 @@ internal static class EndToEndLatencyTool
         if (count <= 0) throw new ToolFailure("Value for --num-records must be a positive integer.");
         foreach (string size in (string[])["record-size", "record-key-size", "record-header-key-size", "num-headers"]) Size(given, size);
         if (given.Int("record-header-size") != -1) Size(given, "record-header-size");
-        using ClusterClient client = ClientProperties.Connect(context, given);
+        Dictionary<string, string> properties = ClientProperties.Read(context, given.Value("command-config"), $"acks={acks}");
+        SenderSettings settings = ProducerSettings.Read(context, properties);
+        FetcherSettings fetch = ConsumerSettings.Read(context, properties, topic, null).Fetch with { BytesMin = 1, WaitMsMax = WaitMs };
+        using ClusterClient client = new(ClientProperties.Settings(context, given.Required("bootstrap-server"), properties));
         if (client.Partitions([topic]).Count == 0)
         {
             context.Say($"Topic \"{topic}\" does not exist. Will create topic with 1 partition(s) and replication factor = 1");
             TopicsTool.CreateTopic(client, new() { Name = topic, NumPartitions = 1, ReplicationFactor = 1 });
         }
 
-        SenderSettings settings = new() { Acks = acks == "1" ? (short)1 : SenderSettings.AllReplicas };
         RecordSender sender = new(client, topic, settings) { Refused = static record => throw record.Error };
         if (sender.Start() is { } refusal) throw refusal;
-        RecordFetcher fetcher = new(client, new FetcherSettings());
+        RecordFetcher fetcher = new(client, fetch);
         fetcher.Seek(client.Partitions([topic]), PartitionOffsets.Latest);
         Measure(context, given, sender, fetcher, new double[count]);
         return 0;

@@ -32,7 +32,7 @@ internal static class ProducerPerfTool
         ClusterOptions.Config,
         new("producer-props", '\0', "The former name of --command-property."),
         new("producer.config", '\0', "The former name of --command-config."),
-        new("print-metrics", '\0', "Ends with the totals that this client counts.") { TakesValue = false },
+        new("print-metrics", '\0', "Ends with the metrics of the client.") { TakesValue = false },
         new("transactional-id", '\0', "Sends in transactions with this id."),
         new("transaction-duration-ms", '\0', "How long a transaction lasts; 3000 unless given."),
         new("warmup-records", '\0', "Leaves the first records out of a second summary."),
@@ -57,12 +57,14 @@ internal static class ProducerPerfTool
         long? transactionMs = given.Positive("transaction-duration-ms");
         string? transactionalId = given.Value("transactional-id") ?? properties.GetValueOrDefault("transactional.id")
             ?? (transactionMs is null ? null : $"performance-producer-{RandomId.Next()}");
+        if (transactionalId is not null) properties["transactional.id"] = transactionalId;
+        SenderSettings settings = ProducerSettings.Read(context, properties, supportsTransactions: true);
+        long startMs = context.NowMs;
         using ClusterClient client = ClientProperties.Connect(context, properties[Servers], properties, "perf-producer-client");
         Latencies all = new(context.Out, given.Positive("reporting-interval") ?? 5_000);
         Latencies? steady = warmUp > 0 ? new Latencies(context.Out, long.MaxValue) : null;
         if (warmUp > 0) context.Say($"Warmup first {warmUp} records. Steady state results will print after the complete test summary.");
         Queue<(long Index, long Start, int Bytes)> waiting = new();
-        SenderSettings settings = ProducerSettings.Read(properties) with { TransactionalId = transactionalId };
         RecordSender sender = new(client, given.Value("topic")!, settings)
         {
             Arrived = (_, _, arrived) =>
@@ -98,8 +100,8 @@ internal static class ProducerPerfTool
         sender.Commit();
         all.PrintTotal("");
         steady?.PrintTotal(" steady state");
-        (string, double)[] metrics = [("record-error-total", count - all.Count), ("record-send-total", all.Count)];
-        if (given.Has("print-metrics")) MetricLines.Print(context, "producer-metrics", client.Settings.ClientId, metrics);
+        if (!given.Has("print-metrics")) return 0;
+        new MetricLines(context, client.Settings.ClientId, startMs, context.NowMs).PrintProducer(sender.Statistics, given.Value("topic")!);
         return 0;
     }
 

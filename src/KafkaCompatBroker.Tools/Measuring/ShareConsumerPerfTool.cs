@@ -33,13 +33,20 @@ internal static class ShareConsumerPerfTool
         properties.TryAdd("client.id", $"{Group}-client");
         if (given.Int("fetch-size") is { } bytes) properties["fetch.max.bytes"] = $"{bytes}";
         ClientSettings settings = ClientProperties.Settings(context, measurement.Servers, properties);
+        FetcherSettings fetch = ConsumerSettings.ReadShare(context, properties);
+        FetchStatistics[] statistics = new FetchStatistics[threads];
         if (!given.Has("hide-header")) context.Say(Heads);
         Tally[] each = Task.WhenAll(Enumerable.Range(1, threads)
             .Select(number => Task.Factory.StartNew(() => Read(number), TaskCreationOptions.LongRunning))).GetAwaiter().GetResult();
         Tally total = new(each.Max(static one => one.AtMs), each.Sum(static one => one.Records), each.Sum(static one => one.Bytes));
         IEnumerable<string> members = (given.Has("show-consumer-stats") ? each : []).Select((one, i) =>
             $"Share consumer {i + 1} having client id {ClientId(i + 1)} consumption metrics- {Figures(measurement.Start, one)}");
-        measurement.Finish([.. members, Figures(measurement.Start, total)], total, "consumer-share-fetch-manager-metrics");
+        measurement.Finish([.. members, Figures(measurement.Start, total)], total);
+        for (int i = 0; i < threads; i++)
+        {
+            measurement.PrintMetrics("consumer-share-fetch-manager-metrics", ClientId(i + 1), statistics[i], each[i]);
+        }
+
         return 0;
 
         string ClientId(int number) => threads == 1 ? settings.ClientId : $"{settings.ClientId}-{number}";
@@ -48,7 +55,8 @@ internal static class ShareConsumerPerfTool
         {
             using ClusterClient client = new(settings with { ClientId = ClientId(number) });
             string group = properties.GetValueOrDefault("group.id", Group);
-            ShareReader reader = new(client, group, topic, ConsumerSettings.ReadFetch(properties));
+            ShareReader reader = new(client, group, topic, fetch);
+            statistics[number - 1] = reader.Statistics;
             Tally read = measurement.Read(
                 (waitMs, visit) =>
                 {

@@ -41,6 +41,10 @@ internal static class VerifiableConsumerTool
         Dictionary<string, string> properties = ClusterOptions.Properties(context, given, "consumer.config");
         foreach ((string option, string property) in AsProperties.Where(one => given.Has(one.Option)))
             properties[property] = given.Value(option)!;
+        // Test harnesses pass the options of both protocols.
+        bool isClassic = ClientProperties.OneOf(properties, "group.protocol", "classic", "consumer") == "classic";
+        if (isClassic && given.Has("group-remote-assignor")) properties.Remove("group.remote.assignor");
+        if (!isClassic && given.Has("assignment-strategy")) properties.Remove("partition.assignment.strategy");
         properties["enable.auto.commit"] = given.Has("enable-autocommit") ? "true" : "false";
         properties["auto.offset.reset"] = given.Value("reset-policy") ?? "earliest";
         long left = EventLines.RecordsMax(given);

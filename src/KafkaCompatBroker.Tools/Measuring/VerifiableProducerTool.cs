@@ -39,7 +39,7 @@ internal static class VerifiableProducerTool
         Dictionary<string, string> properties = ClusterOptions.Properties(context, given, "producer.config");
         properties.TryAdd("acks", given.Value("acks") ?? "-1");
         properties.TryAdd("retries", "0");
-        SenderSettings settings = ProducerSettings.Read(properties);
+        SenderSettings settings = ProducerSettings.Read(context, properties);
         using ClusterClient client = ClientProperties.Connect(context, given.Value(ClusterOptions.Server.Name)!, properties, "producer-1");
         context.Event("startup_complete");
         context.Out.Flush();

@@ -35,7 +35,7 @@ internal static class VerifiableShareConsumerTool
         Dictionary<string, string> properties = ClientProperties.Read(context, given.Value(ClusterOptions.Config.Name));
         using ClusterClient client =
             ClientProperties.Connect(context, given.Value(ClusterOptions.Server.Name)!, properties, $"consumer-{group}-1");
-        ShareReader reader = new(client, group, given.Value("topic")!, ConsumerSettings.ReadFetch(properties));
+        ShareReader reader = new(client, group, given.Value("topic")!, ConsumerSettings.ReadShare(context, properties));
         using StopSignals signals = new(context.Stop);
         context.Event("startup_complete");
         context.LogFailure("Error during processing, terminating share consumer process", () =>

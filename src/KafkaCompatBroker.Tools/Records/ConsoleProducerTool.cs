@@ -31,7 +31,7 @@ internal static class ConsoleProducerTool
         new("retry-backoff-ms", "MS", "The pause before that."),
         new("max-block-ms", "MS", "How long a topic may be missing."),
         new("timeout", "MS", "Accepted; lines are sent as soon as no more of them wait."),
-        new("max-memory-bytes", "BYTES", "Accepted; memory is bounded by the batch."),
+        new("max-memory-bytes", "BYTES", "The most bytes that wait to be sent."),
         new("max-partition-memory-bytes", "BYTES", "The former name of --batch-size."),
         new("metadata-expiry-ms", "MS", "How often it looks for new partitions."),
         new("socket-buffer-size", "BYTES", "Accepted; the system chooses."));
@@ -69,7 +69,7 @@ internal static class ConsoleProducerTool
         if (given.Has("compression-codec")) properties["compression.type"] = given.Value("compression-codec") ?? "gzip";
         properties.TryAdd("retries", "3");
         using ClusterClient client = ClientProperties.Connect(context, servers, properties, "console-producer");
-        Send(context, client, topic, ProducerSettings.Read(properties), parser, isSync: given.Has("sync"));
+        Send(context, client, topic, ProducerSettings.Read(context, properties), parser, isSync: given.Has("sync"));
         return 0;
     }
 

@@ -34,7 +34,8 @@ internal static class ConsoleShareConsumerTool
         RecordPrinter printer = new(context, given, "consumer-config", rejectsOnError);
         Dictionary<string, string> properties = printer.Properties;
         using ClusterClient client = ClientProperties.Connect(context, servers, properties, Name);
-        ShareReader reader = new(client, properties.GetValueOrDefault("group.id", Name), topic, ConsumerSettings.ReadFetch(properties));
+        FetcherSettings settings = ConsumerSettings.ReadShare(context, properties);
+        ShareReader reader = new(client, properties.GetValueOrDefault("group.id", Name), topic, settings);
         return printer.Run(client, Poll, reader.Leave);
 
         int Poll(int waitMs)

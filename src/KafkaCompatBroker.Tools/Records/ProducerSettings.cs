@@ -7,28 +7,81 @@ namespace KafkaCompatBroker.Tools.Records;
 /// <summary>How records are sent, by the names of Apache Kafka's producer.</summary>
 internal static class ProducerSettings
 {
-    private const int BatchBytes = 64 * 1024;
+    private const string RoundRobinPartitioner = "org.apache.kafka.clients.producer.RoundRobinPartitioner";
 
-    /// <exception cref="ToolFailure">A value is not allowed.</exception>
-    public static SenderSettings Read(IReadOnlyDictionary<string, string> properties)
+    // Larger than Apache Kafka's default, since this client has one request in flight. A batch that a topic refuses is split and sent
+    // again, which takes a response: with acks=0 Kafka's default applies.
+    private const int AcknowledgedBatchBytes = 64 * 1024;
+
+    /// <param name="context">Gets warnings.</param>
+    /// <param name="properties">The properties of the producer.</param>
+    /// <param name="supportsTransactions">Whether the tool commits transactions.</param>
+    /// <exception cref="ToolFailure">A value is invalid or cannot be obeyed.</exception>
+    public static SenderSettings Read(
+        ToolContext context, IReadOnlyDictionary<string, string> properties, bool supportsTransactions = false)
     {
+        ClientPropertyRules.CheckProducer(context, properties);
         SenderSettings standard = new();
-        string acks = ClientProperties.OneOf(properties, "acks", "all", "-1", "0", "1");
+        string acksText = ClientProperties.OneOf(properties, "acks", "all", "-1", "0", "1");
+        short acks = acksText == "all" ? SenderSettings.AllReplicas : short.Parse(acksText, CultureInfo.InvariantCulture);
         string codec = ClientProperties.OneOf(properties, "compression.type", "none", "gzip", "snappy", "lz4", "zstd");
-        if (acks is "0" or "1" && ClientProperties.OneOf(properties, "enable.idempotence", "false", "true") == "true")
-            throw new ToolFailure("Must set acks to all in order to use the idempotent producer.");
+        int retries = Number("retries") ?? standard.Retries;
+        bool isIdempotent = IsIdempotent(properties, acks, retries);
+        int requestBytes = Math.Min(Number("max.request.size") ?? standard.RequestBytesMax, Number("buffer.memory") ?? int.MaxValue);
+        Partitioning partitioning = ReadPartitioning(properties);
         return new SenderSettings
         {
-            Acks = acks == "all" ? SenderSettings.AllReplicas : short.Parse(acks, CultureInfo.InvariantCulture),
+            Acks = acks,
             Codec = Enum.Parse<CompressionType>(codec, ignoreCase: true),
-            IsIdempotent = ClientProperties.OneOf(properties, "enable.idempotence", "true", "false") == "true",
-            BatchBytes = ClientProperties.Whole(properties, "batch.size") ?? BatchBytes,
-            RecordBytesMax = ClientProperties.Whole(properties, "max.request.size") ?? standard.RecordBytesMax,
-            AckTimeoutMs = ClientProperties.Whole(properties, "request.timeout.ms") ?? standard.AckTimeoutMs,
-            DeliveryTimeoutMs = ClientProperties.Whole(properties, "delivery.timeout.ms") ?? standard.DeliveryTimeoutMs,
-            Retries = ClientProperties.Whole(properties, "retries") ?? standard.Retries,
-            TopicTimeoutMs = ClientProperties.Whole(properties, "max.block.ms") ?? standard.TopicTimeoutMs,
-            MetadataAgeMs = ClientProperties.Whole(properties, "metadata.max.age.ms") ?? standard.MetadataAgeMs,
+            CompressionLevel = Number($"compression.{codec}.level") is { } level && (codec, level) != ("gzip", -1) ? level : null,
+            IsIdempotent = isIdempotent,
+            Partitioning = partitioning,
+            Rack = partitioning == Partitioning.RoundRobin ? null : ReadRack(properties),
+            BatchBytes = Math.Min(requestBytes, Number("batch.size") ?? (acks == 0 ? standard.BatchBytes : AcknowledgedBatchBytes)),
+            RequestBytesMax = requestBytes,
+            AckTimeoutMs = Number("request.timeout.ms") ?? standard.AckTimeoutMs,
+            DeliveryTimeoutMs = Number("delivery.timeout.ms") ?? standard.DeliveryTimeoutMs,
+            Retries = retries,
+            TopicTimeoutMs = Number("max.block.ms") ?? standard.TopicTimeoutMs,
+            MetadataAgeMs = Number("metadata.max.age.ms") ?? standard.MetadataAgeMs,
+            TransactionalId = ReadTransactionalId(properties, supportsTransactions, isIdempotent),
+            TransactionTimeoutMs = Number("transaction.timeout.ms") ?? standard.TransactionTimeoutMs,
         };
+
+        int? Number(string name) => ClientProperties.Whole(properties, name);
+    }
+
+    private static bool IsIdempotent(IReadOnlyDictionary<string, string> properties, short acks, int retries)
+    {
+        string? obstacle = acks != SenderSettings.AllReplicas ? "acks to all" : retries == 0 ? "retries to non-zero" : null;
+        bool isIdempotent = ClientProperties.IsTrue(properties, "enable.idempotence", byDefault: obstacle is null);
+        return isIdempotent && obstacle is not null
+            ? throw new ToolFailure($"Must set {obstacle} in order to use the idempotent producer.") : isIdempotent;
+    }
+
+    private static Partitioning ReadPartitioning(IReadOnlyDictionary<string, string> properties) =>
+        properties.GetValueOrDefault("partitioner.class", "") switch
+        {
+            "" => ClientProperties.IsTrue(properties, "partitioner.ignore.keys", false) ? Partitioning.IgnoreKeys : Partitioning.ByKey,
+            RoundRobinPartitioner => Partitioning.RoundRobin,
+            var name => throw new ToolFailure($"partitioner.class: {JavaOnly.Class(name)}"),
+        };
+
+    private static string? ReadRack(IReadOnlyDictionary<string, string> properties) =>
+        !ClientProperties.IsTrue(properties, "partitioner.rack.aware", false) ? null
+        : properties.GetValueOrDefault("client.rack") is { Length: > 0 } rack ? rack
+        : throw new ToolFailure("client.rack must be provided if partitioner.rack.aware is enabled");
+
+    private static string? ReadTransactionalId(IReadOnlyDictionary<string, string> properties, bool isSupported, bool isIdempotent)
+    {
+        if (ClientProperties.IsTrue(properties, "transaction.two.phase.commit.enable", false))
+        {
+            throw new ToolFailure("transaction.two.phase.commit.enable: this tool does not support two-phase commit.");
+        }
+
+        if (properties.GetValueOrDefault("transactional.id") is not { } id) return null;
+        if (id.Length == 0) throw new ToolFailure("Invalid value  for configuration transactional.id: String must be non-empty");
+        if (!isSupported) throw new ToolFailure("transactional.id: this tool does not send in transactions; producer-perf-test does.");
+        return isIdempotent ? id : throw new ToolFailure("Cannot set a transactional.id without also enabling idempotence.");
     }
 }

@@ -24,8 +24,6 @@ internal sealed record SourceSettings
     /// <summary>How long the last commit is tried while the group has no coordinator.</summary>
     public int? CloseTimeoutMs { get; init; }
 
-    public bool MayCreateTopic { get; init; }
-
     public bool MatchesInternalTopics { get; init; }
 
     public FetcherSettings Fetch { get; init; } = new();
@@ -72,6 +70,8 @@ internal sealed class RecordSource
     }
 
     public GroupMember? Member { get; }
+
+    public FetchStatistics Statistics => _fetcher.Statistics;
 
     /// <summary>Whether the present poll takes long and should end, so that commits and rebalances get their turn.</summary>
     public bool WasHeldUp { get; private set; }
@@ -189,7 +189,8 @@ internal sealed class RecordSource
     {
         string[]? named = _settings.Topic is null ? null : [_settings.Topic];
         List<TopicPartition> found = [];
-        foreach (MetadataResponse.MetadataResponseTopic topic in _client.Metadata("metadata", named, _settings.MayCreateTopic).Topics)
+        bool mayCreate = _settings.Fetch.MayCreateTopic;
+        foreach (MetadataResponse.MetadataResponseTopic topic in _client.Metadata("metadata", named, mayCreate).Topics)
         {
             if (named is null && (!_settings.Pattern!.Matches(topic.Name!) || (topic.IsInternal && !_settings.MatchesInternalTopics)))
                 continue;
