@@ -5,7 +5,6 @@ using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Handlers;
 using KafkaCompatBroker.Broker.Handlers.Cluster;
 using KafkaCompatBroker.Broker.Handlers.Configs;
-using KafkaCompatBroker.Broker.Handlers.Security.Rights;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Membership;
@@ -164,8 +163,8 @@ public sealed class BrokerServer : IAsyncDisposable
         ClusterView cluster = new(NodeId, ClusterId, _config.Resolver, publisher, metadataLog);
 
         Authorizer authorizer = Authorizer.From(_config.Resolver, publisher, _loggers);
-        HandlerTable brokers = new(ApiListeners.Broker) { Rights = RightsTable.OfBrokers(authorizer, cluster) };
-        HandlerTable controllers = new(ApiListeners.Controller) { Rights = RightsTable.OfControllers(authorizer, cluster) };
+        HandlerTable brokers = new(ApiListeners.Broker, authorizer);
+        HandlerTable controllers = new(ApiListeners.Controller, authorizer);
         ControllerShell? shell = _config.IsController
             ? AddController(metadataLog, cluster, publisher, endpoints, quotas, controllers) : null;
         ActiveController controller = FindController(shell, endpoints, brokers, controllers);
@@ -303,7 +302,7 @@ public sealed class BrokerServer : IAsyncDisposable
         RequestMetrics metrics = _observation.WatchRequests(meter, spans);
         foreach (HandlerTable table in (HandlerTable[])[brokers, controllers])
             table.Add(new ApiVersionsHandler(table, cluster, ClusterId, NodeId));
-        ConsoleNode node = new(site, cluster, network, () => Endpoints, brokers.Rights!.Authorizer, _warnings);
+        ConsoleNode node = new(site, cluster, network, () => Endpoints, brokers.Authorizer, _warnings);
         NodeHttp http = _http = new(node, network);
         _stops.Add("console", _ => http.Dispose());
         NodeListeners listeners = new(_config, network, Serve, _logger);

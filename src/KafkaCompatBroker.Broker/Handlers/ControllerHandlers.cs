@@ -18,7 +18,7 @@ public sealed class ControllerHandlers(ControllerShell controller, ClusterView c
     /// <summary>Registers what administrators may ask a controller; those that change something only the active one answers.</summary>
     public HandlerTable AddTo(HandlerTable table) => table
         .AddActive(new CreateTopicsHandler(controller), WholeRequestErrors.To)
-        .AddActive(new DeleteTopicsHandler(controller), WholeRequestErrors.To)
+        .AddActive(new DeleteTopicsHandler(controller, cluster), WholeRequestErrors.To)
         .AddActive(new CreatePartitionsHandler(controller), WholeRequestErrors.To)
         .AddActive(new AlterConfigsHandler(controller), WholeRequestErrors.To)
         .AddActive(new ElectLeadersHandler(controller), WholeRequestErrors.To)

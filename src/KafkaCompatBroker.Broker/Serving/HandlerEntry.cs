@@ -55,9 +55,6 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
     where TRequest : class, IRequest<TRequest>
     where TResponse : class?, IMessage?
 {
-    /// <summary>Looks at the client's rights; null when everybody may ask.</summary>
-    public Guard<TRequest, TResponse>? Guard { get; init; }
-
     public override void Start(RequestExchange exchange, ReadOnlyMemory<byte> body)
     {
         ValueTask<TResponse> answer = refusal is null
@@ -74,11 +71,11 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
 
     private ValueTask<TResponse> ServeAsync(RequestContext context, TRequest request)
     {
-        if (Guard is null || !context.Authorizer.IsOn) return handler.HandleAsync(context, request, context.Session.Closed);
-        Passage<TResponse> passage = Guard(context, request);
-        if (passage.Refusal is { } refusal) return ValueTask.FromResult(refusal);
+        if (!context.Authorizer.IsOn) return handler.HandleAsync(context, request, context.Session.Closed);
+        AuthorizationResult<TResponse> authorization = handler.Authorize(context, request);
+        if (authorization.Refusal is { } refusal) return ValueTask.FromResult(refusal);
         ValueTask<TResponse> answer = handler.HandleAsync(context, request, context.Session.Closed);
-        return passage.Complete is { } complete ? CompleteAsync(answer, complete) : answer;
+        return authorization.Complete is { } complete ? CompleteAsync(answer, complete) : answer;
     }
 
     private static async ValueTask<TResponse> CompleteAsync(ValueTask<TResponse> answer, Action<TResponse> complete)

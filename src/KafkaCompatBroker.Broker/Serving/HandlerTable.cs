@@ -8,14 +8,13 @@ namespace KafkaCompatBroker.Broker.Serving;
 /// The handlers of one kind of listener, registered one by one when the broker is composed. ApiVersions is computed from it: what is not
 /// here is neither offered nor served.
 /// </summary>
-public sealed class HandlerTable(ApiListeners kind)
+public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
 {
     private readonly HandlerEntry?[] _byKey = new HandlerEntry?[ApiTable.All.Max(api => (int)api.Key) + 1];
 
     public ApiListeners Kind { get; } = kind;
 
-    /// <summary>What clients need to be allowed; null where nobody asks.</summary>
-    public RequestRights? Rights { get; init; }
+    public Authorizer Authorizer { get; } = authorizer;
 
     /// <summary>Whether ApiVersions offers the hidden APIs now.</summary>
     public Func<bool> OffersHidden { get; set; } = static () => false;
@@ -31,13 +30,13 @@ public sealed class HandlerTable(ApiListeners kind)
     public HandlerTable Add<TRequest, TResponse>(IRequestHandler<TRequest, TResponse> handler)
         where TRequest : class, IRequest<TRequest>
         where TResponse : class?, IMessage? =>
-        Add(new HandlerEntry<TRequest, TResponse>(handler, true) { Guard = Rights?.Find<TRequest, TResponse>() });
+        Add(new HandlerEntry<TRequest, TResponse>(handler, true));
 
     /// <summary>Serves an API that ApiVersions may leave out (telemetry without a subscription).</summary>
     public HandlerTable AddHidden<TRequest, TResponse>(IRequestHandler<TRequest, TResponse> handler)
         where TRequest : class, IRequest<TRequest>
         where TResponse : class?, IMessage? =>
-        Add(new HandlerEntry<TRequest, TResponse>(handler, false) { Guard = Rights?.Find<TRequest, TResponse>() });
+        Add(new HandlerEntry<TRequest, TResponse>(handler, false));
 
     /// <summary>Serves an API as long as this node is the active controller.</summary>
     /// <param name="handler">Throws <see cref="Quorum.NotLeaderException"/> when it is not.</param>
@@ -46,7 +45,7 @@ public sealed class HandlerTable(ApiListeners kind)
         IRequestHandler<TRequest, TResponse> handler, Func<TRequest, ErrorCode, string, TResponse> refusal)
         where TRequest : class, IRequest<TRequest>
         where TResponse : class?, IMessage? =>
-        Add(new HandlerEntry<TRequest, TResponse>(handler, true, refusal) { Guard = Rights?.Find<TRequest, TResponse>() });
+        Add(new HandlerEntry<TRequest, TResponse>(handler, true, refusal));
 
     /// <summary>Serves what a client's request leads to as if the client had asked for it.</summary>
     /// <exception cref="CloseConnectionException">There is no answer.</exception>

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
@@ -26,6 +27,12 @@ public interface IRequestHandler<TRequest, TResponse>
     /// behaviour: one request of a connection at a time.
     /// </summary>
     bool MayOverlap => false;
+
+    /// <summary>
+    /// Checks the client's ACLs, and may remove from the request what the client is not authorized for. Called before
+    /// <see cref="HandleAsync"/> when the node has an authorizer. There is no default, so that no API is open by oversight.
+    /// </summary>
+    AuthorizationResult<TResponse> Authorize(RequestContext context, TRequest request);
 
     /// <param name="context">Who asks, in which version, when.</param>
     /// <param name="request">The decoded request.</param>

@@ -43,7 +43,7 @@ public sealed class RequestDispatcher(
             if (session.LogIn?.Receive(connection, session, frame) is { } fate and not FrameFate.Serve) return fate == FrameFate.Taken;
             RequestHead head = RequestHead.Read(frame);
             HandlerEntry? entry = table.Find(head.Key);
-            if (entry is null && Introduction.TryTake(connection, head, table.Rights?.Authorizer, logger)) return true;
+            if (entry is null && Introduction.TryTake(connection, head, table.Authorizer, logger)) return true;
             if (entry is null || !entry.Versions.Contains(head.Version)) return Refuse(connection, head, entry);
             if (connection.OpenRequests > 0 && (!entry.MayOverlap || session.InService != entry.Key)) return false;
             Start(connection, session, entry, head, frame);
@@ -95,7 +95,7 @@ public sealed class RequestDispatcher(
             RemoteAddress = session.VisitorAddress ?? connection.RemoteAddress,
             LocalAddress = connection.LocalAddress,
             NowMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
-            Authorizer = table.Rights?.Authorizer ?? Authorizer.Off,
+            Authorizer = table.Authorizer,
             Quota = entry.IsClusterAction ? null : quotas.Of(session, clientId, connection, frame.Length),
         };
         session.InService = entry.Key;

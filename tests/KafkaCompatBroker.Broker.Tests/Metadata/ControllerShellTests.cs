@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Handlers;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Protocol.Messages;
@@ -73,7 +74,7 @@ public class ControllerShellTests
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         int before = fixture.Log.Count;
-        HandlerTable table = new(ApiListeners.Controller);
+        HandlerTable table = new(ApiListeners.Controller, Authorizer.Off);
         new ControllerHandlers(fixture.Shell, fixture.Cluster, fixture).AddTo(table);
         string[] names = [.. Enumerable.Range(0, 5_001).Select(static i => $"t{i}")];
         CreateTopicsResponse answer = Assert.IsType<CreateTopicsResponse>(await CallAsync(table, new CreateTopicsRequest

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Handlers.Cluster;
 using KafkaCompatBroker.Broker.Handlers.Configs;
 using KafkaCompatBroker.Broker.Handlers.Topics;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
@@ -110,11 +111,11 @@ public class DescribeHandlersTests
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         var active = new ControllerHandlers(fixture.Shell, fixture.Cluster, fixture);
         HandlerTable controllers = active.AddTo(
-            fixture.Handlers.AddToController(new HandlerTable(ApiListeners.Controller), fixture.Controller));
+            fixture.Handlers.AddToController(new HandlerTable(ApiListeners.Controller, Authorizer.Off), fixture.Controller));
         using var channel = new ControllerChannel(
             new Broker.Quorum.QuorumEndpoints(Raft.VoterSet.Empty, [], "CONTROLLER"), 1, "test", TimeProvider.System);
         HandlerTable brokers = ControllerHandlers.Forward(
-            fixture.Handlers.AddToBroker(new HandlerTable(ApiListeners.Broker)), channel, controllers, TimeSpan.Zero);
+            fixture.Handlers.AddToBroker(new HandlerTable(ApiListeners.Broker, Authorizer.Off)), channel, controllers, TimeSpan.Zero);
         Assert.Contains(ApiKey.Metadata, brokers.Registered);
         Assert.Contains(ApiKey.CreateTopics, controllers.Registered);
         Assert.DoesNotContain(ApiKey.Metadata, controllers.Registered);

@@ -36,7 +36,7 @@ public class EveryVersionTests
             }, new CreateTopicsRequest.CreatableTopic { Name = "t" }]
             });
         await CheckAsync(
-            new DeleteTopicsHandler(fixture.Shell), version => new DeleteTopicsRequest { TopicNames = [$"v{version}", "none"] });
+            new DeleteTopicsHandler(fixture.Shell, fixture.Cluster), version => new DeleteTopicsRequest { TopicNames = [$"v{version}", "none"] });
         await CheckAsync(
             new CreatePartitionsHandler(fixture.Shell),
             version =>

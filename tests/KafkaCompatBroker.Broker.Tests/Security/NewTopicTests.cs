@@ -1,5 +1,5 @@
 using System.Net;
-using KafkaCompatBroker.Broker.Handlers.Security.Rights;
+using KafkaCompatBroker.Broker.Handlers.Data;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
@@ -31,10 +31,11 @@ public sealed class NewTopicTests
             NowMs = 0,
             Authorizer = Authorizer.From(properties, publisher, NullLoggerFactory.Instance),
         };
-        ProduceResponse? refusal = new DataGuards(new ClusterView(1, "", properties, publisher, null!))
-            .Produce(context, new() { Acks = 1, TopicData = [new() { TopicId = RandomId.Next(), PartitionData = [new()] }] }).Refusal;
+        ProduceResponse? refusal = new ProduceHandler(null!, null!, null!, null!)
+            .Authorize(context, new() { Acks = 1, TopicData = [new() { TopicId = RandomId.Next(), PartitionData = [new()] }] }).Refusal;
 
         Assert.Equal(ErrorCode.UnknownTopicId, refusal?.Responses[0].PartitionResponses[0].ErrorCode);
-        Assert.Equal(ErrorCode.UnknownTopicId, new FetchRights(context, false, [], static _ => null).Judge(new(RandomId.Next(), "", 0)));
+        Assert.Equal(
+            ErrorCode.UnknownTopicId, new FetchAuthorization(context, false, [], static _ => null).Judge(new(RandomId.Next(), "", 0)));
     }
 }

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Handlers.Cluster;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Network.Tests;
 using KafkaCompatBroker.Protocol.Messages;
 
@@ -102,7 +103,7 @@ public sealed class ApiVersionsTests
     [Fact]
     public void A_handler_is_refused_on_a_listener_that_does_not_serve_its_api()
     {
-        var table = new HandlerTable(ApiListeners.Controller);
+        var table = new HandlerTable(ApiListeners.Controller, Authorizer.Off);
         var produce = new InlineHandler<ProduceRequest, ProduceResponse?>((_, _) => ValueTask.FromResult<ProduceResponse?>(null));
         Assert.Throws<ArgumentException>(() =>
             table.Add(produce));
@@ -110,7 +111,7 @@ public sealed class ApiVersionsTests
 
     private static HandlerTable Table()
     {
-        var table = new HandlerTable(ApiListeners.Broker);
+        var table = new HandlerTable(ApiListeners.Broker, Authorizer.Off);
         table.Add(new ApiVersionsHandler(table, new Features(), "cluster", 1));
         var produce = new InlineHandler<ProduceRequest, ProduceResponse?>((_, _) => ValueTask.FromResult<ProduceResponse?>(null));
         table.Add(produce);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Configs;
@@ -87,6 +88,8 @@ internal sealed class InlineHandler<TRequest, TResponse>(Func<RequestContext, TR
     where TRequest : class, IRequest<TRequest>
     where TResponse : class?, IMessage?
 {
+    public AuthorizationResult<TResponse> Authorize(RequestContext context, TRequest request) => default;
+
     public ValueTask<TResponse> HandleAsync(RequestContext context, TRequest request, CancellationToken token) => handle(context, request);
 }
 
@@ -97,6 +100,8 @@ internal sealed class OverlappingHandler<TRequest, TResponse>(Func<RequestContex
     where TResponse : class?, IMessage?
 {
     public bool MayOverlap => true;
+
+    public AuthorizationResult<TResponse> Authorize(RequestContext context, TRequest request) => default;
 
     public ValueTask<TResponse> HandleAsync(RequestContext context, TRequest request, CancellationToken token) => handle(context, request);
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Network.Tests;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
@@ -113,7 +114,7 @@ public sealed class HostileInputTests
     }
 
     private static HandlerTable Table() =>
-        new HandlerTable(ApiListeners.Broker)
+        new HandlerTable(ApiListeners.Broker, Authorizer.Off)
             .Add(new InlineHandler<MetadataRequest, MetadataResponse>((_, _) => ValueTask.FromResult(new MetadataResponse())));
 }
 

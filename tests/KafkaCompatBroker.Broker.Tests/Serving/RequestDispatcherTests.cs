@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Network.Tests;
 using KafkaCompatBroker.Protocol.Messages;
 using Microsoft.Extensions.Logging;
@@ -168,7 +169,7 @@ public sealed class RequestDispatcherTests
         byte[] records = new byte[300_000];
         new Random(1).NextBytes(records);
         var lease = new CountingLease();
-        var table = new HandlerTable(ApiListeners.Broker);
+        var table = new HandlerTable(ApiListeners.Broker, Authorizer.Off);
         var fetch = new OverlappingHandler<FetchRequest, FetchResponse>((context, _) =>
         {
             context.AddLease(lease);
@@ -187,7 +188,7 @@ public sealed class RequestDispatcherTests
     }
 
     private static HandlerTable MetadataTable(Func<RequestContext, MetadataRequest, ValueTask<MetadataResponse>> handle) =>
-        new HandlerTable(ApiListeners.Broker).Add(new InlineHandler<MetadataRequest, MetadataResponse>(handle));
+        new HandlerTable(ApiListeners.Broker, Authorizer.Off).Add(new InlineHandler<MetadataRequest, MetadataResponse>(handle));
 
     private static HandlerTable ProduceTable(
         BlockingCollection<TaskCompletionSource<ProduceResponse?>> started, BlockingCollection<bool> metadata)

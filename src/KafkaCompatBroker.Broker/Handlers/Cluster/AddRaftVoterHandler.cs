@@ -1,8 +1,11 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Raft;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
@@ -13,6 +16,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 /// </summary>
 public sealed class AddRaftVoterHandler(MetadataLog log, ClusterView cluster) : IRequestHandler<AddRaftVoterRequest, AddRaftVoterResponse>
 {
+    public AuthorizationResult<AddRaftVoterResponse> Authorize(RequestContext context, AddRaftVoterRequest request) =>
+        context.MayCluster(AclOperation.Alter) ? default
+        : new AddRaftVoterResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = RefusalText };
+
     public ValueTask<AddRaftVoterResponse> HandleAsync(RequestContext context, AddRaftVoterRequest request, CancellationToken token) =>
         VoterChange.RunAsync(
         log,

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -11,6 +13,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 public sealed class AlterPartitionReassignmentsHandler(ControllerShell controller)
     : IRequestHandler<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>
 {
+    public AuthorizationResult<AlterPartitionReassignmentsResponse> Authorize(
+        RequestContext context, AlterPartitionReassignmentsRequest request) =>
+        context.RequireOnCluster(AclOperation.Alter, request, WholeRequestErrors.To);
+
     public async ValueTask<AlterPartitionReassignmentsResponse> HandleAsync(
         RequestContext context, AlterPartitionReassignmentsRequest request, CancellationToken token) =>
         await controller.ExecuteAsync((active, _) => active.AlterPartitionReassignments(request), token).ConfigureAwait(false);

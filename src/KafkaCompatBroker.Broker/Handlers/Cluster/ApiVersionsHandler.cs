@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -20,6 +21,9 @@ public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource featur
 
     private ApiVersionsResponse.ApiVersion[]? _apis;
     private ApiVersionsResponse.ApiVersion[]? _apisWithHidden;
+
+    // Every client may send this request.
+    public AuthorizationResult<ApiVersionsResponse> Authorize(RequestContext context, ApiVersionsRequest request) => default;
 
     public ValueTask<ApiVersionsResponse> HandleAsync(RequestContext context, ApiVersionsRequest request, CancellationToken token)
     {

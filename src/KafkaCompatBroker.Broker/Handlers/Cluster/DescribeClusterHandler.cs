@@ -1,7 +1,10 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DescribeClusterResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -15,6 +18,21 @@ public sealed class DescribeClusterHandler(ClusterView cluster) : IRequestHandle
 {
     private const sbyte Brokers = 1;
     private const sbyte Controllers = 2;
+
+    /// <summary>A controller describes itself to administrators only.</summary>
+    public AuthorizationResult<DescribeClusterResponse> Authorize(RequestContext context, DescribeClusterRequest request)
+    {
+        if (context.Listener.Kind == ApiListeners.Controller && !context.MayCluster(AclOperation.Alter))
+        {
+            return new DescribeClusterResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = RefusalText };
+        }
+
+        return new Action<DescribeClusterResponse>(response =>
+        {
+            if (response.ClusterAuthorizedOperations == AuthorizedOperations.Omitted) return;
+            response.ClusterAuthorizedOperations = context.OperationsOnCluster();
+        });
+    }
 
     public ValueTask<DescribeClusterResponse> HandleAsync(RequestContext context, DescribeClusterRequest request, CancellationToken token)
     {

@@ -1,9 +1,12 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DescribeQuorumResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -18,6 +21,10 @@ public sealed class DescribeQuorumHandler(IQuorumView quorum, ClusterView cluste
 {
     private const short FirstVersionWithNodes = 2;
     private const short FirstVersionWithDirectories = 2;
+
+    public AuthorizationResult<DescribeQuorumResponse> Authorize(RequestContext context, DescribeQuorumRequest request) =>
+        context.MayCluster(AclOperation.Describe) ? default
+        : new DescribeQuorumResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = RefusalText };
 
     public ValueTask<DescribeQuorumResponse> HandleAsync(RequestContext context, DescribeQuorumRequest request, CancellationToken token)
     {

@@ -1,6 +1,9 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
@@ -10,6 +13,15 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 /// </summary>
 public sealed class ElectLeadersHandler(ControllerShell controller) : IRequestHandler<ElectLeadersRequest, ElectLeadersResponse>
 {
+    public AuthorizationResult<ElectLeadersResponse> Authorize(RequestContext context, ElectLeadersRequest request)
+    {
+        if (context.MayCluster(AclOperation.Alter)) return default;
+        ElectLeadersResponse refusal = WholeRequestErrors.To(request, ErrorCode.ClusterAuthorizationFailed, RefusalText);
+        // The first version has errors of partitions only.
+        if (context.ApiVersion == 0) refusal.ErrorCode = ErrorCode.None;
+        return refusal;
+    }
+
     public async ValueTask<ElectLeadersResponse> HandleAsync(
         RequestContext context, ElectLeadersRequest request, CancellationToken token) =>
         request.TimeoutMs <= 0 && request.TopicPartitions is not { Length: 0 }

@@ -1,9 +1,12 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.FindCoordinatorResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -16,11 +19,37 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation creation)
     : IRequestHandler<FindCoordinatorRequest, FindCoordinatorResponse>
 {
+    private const short FirstVersionWithShareKeys = 6;
+    private const sbyte GroupKey = 0;
+    private const sbyte TransactionKey = 1;
+    private const sbyte ShareKey = 2;
     private const short FirstVersionWithKinds = 1;
     private const short FirstVersionWithManyKeys = 4;
     private const short FirstVersionWithShareGroups = 6;
     private const sbyte HighestKind = 2;
     private const string Success = "NONE";
+
+    public AuthorizationResult<FindCoordinatorResponse> Authorize(RequestContext context, FindCoordinatorRequest request)
+    {
+        bool isOne = context.ApiVersion < FirstVersionWithManyKeys;
+        string[] keys = isOne ? [request.Key] : request.CoordinatorKeys;
+        if (request.KeyType == ShareKey && context.ApiVersion >= FirstVersionWithShareKeys)
+        {
+            return context.MayCluster(AclOperation.ClusterAction) ? default : Answer(
+                [.. keys.Select(static key => Refuse(key, ErrorCode.ClusterAuthorizationFailed, RefusalText))], isOne);
+        }
+
+        if (request.KeyType is not (GroupKey or TransactionKey)) return default;
+        bool isGroup = request.KeyType == GroupKey;
+        (string[] allowed, string[] refused) = Split(keys, key =>
+            isGroup ? context.MayGroup(AclOperation.Describe, key) : context.MayTransact(AclOperation.Describe, key));
+        if (refused.Length == 0) return default;
+        ErrorCode code = isGroup ? ErrorCode.GroupAuthorizationFailed : ErrorCode.TransactionalIdAuthorizationFailed;
+        FindCoordinatorResponse.Coordinator[] refusals = [.. refused.Select(key => Refuse(key, code, isOne ? code.Text() : ""))];
+        if (allowed.Length == 0) return Answer(refusals, isOne);
+        request.CoordinatorKeys = allowed;
+        return new Action<FindCoordinatorResponse>(response => response.Coordinators = [.. response.Coordinators, .. refusals]);
+    }
 
     public async ValueTask<FindCoordinatorResponse> HandleAsync(
         RequestContext context, FindCoordinatorRequest request, CancellationToken token)
@@ -84,4 +113,15 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
         Host = found.Host,
         Port = found.Port,
     };
+
+    private static FindCoordinatorResponse Answer(FindCoordinatorResponse.Coordinator[] refusals, bool isOne) => isOne
+        ? new FindCoordinatorResponse
+        {
+            ErrorCode = refusals[0].ErrorCode,
+            ErrorMessage = refusals[0].ErrorMessage,
+            NodeId = -1,
+            Host = "",
+            Port = -1,
+        }
+        : new FindCoordinatorResponse { Coordinators = refusals };
 }

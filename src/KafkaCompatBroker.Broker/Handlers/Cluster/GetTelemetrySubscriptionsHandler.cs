@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Telemetry;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -14,6 +15,11 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 public sealed class GetTelemetrySubscriptionsHandler(TelemetryReception reception)
     : IRequestHandler<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse>
 {
+    // Every client may send this request.
+    public AuthorizationResult<GetTelemetrySubscriptionsResponse> Authorize(
+        RequestContext context, GetTelemetrySubscriptionsRequest request) =>
+        default;
+
     public ValueTask<GetTelemetrySubscriptionsResponse> HandleAsync(
         RequestContext context, GetTelemetrySubscriptionsRequest request, CancellationToken token)
     {

@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Controller;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -9,7 +11,24 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 public sealed class ListPartitionReassignmentsHandler(ClusterView cluster)
     : IRequestHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>
 {
+    public AuthorizationResult<ListPartitionReassignmentsResponse> Authorize(
+        RequestContext context, ListPartitionReassignmentsRequest request) =>
+        context.RequireOnCluster(AclOperation.Describe, request, Refuse);
+
     public ValueTask<ListPartitionReassignmentsResponse> HandleAsync(
         RequestContext context, ListPartitionReassignmentsRequest request, CancellationToken token) =>
         ValueTask.FromResult(OngoingReassignments.List(cluster.Image, request));
+
+    private static ListPartitionReassignmentsResponse Refuse(
+        ListPartitionReassignmentsRequest request, ErrorCode code, string text) => new()
+    {
+        ErrorCode = code,
+        ErrorMessage = text,
+        Topics = [.. (request.Topics ?? []).Select(static topic => new ListPartitionReassignmentsResponse.OngoingTopicReassignment
+        {
+            Name = topic.Name,
+            Partitions = [.. topic.PartitionIndexes.Select(static index =>
+                new ListPartitionReassignmentsResponse.OngoingPartitionReassignment { PartitionIndex = index })],
+        })],
+    };
 }

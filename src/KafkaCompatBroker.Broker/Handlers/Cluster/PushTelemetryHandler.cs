@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -9,6 +10,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 /// </summary>
 public sealed class PushTelemetryHandler(TelemetryReception reception) : IRequestHandler<PushTelemetryRequest, PushTelemetryResponse>
 {
+    // Every client may send this request.
+    public AuthorizationResult<PushTelemetryResponse> Authorize(RequestContext context, PushTelemetryRequest request) => default;
+
     public async ValueTask<PushTelemetryResponse> HandleAsync(
         RequestContext context, PushTelemetryRequest request, CancellationToken token) =>
         new() { ErrorCode = await reception.PushAsync(context, request).ConfigureAwait(false) };

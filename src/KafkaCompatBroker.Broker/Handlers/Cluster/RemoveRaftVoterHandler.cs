@@ -1,8 +1,11 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Raft;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
@@ -14,6 +17,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 public sealed class RemoveRaftVoterHandler(MetadataLog log, ClusterView cluster)
     : IRequestHandler<RemoveRaftVoterRequest, RemoveRaftVoterResponse>
 {
+    public AuthorizationResult<RemoveRaftVoterResponse> Authorize(RequestContext context, RemoveRaftVoterRequest request) =>
+        context.MayCluster(AclOperation.Alter) ? default
+        : new RemoveRaftVoterResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = RefusalText };
+
     public ValueTask<RemoveRaftVoterResponse> HandleAsync(
         RequestContext context, RemoveRaftVoterRequest request, CancellationToken token) => VoterChange.RunAsync(
         log,

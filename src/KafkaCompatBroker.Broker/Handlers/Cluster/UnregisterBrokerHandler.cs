@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -7,6 +9,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 /// <summary>UnregisterBroker (64): forgets a broker that will not come back; BROKER_ID_NOT_REGISTERED for an unknown id.</summary>
 public sealed class UnregisterBrokerHandler(ControllerShell controller) : IRequestHandler<UnregisterBrokerRequest, UnregisterBrokerResponse>
 {
+    public AuthorizationResult<UnregisterBrokerResponse> Authorize(RequestContext context, UnregisterBrokerRequest request) =>
+        context.RequireOnCluster(AclOperation.Alter, request, WholeRequestErrors.To);
+
     public async ValueTask<UnregisterBrokerResponse> HandleAsync(
         RequestContext context, UnregisterBrokerRequest request, CancellationToken token) =>
         await controller.ExecuteAsync((active, _) => active.UnregisterBroker(request), token).ConfigureAwait(false);

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -11,6 +13,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 public sealed class UnregisterControllerHandler(ControllerShell controller)
     : IRequestHandler<UnregisterControllerRequest, UnregisterControllerResponse>
 {
+    public AuthorizationResult<UnregisterControllerResponse> Authorize(RequestContext context, UnregisterControllerRequest request) =>
+        context.RequireOnCluster(AclOperation.Alter, request, WholeRequestErrors.To);
+
     public async ValueTask<UnregisterControllerResponse> HandleAsync(
         RequestContext context, UnregisterControllerRequest request, CancellationToken token) =>
         await controller.ExecuteAsync((active, _) => active.UnregisterController(request), token).ConfigureAwait(false);

@@ -1,7 +1,9 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Raft;
 
@@ -15,6 +17,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 public sealed class UpdateFeaturesHandler(ControllerShell controller, IQuorumView quorum)
     : IRequestHandler<UpdateFeaturesRequest, UpdateFeaturesResponse>
 {
+    public AuthorizationResult<UpdateFeaturesResponse> Authorize(RequestContext context, UpdateFeaturesRequest request) =>
+        context.RequireOnCluster(AclOperation.Alter, request, WholeRequestErrors.To);
+
     public async ValueTask<UpdateFeaturesResponse> HandleAsync(
         RequestContext context, UpdateFeaturesRequest request, CancellationToken token)
     {

@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
@@ -13,6 +15,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Configs;
 public sealed class AlterClientQuotasHandler(ControllerShell controller)
     : IRequestHandler<AlterClientQuotasRequest, AlterClientQuotasResponse>
 {
+    public AuthorizationResult<AlterClientQuotasResponse> Authorize(RequestContext context, AlterClientQuotasRequest request) =>
+        context.RequireOnCluster(AclOperation.AlterConfigs, request, WholeRequestErrors.To);
+
     public async ValueTask<AlterClientQuotasResponse> HandleAsync(
         RequestContext context, AlterClientQuotasRequest request, CancellationToken token) =>
         await ExecuteAsync(request, await UnknownHostsAsync(request, token).ConfigureAwait(false), token).ConfigureAwait(false);

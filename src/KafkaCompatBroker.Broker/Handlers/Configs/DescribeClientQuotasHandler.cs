@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Quotas;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.DescribeClientQuotasResponse;
 
@@ -18,6 +20,10 @@ public sealed class DescribeClientQuotasHandler(ClusterView cluster)
     private const sbyte Exact = 0;
     private const sbyte Default = 1;
     private const sbyte Any = 2;
+
+    public AuthorizationResult<DescribeClientQuotasResponse> Authorize(RequestContext context, DescribeClientQuotasRequest request) =>
+        context.MayCluster(AclOperation.DescribeConfigs) ? default
+        : new DescribeClientQuotasResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = null, Entries = null };
 
     public ValueTask<DescribeClientQuotasResponse> HandleAsync(
         RequestContext context, DescribeClientQuotasRequest request, CancellationToken token)

@@ -1,10 +1,13 @@
 using System.Globalization;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DescribeConfigsResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
@@ -21,6 +24,28 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
     private const string MalformedText =
         "This most likely occurs because of a request being malformed by the client library or the message was sent to an incompatible "
         + "broker. See the broker logs for more details.";
+
+    public AuthorizationResult<DescribeConfigsResponse> Authorize(RequestContext context, DescribeConfigsRequest request)
+    {
+        // One unknown type spoils the whole request.
+        bool isSpoilt = request.Resources.Any(static resource => !ConfigAuthorization.IsKnown(resource.ResourceType));
+        (request.Resources, DescribeConfigsRequest.DescribeConfigsResource[] refused) = Split(request.Resources, resource =>
+            !isSpoilt && ConfigAuthorization.May(context, AclOperation.DescribeConfigs, resource.ResourceType, resource.ResourceName));
+        if (refused.Length == 0) return default;
+        return new Action<DescribeConfigsResponse>(response => response.Results =
+        [
+            .. response.Results,
+            .. from resource in refused
+               let code = isSpoilt ? ErrorCode.InvalidRequest : ConfigAuthorization.RefusalOf(resource.ResourceType)
+               select new DescribeConfigsResponse.DescribeConfigsResult
+               {
+                   ErrorCode = code,
+                   ErrorMessage = code.Text(),
+                   ResourceType = resource.ResourceType,
+                   ResourceName = resource.ResourceName,
+               },
+        ]);
+    }
 
     public ValueTask<DescribeConfigsResponse> HandleAsync(
         RequestContext context, DescribeConfigsRequest request, CancellationToken token) =>

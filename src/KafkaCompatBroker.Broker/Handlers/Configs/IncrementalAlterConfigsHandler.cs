@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsResponse;
@@ -16,6 +18,20 @@ namespace KafkaCompatBroker.Broker.Handlers.Configs;
 public sealed class IncrementalAlterConfigsHandler(IActiveController controller, LoggerConfigs loggers, ClusterView cluster)
     : IRequestHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
 {
+    public AuthorizationResult<IncrementalAlterConfigsResponse> Authorize(RequestContext context, IncrementalAlterConfigsRequest request)
+    {
+        (request.Resources, var refused) = ConfigAuthorization.SplitAlterable(
+            context, request.Resources, static one => (one.ResourceType, one.ResourceName));
+        return new Action<IncrementalAlterConfigsResponse>(response => response.Responses =
+        [
+            .. response.Responses,
+            .. refused.Select(static one => new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
+            {
+                ErrorCode = one.Code, ErrorMessage = one.Text, ResourceType = one.Type, ResourceName = one.Name,
+            }),
+        ]);
+    }
+
     public async ValueTask<IncrementalAlterConfigsResponse> HandleAsync(
         RequestContext context, IncrementalAlterConfigsRequest request, CancellationToken token)
     {

@@ -1,7 +1,9 @@
 using System.Globalization;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
@@ -18,6 +20,10 @@ public sealed class ListConfigResourcesHandler(ClusterView cluster)
         ConfigResourceType.Topic, ConfigResourceType.Broker, ConfigResourceType.BrokerLogger, ConfigResourceType.ClientMetrics,
         ConfigResourceType.Group,
     ];
+
+    public AuthorizationResult<ListConfigResourcesResponse> Authorize(RequestContext context, ListConfigResourcesRequest request) =>
+        context.MayCluster(AclOperation.DescribeConfigs) ? default
+        : new ListConfigResourcesResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
     public ValueTask<ListConfigResourcesResponse> HandleAsync(
         RequestContext context, ListConfigResourcesRequest request, CancellationToken token)

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
 
@@ -15,6 +17,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs)
     : IRequestHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>
 {
+    public AuthorizationResult<AlterReplicaLogDirsResponse> Authorize(RequestContext context, AlterReplicaLogDirsRequest request) =>
+        context.RequireOnCluster(AclOperation.Alter, request, Refuse);
+
     public ValueTask<AlterReplicaLogDirsResponse> HandleAsync(
         RequestContext context, AlterReplicaLogDirsRequest request, CancellationToken token)
     {
@@ -76,4 +81,24 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
             return ErrorCode.KafkaStorageError;
         }
     }
+
+    private static AlterReplicaLogDirsResponse Refuse(AlterReplicaLogDirsRequest request, ErrorCode code, string text) => new()
+    {
+        Results =
+        [
+            .. request.Dirs.SelectMany(static directory => directory.Topics).GroupBy(static topic => topic.Name, StringComparer.Ordinal)
+            .Select(topic => new AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult
+            {
+                TopicName = topic.Key,
+                Partitions =
+                [
+                    .. topic.SelectMany(static one => one.Partitions)
+                        .Select(index => new AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult
+                        {
+                            PartitionIndex = index, ErrorCode = code,
+                        }),
+                ],
+            }),
+        ],
+    };
 }

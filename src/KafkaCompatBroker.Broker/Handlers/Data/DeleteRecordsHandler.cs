@@ -1,9 +1,12 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
@@ -15,6 +18,30 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
     : IRequestHandler<DeleteRecordsRequest, DeleteRecordsResponse>
 {
+    public AuthorizationResult<DeleteRecordsResponse> Authorize(RequestContext context, DeleteRecordsRequest request)
+    {
+        (request.Topics, DeleteRecordsRequest.DeleteRecordsTopic[] refused) = Split(
+            request.Topics, topic => context.MayTopic(AclOperation.Delete, topic.Name, topic.Partitions.Length));
+        if (refused.Length == 0) return default;
+        return new Action<DeleteRecordsResponse>(response => response.Topics =
+        [
+            .. response.Topics,
+            .. refused.Select(static topic => new DeleteRecordsResponse.DeleteRecordsTopicResult
+            {
+                Name = topic.Name,
+                Partitions =
+                [
+                    .. topic.Partitions.Select(static partition => new DeleteRecordsResponse.DeleteRecordsPartitionResult
+                    {
+                        PartitionIndex = partition.PartitionIndex,
+                        LowWatermark = -1,
+                        ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                    }),
+                ],
+            }),
+        ]);
+    }
+
     public async ValueTask<DeleteRecordsResponse> HandleAsync(RequestContext context, DeleteRecordsRequest request, CancellationToken token)
     {
         WaitingDeletion pending = new(timers);

@@ -1,4 +1,6 @@
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
 
@@ -13,6 +15,10 @@ public sealed class DescribeLogDirsHandler(LogStore logs, IReadOnlyList<string> 
     : IRequestHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>
 {
     private const long UnknownBytes = -1;
+
+    public AuthorizationResult<DescribeLogDirsResponse> Authorize(RequestContext context, DescribeLogDirsRequest request) =>
+        context.MayCluster(AclOperation.Describe) ? default
+        : new DescribeLogDirsResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
     public ValueTask<DescribeLogDirsResponse> HandleAsync(RequestContext context, DescribeLogDirsRequest request, CancellationToken token)
     {

@@ -1,8 +1,11 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
@@ -12,6 +15,30 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 /// </summary>
 public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandler<DescribeProducersRequest, DescribeProducersResponse>
 {
+    public AuthorizationResult<DescribeProducersResponse> Authorize(RequestContext context, DescribeProducersRequest request)
+    {
+        (request.Topics, DescribeProducersRequest.TopicRequest[] refused) = Split(
+            request.Topics, topic => !TopicName.IsValid(topic.Name) || context.MayTopic(AclOperation.Read, topic.Name));
+        if (refused.Length == 0) return default;
+        return new Action<DescribeProducersResponse>(response => response.Topics =
+        [
+            .. response.Topics,
+            .. refused.Select(static topic => new DescribeProducersResponse.TopicResponse
+            {
+                Name = topic.Name,
+                Partitions =
+                [
+                    .. topic.PartitionIndexes.Select(static index => new DescribeProducersResponse.PartitionResponse
+                    {
+                        PartitionIndex = index,
+                        ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                        ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
+                    }),
+                ],
+            }),
+        ]);
+    }
+
     public ValueTask<DescribeProducersResponse> HandleAsync(
         RequestContext context, DescribeProducersRequest request, CancellationToken token) =>
         new(new DescribeProducersResponse

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using KafkaCompatBroker.Broker.Handlers.Security.Rights;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 
@@ -30,6 +30,9 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     internal IDiskReads? ColdReads { get; init; }
 
     public bool MayOverlap => true;
+
+    // A session remembers its partitions, so each is authorized when it is read.
+    public AuthorizationResult<FetchResponse> Authorize(RequestContext context, FetchRequest request) => default;
 
     public ValueTask<FetchResponse> HandleAsync(RequestContext context, FetchRequest request, CancellationToken token)
     {
@@ -141,7 +144,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
     private FetchRead[] Locate(RequestContext context, FetchedPartition[] partitions, bool usesTopicIds, bool isFollower)
     {
-        FetchRights rights = new(context, isFollower, partitions, usesTopicIds ? id => host.Image.Topic(id)?.Name : null);
+        FetchAuthorization rights = new(context, isFollower, partitions, usesTopicIds ? id => host.Image.Topic(id)?.Name : null);
         FetchRead[] reads = new FetchRead[partitions.Length];
         for (int i = 0; i < reads.Length; i++)
         {

@@ -1,10 +1,13 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
@@ -21,6 +24,28 @@ public sealed class ListOffsetsHandler(PartitionHost host) : IRequestHandler<Lis
     private const sbyte ReadCommitted = 1;
     private const short LeaderEpochVersion = 4;
     private const short OffsetNotAvailableVersion = 5;
+
+    public AuthorizationResult<ListOffsetsResponse> Authorize(RequestContext context, ListOffsetsRequest request)
+    {
+        (request.Topics, ListOffsetsRequest.ListOffsetsTopic[] refused) = Split(
+            request.Topics, topic => context.MayTopic(AclOperation.Describe, topic.Name, topic.Partitions.Length));
+        if (refused.Length == 0) return default;
+        return new Action<ListOffsetsResponse>(response => response.Topics =
+        [
+            .. response.Topics,
+            .. refused.Select(static topic => new ListOffsetsResponse.ListOffsetsTopicResponse
+            {
+                Name = topic.Name,
+                Partitions =
+                [
+                    .. topic.Partitions.Select(static partition => new ListOffsetsResponse.ListOffsetsPartitionResponse
+                    {
+                        PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                    }),
+                ],
+            }),
+        ]);
+    }
 
     public ValueTask<ListOffsetsResponse> HandleAsync(RequestContext context, ListOffsetsRequest request, CancellationToken token)
     {

@@ -1,8 +1,11 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Policies;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
@@ -13,6 +16,30 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 public sealed class OffsetForLeaderEpochHandler(PartitionHost host)
     : IRequestHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>
 {
+    /// <summary>Followers ask with CLUSTER_ACTION, clients need DESCRIBE.</summary>
+    public AuthorizationResult<OffsetForLeaderEpochResponse> Authorize(RequestContext context, OffsetForLeaderEpochRequest request)
+    {
+        if (context.MayQuietly(AclOperation.ClusterAction, AclResourceType.Cluster)) return default;
+        (request.Topics, OffsetForLeaderEpochRequest.OffsetForLeaderTopic[] refused) = Split(
+            request.Topics, topic => context.MayTopic(AclOperation.Describe, topic.Topic, topic.Partitions.Length));
+        if (refused.Length == 0) return default;
+        return new Action<OffsetForLeaderEpochResponse>(response => response.Topics =
+        [
+            .. response.Topics,
+            .. refused.Select(static topic => new OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult
+            {
+                Topic = topic.Topic,
+                Partitions =
+                [
+                    .. topic.Partitions.Select(static partition => new OffsetForLeaderEpochResponse.EpochEndOffset
+                    {
+                        Partition = partition.Partition, ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                    }),
+                ],
+            }),
+        ]);
+    }
+
     public ValueTask<OffsetForLeaderEpochResponse> HandleAsync(
         RequestContext context, OffsetForLeaderEpochRequest request, CancellationToken token) =>
         new(new OffsetForLeaderEpochResponse

@@ -2,13 +2,16 @@ using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
@@ -22,6 +25,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, TransactionVerifier verifier, IDiskReads disk)
     : IRequestHandler<ProduceRequest, ProduceResponse?>
 {
+    private const short ProducesByIdVersion = 13;
+
     // Tools that repair the log of a coordinator by hand say so by this name; the coordinator sees it when it loads again.
     private const string AdministratorsClientId = "__admin_client";
 
@@ -33,6 +38,31 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
     private const short CurrentLeaderVersion = 10;
 
     public bool MayOverlap => true;
+
+    /// <summary>WRITE on the transactional id for transactional records, then on each topic.</summary>
+    public AuthorizationResult<ProduceResponse?> Authorize(RequestContext context, ProduceRequest request)
+    {
+        if (HasTransactional(request) && (request.TransactionalId is not { } id || !context.MayTransact(AclOperation.Write, id)))
+        {
+            return Answer(request, new ProduceResponse
+            {
+                Responses = [.. request.TopicData.Select(static topic => Refuse(topic, ErrorCode.TransactionalIdAuthorizationFailed))],
+            });
+        }
+
+        bool isById = context.ApiVersion >= ProducesByIdVersion;
+        (request.TopicData, ProduceResponse.TopicProduceResponse[] refusals) = Split(
+            request.TopicData,
+            topic => context.TopicRefusal(
+                AclOperation.Write, context.TopicName(isById, topic.TopicId, topic.Name), topic.PartitionData.Length),
+            Refuse);
+        if (refusals.Length == 0) return default;
+        if (request.TopicData.Length == 0) return Answer(request, new ProduceResponse { Responses = refusals });
+        return new AuthorizationResult<ProduceResponse?>(null, response =>
+        {
+            if (Answer(request, response) is { } answer) answer.Responses = [.. answer.Responses, .. refusals];
+        });
+    }
 
     public ValueTask<ProduceResponse?> HandleAsync(RequestContext context, ProduceRequest request, CancellationToken token)
     {
@@ -319,6 +349,26 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
 
     private static ProduceResponse.NodeEndpoint Endpoint(BrokerEndpoint endpoint) =>
         new() { NodeId = endpoint.NodeId, Host = endpoint.Host, Port = endpoint.Port, Rack = endpoint.Rack };
+
+    private static ProduceResponse.TopicProduceResponse Refuse(ProduceRequest.TopicProduceData topic, ErrorCode code) => new()
+    {
+        Name = topic.Name,
+        TopicId = topic.TopicId,
+        PartitionResponses =
+        [
+            .. topic.PartitionData.Select(partition => new ProduceResponse.PartitionProduceResponse
+            {
+                Index = partition.Index, ErrorCode = code, BaseOffset = -1,
+            }),
+        ],
+    };
+
+    private static bool HasTransactional(ProduceRequest request) => request.TopicData.Any(static topic =>
+        topic.PartitionData.Any(static partition => ProduceChecks.IsTransactional(partition.Records)));
+
+    // Who wants no answer learns of an error by the end of the connection.
+    private static ProduceResponse? Answer(ProduceRequest request, ProduceResponse? response) => request.Acks == 0
+        ? throw new CloseConnectionException("produce with acks=0 is not allowed") : response;
 
     /// <summary>What the partitions of one request have led to so far.</summary>
     private struct ProduceProgress

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.ConsumerGroupDescribeResponse;
@@ -15,6 +16,17 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 public sealed class ConsumerGroupDescribeHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>
 {
+    public AuthorizationResult<ConsumerGroupDescribeResponse> Authorize(RequestContext context, ConsumerGroupDescribeRequest request)
+    {
+        if (!ConsumerGroupProtocol.IsOn(cluster)) return default;
+        (request.GroupIds, var complete) = GroupAuthorization.SplitDescribable<ConsumerGroupDescribeResponse.DescribedGroup>(
+            context, request.GroupIds, static (id, code, text) => new() { GroupId = id, ErrorCode = code, ErrorMessage = text },
+            static (group, rights) => group.AuthorizedOperations = rights(group.AuthorizedOperations),
+            static group => (group.GroupId, group.Members.SelectMany(static member =>
+                member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions)).Select(static one => one.TopicName)));
+        return new Action<ConsumerGroupDescribeResponse>(response => response.Groups = complete(response.Groups));
+    }
+
     public async ValueTask<ConsumerGroupDescribeResponse> HandleAsync(
         RequestContext context, ConsumerGroupDescribeRequest request, CancellationToken token)
     {

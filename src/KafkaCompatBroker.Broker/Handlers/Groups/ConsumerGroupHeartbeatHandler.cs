@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 
@@ -14,6 +15,14 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 public sealed class ConsumerGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>
 {
+    /// <summary>READ on the group and DESCRIBE on every topic that is subscribed by name; one refused topic refuses all.</summary>
+    public AuthorizationResult<ConsumerGroupHeartbeatResponse> Authorize(RequestContext context, ConsumerGroupHeartbeatRequest request)
+    {
+        if (!ConsumerGroupProtocol.IsOn(cluster)) return default;
+        ErrorCode code = GroupAuthorization.MemberError(context, request.GroupId, request.SubscribedTopicNames ?? []);
+        return code == ErrorCode.None ? default : new ConsumerGroupHeartbeatResponse { ErrorCode = code };
+    }
+
     public async ValueTask<ConsumerGroupHeartbeatResponse> HandleAsync(
         RequestContext context, ConsumerGroupHeartbeatRequest request, CancellationToken token)
     {

@@ -1,10 +1,13 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Groups.Share;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DeleteGroupsResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -17,6 +20,20 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 public sealed class DeleteGroupsHandler(CoordinatorRuntime<GroupShard> groups, ShareStates shares)
     : IRequestHandler<DeleteGroupsRequest, DeleteGroupsResponse>
 {
+    public AuthorizationResult<DeleteGroupsResponse> Authorize(RequestContext context, DeleteGroupsRequest request)
+    {
+        (request.GroupsNames, string[] refused) = Split(request.GroupsNames, group => context.MayGroup(AclOperation.Delete, group));
+        if (refused.Length == 0) return default;
+        return new Action<DeleteGroupsResponse>(response => response.Results =
+        [
+            .. response.Results,
+            .. refused.Distinct(StringComparer.Ordinal).Select(static group => new DeleteGroupsResponse.DeletableGroupResult
+            {
+                GroupId = group, ErrorCode = ErrorCode.GroupAuthorizationFailed,
+            }),
+        ]);
+    }
+
     public async ValueTask<DeleteGroupsResponse> HandleAsync(RequestContext context, DeleteGroupsRequest request, CancellationToken token)
     {
         GroupClient client = context.Client();

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.DescribeGroupsResponse;
@@ -13,6 +14,14 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 public sealed class DescribeGroupsHandler(CoordinatorRuntime<GroupShard> groups)
     : IRequestHandler<DescribeGroupsRequest, DescribeGroupsResponse>
 {
+    public AuthorizationResult<DescribeGroupsResponse> Authorize(RequestContext context, DescribeGroupsRequest request)
+    {
+        (request.Groups, var complete) = GroupAuthorization.SplitDescribable<DescribeGroupsResponse.DescribedGroup>(
+            context, request.Groups, static (id, code, _) => new() { GroupId = id, ErrorCode = code },
+            static (group, rights) => group.AuthorizedOperations = rights(group.AuthorizedOperations), static group => (group.GroupId, []));
+        return new Action<DescribeGroupsResponse>(response => response.Groups = complete(response.Groups));
+    }
+
     public async ValueTask<DescribeGroupsResponse> HandleAsync(
         RequestContext context, DescribeGroupsRequest request, CancellationToken token)
     {

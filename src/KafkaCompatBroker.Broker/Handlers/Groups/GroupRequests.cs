@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Coordinators;
-using KafkaCompatBroker.Broker.Handlers.Security.Rights;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Security;

@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -11,6 +13,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 /// </summary>
 public sealed class HeartbeatHandler(CoordinatorRuntime<GroupShard> groups) : IRequestHandler<HeartbeatRequest, HeartbeatResponse>
 {
+    public AuthorizationResult<HeartbeatResponse> Authorize(RequestContext context, HeartbeatRequest request) =>
+        context.MayGroup(AclOperation.Read, request.GroupId)
+            ? default : new HeartbeatResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+
     public ValueTask<HeartbeatResponse> HandleAsync(RequestContext context, HeartbeatRequest request, CancellationToken token)
     {
         GroupClient client = context.Client();

@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -14,6 +16,13 @@ public sealed class JoinGroupHandler(CoordinatorRuntime<GroupShard> groups) : IR
 {
     private const short FirstVersionWithRebalanceTimeout = 1;
     private const short FirstVersionWithNullProtocol = 7;
+
+    public AuthorizationResult<JoinGroupResponse> Authorize(RequestContext context, JoinGroupRequest request) =>
+        context.MayGroup(AclOperation.Read, request.GroupId) ? default : new JoinGroupResponse
+        {
+            ErrorCode = ErrorCode.GroupAuthorizationFailed,
+            ProtocolName = context.ApiVersion < FirstVersionWithNullProtocol ? "" : null,
+        };
 
     public async ValueTask<JoinGroupResponse> HandleAsync(RequestContext context, JoinGroupRequest request, CancellationToken token)
     {

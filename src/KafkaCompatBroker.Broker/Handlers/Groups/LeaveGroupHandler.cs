@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.LeaveGroupResponse;
 
@@ -13,6 +15,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 public sealed class LeaveGroupHandler(CoordinatorRuntime<GroupShard> groups) : IRequestHandler<LeaveGroupRequest, LeaveGroupResponse>
 {
     private const short FirstVersionWithManyMembers = 3;
+
+    public AuthorizationResult<LeaveGroupResponse> Authorize(RequestContext context, LeaveGroupRequest request) =>
+        context.MayGroup(AclOperation.Read, request.GroupId)
+            ? default : new LeaveGroupResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
 
     public async ValueTask<LeaveGroupResponse> HandleAsync(RequestContext context, LeaveGroupRequest request, CancellationToken token)
     {

@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -11,6 +13,12 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 /// </summary>
 public sealed class ListGroupsHandler(CoordinatorRuntime<GroupShard> groups) : IRequestHandler<ListGroupsRequest, ListGroupsResponse>
 {
+    /// <summary>DESCRIBE on the cluster shows every group, else only those with DESCRIBE are shown.</summary>
+    public AuthorizationResult<ListGroupsResponse> Authorize(RequestContext context, ListGroupsRequest request) =>
+        context.MayQuietly(AclOperation.Describe, AclResourceType.Cluster) ? default : new Action<ListGroupsResponse>(
+            response => response.Groups =
+                [.. response.Groups.Where(group => context.MayQuietly(AclOperation.Describe, AclResourceType.Group, group.GroupId))]);
+
     public async ValueTask<ListGroupsResponse> HandleAsync(RequestContext context, ListGroupsRequest request, CancellationToken token)
     {
         GroupClient client = context.Client();

@@ -1,9 +1,12 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.OffsetCommitResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -16,7 +19,26 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<OffsetCommitRequest, OffsetCommitResponse>
 {
+    private const short CommitsByIdVersion = 10;
     private const short FirstVersionWithTopicIds = 10;
+
+    public AuthorizationResult<OffsetCommitResponse> Authorize(RequestContext context, OffsetCommitRequest request)
+    {
+        if (!context.MayGroup(AclOperation.Read, request.GroupId))
+        {
+            return new OffsetCommitResponse
+            {
+                Topics = [.. request.Topics.Select(static topic => Refuse(topic, ErrorCode.GroupAuthorizationFailed))],
+            };
+        }
+
+        bool isById = context.ApiVersion >= CommitsByIdVersion;
+        (request.Topics, OffsetCommitResponse.OffsetCommitResponseTopic[] refusals) = Split(
+            request.Topics, topic => context.TopicRefusal(AclOperation.Read, context.TopicName(isById, topic.TopicId, topic.Name)), Refuse);
+        if (refusals.Length == 0) return default;
+        return request.Topics.Length == 0 ? new OffsetCommitResponse { Topics = refusals }
+            : new Action<OffsetCommitResponse>(response => response.Topics = [.. response.Topics, .. refusals]);
+    }
 
     public async ValueTask<OffsetCommitResponse> HandleAsync(RequestContext context, OffsetCommitRequest request, CancellationToken token)
     {
@@ -78,5 +100,14 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
             Partitions =
                 [.. partitions.Select(partition =>
                     new OffsetCommitResponsePartition { PartitionIndex = partition.PartitionIndex, ErrorCode = error })],
+        };
+
+    private static OffsetCommitResponse.OffsetCommitResponseTopic Refuse(
+        OffsetCommitRequest.OffsetCommitRequestTopic topic, ErrorCode code) => new()
+        {
+            Name = topic.Name,
+            TopicId = topic.TopicId,
+            Partitions = [.. topic.Partitions.Select(partition =>
+                new OffsetCommitResponse.OffsetCommitResponsePartition { PartitionIndex = partition.PartitionIndex, ErrorCode = code })],
         };
 }

@@ -1,9 +1,12 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.OffsetDeleteResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -15,6 +18,30 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<OffsetDeleteRequest, OffsetDeleteResponse>
 {
+    public AuthorizationResult<OffsetDeleteResponse> Authorize(RequestContext context, OffsetDeleteRequest request)
+    {
+        if (!context.MayGroup(AclOperation.Delete, request.GroupId))
+            return new OffsetDeleteResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+        (request.Topics, OffsetDeleteRequest.OffsetDeleteRequestTopic[] refused) = Split(
+            request.Topics, topic => context.MayTopic(AclOperation.Read, topic.Name));
+        if (refused.Length == 0) return default;
+        return new Action<OffsetDeleteResponse>(response => response.Topics = response.ErrorCode != ErrorCode.None ? response.Topics :
+        [
+            .. response.Topics,
+            .. refused.Select(static topic => new OffsetDeleteResponse.OffsetDeleteResponseTopic
+            {
+                Name = topic.Name,
+                Partitions =
+                [
+                    .. topic.Partitions.Select(static partition => new OffsetDeleteResponse.OffsetDeleteResponsePartition
+                    {
+                        PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                    }),
+                ],
+            }),
+        ]);
+    }
+
     public async ValueTask<OffsetDeleteResponse> HandleAsync(RequestContext context, OffsetDeleteRequest request, CancellationToken token)
     {
         if (request.GroupId.Length == 0)

@@ -1,10 +1,13 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.OffsetFetchResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -18,9 +21,14 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<OffsetFetchRequest, OffsetFetchResponse>
 {
+    private const short FetchesByIdVersion = 10;
     private const short FirstVersionWithError = 2;
     private const short FirstVersionWithManyGroups = 8;
     private const short FirstVersionWithTopicIds = 10;
+
+    /// <summary>DESCRIBE on each group and topic; where all topics are asked for, others are left out.</summary>
+    public AuthorizationResult<OffsetFetchResponse> Authorize(RequestContext context, OffsetFetchRequest request) =>
+        context.ApiVersion < FirstVersionWithManyGroups ? FetchOne(context, request) : FetchMany(context, request);
 
     public async ValueTask<OffsetFetchResponse> HandleAsync(RequestContext context, OffsetFetchRequest request, CancellationToken token)
     {
@@ -132,4 +140,102 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
             }),
         ],
     };
+
+    private static AuthorizationResult<OffsetFetchResponse> FetchOne(RequestContext context, OffsetFetchRequest request)
+    {
+        if (!context.MayGroup(AclOperation.Describe, request.GroupId))
+        {
+            return context.ApiVersion >= FirstVersionWithError
+                ? new OffsetFetchResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed }
+                : new OffsetFetchResponse
+                {
+                    Topics = [.. (request.Topics ?? []).Select(static topic => Refuse(topic, ErrorCode.GroupAuthorizationFailed))],
+                };
+        }
+
+        if (request.Topics is null)
+        {
+            return new Action<OffsetFetchResponse>(response =>
+                response.Topics = [.. response.Topics.Where(topic => MayDescribeQuietly(context, topic.Name))]);
+        }
+
+        (request.Topics, OffsetFetchRequest.OffsetFetchRequestTopic[] refused) = Split(
+            request.Topics, topic => context.MayTopic(AclOperation.Describe, topic.Name));
+        return refused.Length == 0 ? default : new Action<OffsetFetchResponse>(response =>
+        {
+            if (response.ErrorCode == ErrorCode.None)
+            {
+                response.Topics =
+                    [.. response.Topics, .. refused.Select(static topic => Refuse(topic, ErrorCode.TopicAuthorizationFailed))];
+            }
+        });
+    }
+
+    private AuthorizationResult<OffsetFetchResponse> FetchMany(RequestContext context, OffsetFetchRequest request)
+    {
+        bool isById = context.ApiVersion >= FetchesByIdVersion;
+        (request.Groups, OffsetFetchRequest.OffsetFetchRequestGroup[] refused) = Split(
+            request.Groups, group => context.MayGroup(AclOperation.Describe, group.GroupId));
+        Action<OffsetFetchResponse.OffsetFetchResponseGroup>[] completions =
+            [.. request.Groups.Select(group => Take(context, group, isById))];
+        return new Action<OffsetFetchResponse>(response =>
+        {
+            // The handler answers each group in its place.
+            for (int at = 0; at < response.Groups.Length; at++)
+                if (response.Groups[at].ErrorCode == ErrorCode.None) completions[at](response.Groups[at]);
+            response.Groups =
+            [
+                .. response.Groups,
+                .. refused.Select(static group => new OffsetFetchResponse.OffsetFetchResponseGroup
+                {
+                    GroupId = group.GroupId, ErrorCode = ErrorCode.GroupAuthorizationFailed,
+                }),
+            ];
+        });
+    }
+
+    private static bool MayDescribeQuietly(RequestContext context, string topic) =>
+        context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, topic);
+
+    private static OffsetFetchResponse.OffsetFetchResponseTopic Refuse(
+        OffsetFetchRequest.OffsetFetchRequestTopic topic, ErrorCode code) => new()
+        {
+            Name = topic.Name,
+            Partitions =
+            [
+                .. topic.PartitionIndexes.Select(index => new OffsetFetchResponse.OffsetFetchResponsePartition
+                {
+                    PartitionIndex = index, CommittedOffset = -1, Metadata = "", ErrorCode = code,
+                }),
+            ],
+        };
+
+    private Action<OffsetFetchResponse.OffsetFetchResponseGroup> Take(
+        RequestContext context, OffsetFetchRequest.OffsetFetchRequestGroup group, bool isById)
+    {
+        if (group.Topics is null)
+        {
+            return answer => answer.Topics = [.. answer.Topics.Where(topic =>
+                context.TopicName(isById, topic.TopicId, topic.Name) is { } name && MayDescribeQuietly(context, name))];
+        }
+
+        (group.Topics, OffsetFetchRequest.OffsetFetchRequestTopics[] refused) = Split(group.Topics, topic =>
+            context.TopicName(isById, topic.TopicId, topic.Name) is not { } name || context.MayTopic(AclOperation.Describe, name));
+        return answer => answer.Topics =
+        [
+            .. answer.Topics,
+            .. refused.Select(static topic => new OffsetFetchResponse.OffsetFetchResponseTopics
+            {
+                Name = topic.Name,
+                TopicId = topic.TopicId,
+                Partitions =
+                [
+                    .. topic.PartitionIndexes.Select(static index => new OffsetFetchResponse.OffsetFetchResponsePartitions
+                    {
+                        PartitionIndex = index, CommittedOffset = -1, Metadata = "", ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                    }),
+                ],
+            }),
+        ];
+    }
 }

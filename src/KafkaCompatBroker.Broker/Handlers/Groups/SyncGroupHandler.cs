@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -11,6 +13,17 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 /// </summary>
 public sealed class SyncGroupHandler(CoordinatorRuntime<GroupShard> groups) : IRequestHandler<SyncGroupRequest, SyncGroupResponse>
 {
+    private const short FirstVersionWithProtocol = 5;
+
+    public AuthorizationResult<SyncGroupResponse> Authorize(RequestContext context, SyncGroupRequest request)
+    {
+        // Such a request is refused before anybody asks for rights.
+        bool isIncomplete = context.ApiVersion >= FirstVersionWithProtocol
+            && (request.ProtocolType is null || request.ProtocolName is null);
+        return isIncomplete || context.MayGroup(AclOperation.Read, request.GroupId)
+            ? default : new SyncGroupResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+    }
+
     public async ValueTask<SyncGroupResponse> HandleAsync(RequestContext context, SyncGroupRequest request, CancellationToken token)
     {
         // The group keeps the assignments, the frame goes back to its pool.

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
@@ -10,6 +12,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 public sealed class AllocateProducerIdsHandler(IActiveController controller)
     : IRequestHandler<AllocateProducerIdsRequest, AllocateProducerIdsResponse>
 {
+    public AuthorizationResult<AllocateProducerIdsResponse> Authorize(RequestContext context, AllocateProducerIdsRequest request) =>
+        context.RequireOnCluster(AclOperation.ClusterAction, request, WholeRequestErrors.To);
+
     public async ValueTask<AllocateProducerIdsResponse> HandleAsync(
         RequestContext context, AllocateProducerIdsRequest request, CancellationToken token) =>
         await controller.AllocateProducerIdsAsync(request, token).ConfigureAwait(false);

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
@@ -9,6 +11,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 /// </summary>
 public sealed class AlterPartitionHandler(IActiveController controller) : IRequestHandler<AlterPartitionRequest, AlterPartitionResponse>
 {
+    public AuthorizationResult<AlterPartitionResponse> Authorize(RequestContext context, AlterPartitionRequest request) =>
+        context.RequireOnCluster(AclOperation.ClusterAction, request, WholeRequestErrors.To);
+
     public async ValueTask<AlterPartitionResponse> HandleAsync(
         RequestContext context, AlterPartitionRequest request, CancellationToken token) =>
         await controller.AlterPartitionAsync(request, token).ConfigureAwait(false);

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
@@ -12,6 +14,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 public sealed class AssignReplicasToDirsHandler(IActiveController controller)
     : IRequestHandler<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse>
 {
+    public AuthorizationResult<AssignReplicasToDirsResponse> Authorize(RequestContext context, AssignReplicasToDirsRequest request) =>
+        context.RequireOnCluster(AclOperation.ClusterAction, request, WholeRequestErrors.To);
+
     public async ValueTask<AssignReplicasToDirsResponse> HandleAsync(
         RequestContext context, AssignReplicasToDirsRequest request, CancellationToken token) =>
         await controller.AssignReplicasToDirsAsync(request, token).ConfigureAwait(false);

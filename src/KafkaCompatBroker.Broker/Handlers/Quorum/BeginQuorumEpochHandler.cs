@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Raft;
 
@@ -18,6 +20,10 @@ public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster
     private const short FirstVersionWithEndpoints = 1;
 
     private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
+    public AuthorizationResult<BeginQuorumEpochResponse> Authorize(RequestContext context, BeginQuorumEpochRequest request) =>
+        context.MayCluster(AclOperation.ClusterAction) ? default
+        : new BeginQuorumEpochResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
     public async ValueTask<BeginQuorumEpochResponse> HandleAsync(
         RequestContext context, BeginQuorumEpochRequest request, CancellationToken token)

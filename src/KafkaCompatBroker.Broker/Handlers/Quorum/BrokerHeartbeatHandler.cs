@@ -1,6 +1,8 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
@@ -14,6 +16,9 @@ public sealed class BrokerHeartbeatHandler(IActiveController controller, BrokerW
 {
     /// <summary>A heartbeat counts when it comes, not when the one before has been answered.</summary>
     public bool MayOverlap => true;
+
+    public AuthorizationResult<BrokerHeartbeatResponse> Authorize(RequestContext context, BrokerHeartbeatRequest request) =>
+        context.RequireOnCluster(AclOperation.ClusterAction, request, WholeRequestErrors.To);
 
     public async ValueTask<BrokerHeartbeatResponse> HandleAsync(
         RequestContext context, BrokerHeartbeatRequest request, CancellationToken token)

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
@@ -12,6 +14,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 public sealed class BrokerRegistrationHandler(IActiveController controller)
     : IRequestHandler<BrokerRegistrationRequest, BrokerRegistrationResponse>
 {
+    public AuthorizationResult<BrokerRegistrationResponse> Authorize(RequestContext context, BrokerRegistrationRequest request) =>
+        context.RequireOnCluster(AclOperation.ClusterAction, request, WholeRequestErrors.To);
+
     public async ValueTask<BrokerRegistrationResponse> HandleAsync(
         RequestContext context, BrokerRegistrationRequest request, CancellationToken token) =>
         await controller.RegisterAsync(request, token).ConfigureAwait(false);

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
@@ -10,6 +12,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 public sealed class ControllerRegistrationHandler(IActiveController controller)
     : IRequestHandler<ControllerRegistrationRequest, ControllerRegistrationResponse>
 {
+    public AuthorizationResult<ControllerRegistrationResponse> Authorize(RequestContext context, ControllerRegistrationRequest request) =>
+        context.RequireOnCluster(AclOperation.ClusterAction, request, WholeRequestErrors.To);
+
     public async ValueTask<ControllerRegistrationResponse> HandleAsync(
         RequestContext context, ControllerRegistrationRequest request, CancellationToken token) =>
         await controller.RegisterControllerAsync(request, token).ConfigureAwait(false);

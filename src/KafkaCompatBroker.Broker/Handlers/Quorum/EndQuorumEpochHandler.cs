@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Raft;
 
@@ -18,6 +20,10 @@ public sealed class EndQuorumEpochHandler(MetadataLog log, ClusterView cluster, 
     private const short FirstVersionWithEndpoints = 1;
 
     private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
+    public AuthorizationResult<EndQuorumEpochResponse> Authorize(RequestContext context, EndQuorumEpochRequest request) =>
+        context.MayCluster(AclOperation.ClusterAction) ? default
+        : new EndQuorumEpochResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
     public async ValueTask<EndQuorumEpochResponse> HandleAsync(
         RequestContext context, EndQuorumEpochRequest request, CancellationToken token)

@@ -2,7 +2,9 @@ using System.Net;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;
@@ -27,6 +29,10 @@ public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controll
         ApiKey.AlterUserScramCredentials, ApiKey.DescribeQuorum, ApiKey.UpdateFeatures, ApiKey.UnregisterBroker, ApiKey.AddRaftVoter,
         ApiKey.RemoveRaftVoter, ApiKey.UnregisterController,
     ];
+
+    public AuthorizationResult<EnvelopeResponse> Authorize(RequestContext context, EnvelopeRequest request) =>
+        context.MayCluster(AclOperation.ClusterAction) ? default
+        : new EnvelopeResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
     public async ValueTask<EnvelopeResponse> HandleAsync(RequestContext context, EnvelopeRequest request, CancellationToken token)
     {

@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Raft;
 
@@ -18,6 +20,10 @@ public sealed class FetchHandler(MetadataLog log, ClusterView cluster, QuorumEnd
     private const short FirstVersionWithEndpoints = 16;
 
     private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
+    public AuthorizationResult<FetchResponse> Authorize(RequestContext context, FetchRequest request) =>
+        context.MayCluster(AclOperation.ClusterAction) ? default
+        : new FetchResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
     public async ValueTask<FetchResponse> HandleAsync(RequestContext context, FetchRequest request, CancellationToken token)
     {

@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Raft;
 
@@ -17,6 +19,10 @@ public sealed class FetchSnapshotHandler(MetadataLog log, ClusterView cluster, Q
     private const short FirstVersionWithEndpoints = 1;
 
     private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
+    public AuthorizationResult<FetchSnapshotResponse> Authorize(RequestContext context, FetchSnapshotRequest request) =>
+        context.MayCluster(AclOperation.ClusterAction) ? default
+        : new FetchSnapshotResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
     public async ValueTask<FetchSnapshotResponse> HandleAsync(RequestContext context, FetchSnapshotRequest request, CancellationToken token)
     {

@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Raft;
 
@@ -14,6 +16,10 @@ public sealed class UpdateRaftVoterHandler(MetadataLog log, ClusterView cluster,
     : IRequestHandler<UpdateRaftVoterRequest, UpdateRaftVoterResponse>
 {
     private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
+    public AuthorizationResult<UpdateRaftVoterResponse> Authorize(RequestContext context, UpdateRaftVoterRequest request) =>
+        context.MayCluster(AclOperation.ClusterAction) ? default
+        : new UpdateRaftVoterResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
     public async ValueTask<UpdateRaftVoterResponse> HandleAsync(
         RequestContext context, UpdateRaftVoterRequest request, CancellationToken token)

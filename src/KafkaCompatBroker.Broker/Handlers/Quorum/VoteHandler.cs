@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Raft;
 
@@ -17,6 +19,10 @@ public sealed class VoteHandler(MetadataLog log, ClusterView cluster, QuorumEndp
     private const short FirstVersionWithEndpoints = 1;
 
     private readonly QuorumRequests _quorum = new(log, cluster, endpoints);
+
+    public AuthorizationResult<VoteResponse> Authorize(RequestContext context, VoteRequest request) =>
+        context.MayCluster(AclOperation.ClusterAction) ? default
+        : new VoteResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
     public async ValueTask<VoteResponse> HandleAsync(RequestContext context, VoteRequest request, CancellationToken token)
     {

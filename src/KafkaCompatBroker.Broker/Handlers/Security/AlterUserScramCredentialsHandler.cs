@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
@@ -12,6 +14,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Security;
 public sealed class AlterUserScramCredentialsHandler(ControllerShell controller)
     : IRequestHandler<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>
 {
+    public AuthorizationResult<AlterUserScramCredentialsResponse> Authorize(
+        RequestContext context, AlterUserScramCredentialsRequest request) =>
+        context.RequireOnCluster(AclOperation.Alter, request, WholeRequestErrors.To);
+
     public async ValueTask<AlterUserScramCredentialsResponse> HandleAsync(
         RequestContext context, AlterUserScramCredentialsRequest request, CancellationToken token) =>
         await controller.ExecuteAsync((active, _) => active.AlterUserScramCredentials(request), token).ConfigureAwait(false);

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
@@ -11,6 +13,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Security;
 /// </summary>
 public sealed class CreateAclsHandler(ControllerShell controller) : IRequestHandler<CreateAclsRequest, CreateAclsResponse>
 {
+    public AuthorizationResult<CreateAclsResponse> Authorize(RequestContext context, CreateAclsRequest request) =>
+        context.RequireOnCluster(AclOperation.Alter, request, WholeRequestErrors.To);
+
     public async ValueTask<CreateAclsResponse> HandleAsync(RequestContext context, CreateAclsRequest request, CancellationToken token)
     {
         foreach (CreateAclsRequest.AclCreation entry in request.Creations)

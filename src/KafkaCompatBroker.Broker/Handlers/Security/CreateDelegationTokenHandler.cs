@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
@@ -15,6 +16,10 @@ public sealed class CreateDelegationTokenHandler(ControllerShell controller)
     : IRequestHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse>
 {
     private const short FirstVersionWithOwner = 3;
+
+    // What a client may do with tokens depends on how it authenticated, which the handler checks.
+    public AuthorizationResult<CreateDelegationTokenResponse> Authorize(
+        RequestContext context, CreateDelegationTokenRequest request) => default;
 
     public async ValueTask<CreateDelegationTokenResponse> HandleAsync(
         RequestContext context, CreateDelegationTokenRequest request, CancellationToken token)

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
@@ -10,6 +12,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Security;
 /// </summary>
 public sealed class DeleteAclsHandler(ControllerShell controller) : IRequestHandler<DeleteAclsRequest, DeleteAclsResponse>
 {
+    public AuthorizationResult<DeleteAclsResponse> Authorize(RequestContext context, DeleteAclsRequest request) =>
+        context.RequireOnCluster(AclOperation.Alter, request, WholeRequestErrors.To);
+
     public async ValueTask<DeleteAclsResponse> HandleAsync(RequestContext context, DeleteAclsRequest request, CancellationToken token)
     {
         foreach (DeleteAclsRequest.DeleteAclsFilter filter in request.Filters)

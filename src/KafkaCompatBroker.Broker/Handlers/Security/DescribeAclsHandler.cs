@@ -1,8 +1,10 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DescribeAclsResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
@@ -13,6 +15,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Security;
 /// </summary>
 public sealed class DescribeAclsHandler(ClusterView cluster) : IRequestHandler<DescribeAclsRequest, DescribeAclsResponse>
 {
+    public AuthorizationResult<DescribeAclsResponse> Authorize(RequestContext context, DescribeAclsRequest request) =>
+        context.MayCluster(AclOperation.Describe) ? default
+        : new DescribeAclsResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = RefusalText };
+
     public ValueTask<DescribeAclsResponse> HandleAsync(RequestContext context, DescribeAclsRequest request, CancellationToken token)
     {
         if (request.ResourceTypeFilter == 0 || request.PatternTypeFilter == 0 || request.Operation == 0 || request.PermissionType == 0)

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.DescribeDelegationTokenResponse;
@@ -14,6 +15,10 @@ public sealed class DescribeDelegationTokenHandler(ClusterView cluster, TokenSec
     : IRequestHandler<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>
 {
     private const short FirstVersionWithRequester = 3;
+
+    // What a client may do with tokens depends on how it authenticated, which the handler checks.
+    public AuthorizationResult<DescribeDelegationTokenResponse> Authorize(
+        RequestContext context, DescribeDelegationTokenRequest request) => default;
 
     public ValueTask<DescribeDelegationTokenResponse> HandleAsync(
         RequestContext context, DescribeDelegationTokenRequest request, CancellationToken token)

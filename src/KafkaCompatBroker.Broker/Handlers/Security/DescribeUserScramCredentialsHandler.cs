@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.DescribeUserScramCredentialsResponse;
 
@@ -13,6 +15,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Security;
 public sealed class DescribeUserScramCredentialsHandler(ClusterView cluster)
     : IRequestHandler<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>
 {
+    public AuthorizationResult<DescribeUserScramCredentialsResponse> Authorize(
+        RequestContext context, DescribeUserScramCredentialsRequest request) =>
+        context.RequireOnCluster(AclOperation.Describe, request, Refuse);
+
     public ValueTask<DescribeUserScramCredentialsResponse> HandleAsync(
         RequestContext context, DescribeUserScramCredentialsRequest request, CancellationToken token)
     {
@@ -51,4 +57,15 @@ public sealed class DescribeUserScramCredentialsHandler(ClusterView cluster)
             }
             : new DescribeUserScramCredentialsResult { User = user, ErrorMessage = "", CredentialInfos = credentials };
     }
+
+    private static DescribeUserScramCredentialsResponse Refuse(
+        DescribeUserScramCredentialsRequest request, ErrorCode code, string text) => new()
+    {
+        ErrorCode = code,
+        ErrorMessage = null,
+        Results = [.. (request.Users ?? []).Select(_ => new DescribeUserScramCredentialsResult
+        {
+            ErrorCode = code, ErrorMessage = null,
+        })],
+    };
 }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
@@ -11,6 +12,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Security;
 public sealed class ExpireDelegationTokenHandler(ControllerShell controller)
     : IRequestHandler<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>
 {
+    // What a client may do with tokens depends on how it authenticated, which the handler checks.
+    public AuthorizationResult<ExpireDelegationTokenResponse> Authorize(
+        RequestContext context, ExpireDelegationTokenRequest request) => default;
+
     public async ValueTask<ExpireDelegationTokenResponse> HandleAsync(
         RequestContext context, ExpireDelegationTokenRequest request, CancellationToken token) => !TokenRequests.MayAsk(context)
         ? new ExpireDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed, ExpiryTimestampMs = -1 }

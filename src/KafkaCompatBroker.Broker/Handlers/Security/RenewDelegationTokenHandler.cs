@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
@@ -11,6 +12,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Security;
 public sealed class RenewDelegationTokenHandler(ControllerShell controller)
     : IRequestHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse>
 {
+    // What a client may do with tokens depends on how it authenticated, which the handler checks.
+    public AuthorizationResult<RenewDelegationTokenResponse> Authorize(
+        RequestContext context, RenewDelegationTokenRequest request) => default;
+
     public async ValueTask<RenewDelegationTokenResponse> HandleAsync(
         RequestContext context, RenewDelegationTokenRequest request, CancellationToken token) => !TokenRequests.MayAsk(context)
         ? new RenewDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed, ExpiryTimestampMs = -1 }

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
@@ -9,6 +10,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Security;
 /// </summary>
 public sealed class SaslAuthenticateHandler : IRequestHandler<SaslAuthenticateRequest, SaslAuthenticateResponse>
 {
+    // Every client may send this request.
+    public AuthorizationResult<SaslAuthenticateResponse> Authorize(RequestContext context, SaslAuthenticateRequest request) => default;
+
     public ValueTask<SaslAuthenticateResponse> HandleAsync(
         RequestContext context, SaslAuthenticateRequest request, CancellationToken token) =>
         ValueTask.FromResult(new SaslAuthenticateResponse

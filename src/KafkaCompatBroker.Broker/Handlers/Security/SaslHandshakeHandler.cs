@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
@@ -9,6 +10,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Security;
 /// </summary>
 public sealed class SaslHandshakeHandler : IRequestHandler<SaslHandshakeRequest, SaslHandshakeResponse>
 {
+    // Every client may send this request.
+    public AuthorizationResult<SaslHandshakeResponse> Authorize(RequestContext context, SaslHandshakeRequest request) => default;
+
     public ValueTask<SaslHandshakeResponse> HandleAsync(RequestContext context, SaslHandshakeRequest request, CancellationToken token) =>
         ValueTask.FromResult(new SaslHandshakeResponse { ErrorCode = ErrorCode.IllegalSaslState });
 }

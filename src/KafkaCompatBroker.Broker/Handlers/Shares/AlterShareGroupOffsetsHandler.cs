@@ -2,11 +2,14 @@ using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Groups.Share;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.AlterShareGroupOffsetsRequest;
 using static KafkaCompatBroker.Protocol.Messages.AlterShareGroupOffsetsResponse;
 
@@ -19,6 +22,33 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, ShareStates states)
     : IRequestHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>
 {
+    private const ErrorCode GroupRefused = ErrorCode.GroupAuthorizationFailed;
+
+    public AuthorizationResult<AlterShareGroupOffsetsResponse> Authorize(RequestContext context, AlterShareGroupOffsetsRequest request)
+    {
+        if (!context.MayGroup(AclOperation.Read, request.GroupId))
+            return new AlterShareGroupOffsetsResponse { ErrorCode = GroupRefused, ErrorMessage = GroupRefused.Text() };
+        (request.Topics, AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic[] refused) = Split(
+            request.Topics, topic => context.MayTopic(AclOperation.Read, topic.TopicName));
+        if (refused.Length == 0) return default;
+        return new Action<AlterShareGroupOffsetsResponse>(response => response.Responses = response.ErrorCode != ErrorCode.None ? [] :
+        [
+            .. response.Responses,
+            .. refused.Select(topic => new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic
+            {
+                TopicId = cluster.Image.Topic(topic.TopicName)?.Id ?? default,
+                TopicName = topic.TopicName,
+                Partitions = [.. topic.Partitions.Select(static one =>
+                    new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition
+                    {
+                        PartitionIndex = one.PartitionIndex,
+                        ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                        ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
+                    })],
+            }),
+        ]);
+    }
+
     public async ValueTask<AlterShareGroupOffsetsResponse> HandleAsync(
         RequestContext context, AlterShareGroupOffsetsRequest request, CancellationToken token)
     {

@@ -2,12 +2,15 @@ using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Groups.Share;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DeleteShareGroupOffsetsResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -19,6 +22,27 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, ShareStates states)
     : IRequestHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>
 {
+    private const ErrorCode GroupRefused = ErrorCode.GroupAuthorizationFailed;
+
+    public AuthorizationResult<DeleteShareGroupOffsetsResponse> Authorize(RequestContext context, DeleteShareGroupOffsetsRequest request)
+    {
+        if (!context.MayGroup(AclOperation.Delete, request.GroupId))
+            return new DeleteShareGroupOffsetsResponse { ErrorCode = GroupRefused, ErrorMessage = GroupRefused.Text() };
+        (request.Topics, DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic[] refused) = Split(
+            request.Topics, topic => context.MayTopic(AclOperation.Read, topic.TopicName));
+        if (refused.Length == 0) return default;
+        return new Action<DeleteShareGroupOffsetsResponse>(response => response.Responses = response.ErrorCode != ErrorCode.None ? [] :
+        [
+            .. response.Responses,
+            .. refused.Select(static topic => new DeleteShareGroupOffsetsResponse.DeleteShareGroupOffsetsResponseTopic
+            {
+                TopicName = topic.TopicName,
+                ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
+            }),
+        ]);
+    }
+
     public async ValueTask<DeleteShareGroupOffsetsResponse> HandleAsync(
         RequestContext context, DeleteShareGroupOffsetsRequest request, CancellationToken token)
     {

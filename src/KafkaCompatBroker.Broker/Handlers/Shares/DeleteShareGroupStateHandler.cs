@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -15,6 +17,9 @@ public sealed class DeleteShareGroupStateHandler(ShareStates states)
     : IRequestHandler<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>
 {
     public bool MayOverlap => true;
+
+    public AuthorizationResult<DeleteShareGroupStateResponse> Authorize(RequestContext context, DeleteShareGroupStateRequest request) =>
+        context.RequireOnCluster(AclOperation.ClusterAction, request, Refuse);
 
     public async ValueTask<DeleteShareGroupStateResponse> HandleAsync(
         RequestContext context, DeleteShareGroupStateRequest request, CancellationToken token) => new()
@@ -36,4 +41,16 @@ public sealed class DeleteShareGroupStateHandler(ShareStates states)
             ErrorMessage = answer.Message(),
         };
     }
+
+    private static DeleteShareGroupStateResponse Refuse(DeleteShareGroupStateRequest request, ErrorCode code, string text) => new()
+    {
+        Results = [.. request.Topics.Select(topic => new DeleteShareGroupStateResponse.DeleteStateResult
+        {
+            TopicId = topic.TopicId,
+            Partitions = [.. topic.Partitions.Select(one => new DeleteShareGroupStateResponse.PartitionResult
+            {
+                Partition = one.Partition, ErrorCode = code, ErrorMessage = text,
+            })],
+        })],
+    };
 }

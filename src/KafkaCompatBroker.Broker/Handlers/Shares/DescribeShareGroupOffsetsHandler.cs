@@ -2,12 +2,15 @@ using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Groups.Share;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DescribeShareGroupOffsetsRequest;
 using static KafkaCompatBroker.Protocol.Messages.DescribeShareGroupOffsetsResponse;
 
@@ -22,8 +25,47 @@ public sealed class DescribeShareGroupOffsetsHandler(
     CoordinatorRuntime<GroupShard> groups, ClusterView cluster, ShareStates states, EndOffsets endOffsets)
     : IRequestHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>
 {
+    private const ErrorCode GroupRefused = ErrorCode.GroupAuthorizationFailed;
     private const int Unknown = -1;
     private const short FirstVersionWithLag = 1;
+
+    public AuthorizationResult<DescribeShareGroupOffsetsResponse> Authorize(
+        RequestContext context, DescribeShareGroupOffsetsRequest request)
+    {
+        if (!ShareGroupProtocol.IsOn(cluster)) return default;
+        (request.Groups, DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup[] refused) = Split(
+            request.Groups, group => context.MayGroup(AclOperation.Describe, group.GroupId));
+        DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup[] asked = request.Groups;
+        var hidden = new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic[asked.Length][];
+        for (int at = 0; at < asked.Length; at++)
+        {
+            hidden[at] = [];
+            if (asked[at].Topics is { } topics)
+                (asked[at].Topics, hidden[at]) = Split(topics, topic => context.MayTopic(AclOperation.Describe, topic.TopicName));
+        }
+
+        return new Action<DescribeShareGroupOffsetsResponse>(response =>
+        {
+            for (int at = 0; at < response.Groups.Length; at++)
+            {
+                DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup group = response.Groups[at];
+                if (group.ErrorCode != ErrorCode.None) continue;
+                group.Topics = asked[at].Topics is null
+                    ? [.. group.Topics.Where(topic => context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, topic.TopicName))]
+                    : [.. group.Topics, .. hidden[at].Select(Refuse)];
+            }
+
+            response.Groups =
+            [
+                .. response.Groups,
+                .. refused.Select(static group => new DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup
+                {
+                    GroupId = group.GroupId,
+                    ErrorCode = GroupRefused,
+                }),
+            ];
+        });
+    }
 
     public async ValueTask<DescribeShareGroupOffsetsResponse> HandleAsync(
         RequestContext context, DescribeShareGroupOffsetsRequest request, CancellationToken token) =>
@@ -88,4 +130,18 @@ public sealed class DescribeShareGroupOffsetsHandler(
 
     private static DescribeShareGroupOffsetsResponseGroup Refuse(string groupId, ErrorCode error) =>
         new() { GroupId = groupId, ErrorCode = error, ErrorMessage = error.Text() };
+
+    private static DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseTopic Refuse(
+        DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic topic) => new()
+        {
+            TopicName = topic.TopicName,
+            Partitions = [.. topic.Partitions.Select(static index =>
+                new DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition
+                {
+                    PartitionIndex = index,
+                    StartOffset = -1,
+                    ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                    ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
+                })],
+        };
 }

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -15,6 +17,10 @@ public sealed class InitializeShareGroupStateHandler(ShareStates states)
     : IRequestHandler<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>
 {
     public bool MayOverlap => true;
+
+    public AuthorizationResult<InitializeShareGroupStateResponse> Authorize(
+        RequestContext context, InitializeShareGroupStateRequest request) =>
+        context.RequireOnCluster(AclOperation.ClusterAction, request, Refuse);
 
     public async ValueTask<InitializeShareGroupStateResponse> HandleAsync(
         RequestContext context, InitializeShareGroupStateRequest request, CancellationToken token) => new()
@@ -36,4 +42,16 @@ public sealed class InitializeShareGroupStateHandler(ShareStates states)
             ErrorMessage = answer.Message(),
         };
     }
+
+    private static InitializeShareGroupStateResponse Refuse(InitializeShareGroupStateRequest request, ErrorCode code, string text) => new()
+    {
+        Results = [.. request.Topics.Select(topic => new InitializeShareGroupStateResponse.InitializeStateResult
+        {
+            TopicId = topic.TopicId,
+            Partitions = [.. topic.Partitions.Select(one => new InitializeShareGroupStateResponse.PartitionResult
+            {
+                Partition = one.Partition, ErrorCode = code, ErrorMessage = text,
+            })],
+        })],
+    };
 }

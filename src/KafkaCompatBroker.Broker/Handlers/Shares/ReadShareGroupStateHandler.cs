@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -15,6 +17,9 @@ public sealed class ReadShareGroupStateHandler(ShareStates states)
     : IRequestHandler<ReadShareGroupStateRequest, ReadShareGroupStateResponse>
 {
     public bool MayOverlap => true;
+
+    public AuthorizationResult<ReadShareGroupStateResponse> Authorize(RequestContext context, ReadShareGroupStateRequest request) =>
+        context.RequireOnCluster(AclOperation.ClusterAction, request, Refuse);
 
     public async ValueTask<ReadShareGroupStateResponse> HandleAsync(
         RequestContext context, ReadShareGroupStateRequest request, CancellationToken token) => new()
@@ -45,4 +50,16 @@ public sealed class ReadShareGroupStateHandler(ShareStates states)
             })],
         };
     }
+
+    private static ReadShareGroupStateResponse Refuse(ReadShareGroupStateRequest request, ErrorCode code, string text) => new()
+    {
+        Results = [.. request.Topics.Select(topic => new ReadShareGroupStateResponse.ReadStateResult
+        {
+            TopicId = topic.TopicId,
+            Partitions = [.. topic.Partitions.Select(one => new ReadShareGroupStateResponse.PartitionResult
+            {
+                Partition = one.Partition, ErrorCode = code, ErrorMessage = text,
+            })],
+        })],
+    };
 }

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -14,6 +16,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
     : IRequestHandler<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>
 {
+    public AuthorizationResult<ReadShareGroupStateSummaryResponse> Authorize(
+        RequestContext context, ReadShareGroupStateSummaryRequest request) =>
+        context.RequireOnCluster(AclOperation.ClusterAction, request, Refuse);
+
     public async ValueTask<ReadShareGroupStateSummaryResponse> HandleAsync(
         RequestContext context, ReadShareGroupStateSummaryRequest request, CancellationToken token) => new()
         {
@@ -38,4 +44,17 @@ public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
             DeliveryCompleteCount = answer.State.DeliveryCompleteCount,
         };
     }
+
+    private static ReadShareGroupStateSummaryResponse Refuse(
+        ReadShareGroupStateSummaryRequest request, ErrorCode code, string text) => new()
+    {
+        Results = [.. request.Topics.Select(topic => new ReadShareGroupStateSummaryResponse.ReadStateSummaryResult
+        {
+            TopicId = topic.TopicId,
+            Partitions = [.. topic.Partitions.Select(one => new ReadShareGroupStateSummaryResponse.PartitionResult
+            {
+                Partition = one.Partition, ErrorCode = code, ErrorMessage = text,
+            })],
+        })],
+    };
 }

@@ -2,8 +2,11 @@ using KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.ShareAcknowledgeResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -16,9 +19,32 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHost host, ClusterView cluster)
     : IRequestHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse>
 {
+    private const ErrorCode GroupRefused = ErrorCode.GroupAuthorizationFailed;
     private const int FirstEpoch = 0;
     private const int LastEpoch = -1;
     private const short RenewalVersion = 2;
+
+    public AuthorizationResult<ShareAcknowledgeResponse> Authorize(RequestContext context, ShareAcknowledgeRequest request)
+    {
+        if (request.GroupId is not { } group) return default;
+        if (!context.MayGroup(AclOperation.Read, group))
+            return new ShareAcknowledgeResponse { ErrorCode = GroupRefused };
+        (request.Topics, ShareAcknowledgeRequest.AcknowledgeTopic[] refused) = Split(
+            request.Topics, topic => context.MayRead(topic.TopicId));
+        if (refused.Length == 0) return default;
+        return new Action<ShareAcknowledgeResponse>(response => response.Responses = response.ErrorCode != ErrorCode.None ? [] :
+        [
+            .. response.Responses,
+            .. refused.Select(static topic => new ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse
+            {
+                TopicId = topic.TopicId,
+                Partitions = [.. topic.Partitions.Select(static partition => new ShareAcknowledgeResponse.PartitionData
+                {
+                    PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                })],
+            }),
+        ]);
+    }
 
     public async ValueTask<ShareAcknowledgeResponse> HandleAsync(
         RequestContext context, ShareAcknowledgeRequest request, CancellationToken token)

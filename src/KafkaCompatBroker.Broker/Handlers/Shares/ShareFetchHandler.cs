@@ -1,8 +1,8 @@
 using KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
-using KafkaCompatBroker.Broker.Handlers.Security.Rights;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
@@ -19,10 +19,30 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host, ClusterView cluster)
     : IRequestHandler<ShareFetchRequest, ShareFetchResponse>
 {
+    private const ErrorCode GroupRefused = ErrorCode.GroupAuthorizationFailed;
     private const int FirstEpoch = 0;
     private const int LastEpoch = -1;
     private const short RenewalVersion = 2;
     private const sbyte StrictRecordLimit = 1;
+
+    public AuthorizationResult<ShareFetchResponse> Authorize(RequestContext context, ShareFetchRequest request)
+    {
+        if (request.GroupId is not { } group) return default;
+        if (!context.MayGroup(AclOperation.Read, group)) return new ShareFetchResponse { ErrorCode = GroupRefused };
+        // The handler refuses to read, partition by partition: they stay in the session, and are served once the right is given.
+        List<(Uuid Topic, int Partition)> refused = [];
+        foreach (ShareFetchRequest.FetchTopic topic in request.Topics)
+        {
+            ShareFetchRequest.FetchPartition[] acknowledged =
+                [.. topic.Partitions.Where(static one => one.AcknowledgementBatches is not [])];
+            if (acknowledged.Length == 0 || context.MayRead(topic.TopicId)) continue;
+            if (request.ShareSessionEpoch == 0) return new ShareFetchResponse { ErrorCode = ErrorCode.InvalidRequest };
+            refused.AddRange(acknowledged.Select(one => (topic.TopicId, one.PartitionIndex)));
+            foreach (ShareFetchRequest.FetchPartition partition in acknowledged) partition.AcknowledgementBatches = [];
+        }
+
+        return refused.Count == 0 ? default : new Action<ShareFetchResponse>(response => RefuseAcknowledgements(response, refused));
+    }
 
     public async ValueTask<ShareFetchResponse> HandleAsync(RequestContext context, ShareFetchRequest request, CancellationToken token)
     {
@@ -136,6 +156,22 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
     private LeaderIdAndEpoch Leader(Uuid topicId, int partition, ErrorCode error, HashSet<int> leaders) =>
         ShareMembers.NewLeader(host, topicId, partition, error, leaders) is { } leader
             ? new() { LeaderId = leader.Leader, LeaderEpoch = leader.LeaderEpoch } : new();
+
+    private static void RefuseAcknowledgements(ShareFetchResponse response, List<(Uuid Topic, int Partition)> refused)
+    {
+        if (response.ErrorCode != ErrorCode.None) return;
+        Dictionary<(Uuid Topic, int Partition), ShareFetchResponse.PartitionData> rows = [];
+        foreach (ShareFetchResponse.ShareFetchableTopicResponse topic in response.Responses)
+            foreach (ShareFetchResponse.PartitionData row in topic.Partitions) rows[(topic.TopicId, row.PartitionIndex)] = row;
+        foreach ((Uuid Topic, int Partition) key in refused)
+        {
+            rows.TryAdd(key, new() { PartitionIndex = key.Partition });
+            rows[key].AcknowledgeErrorCode = ErrorCode.TopicAuthorizationFailed;
+        }
+
+        response.Responses = [.. rows.GroupBy(static row => row.Key.Topic, static row => row.Value).Select(static topic =>
+            new ShareFetchResponse.ShareFetchableTopicResponse { TopicId = topic.Key, Partitions = [.. topic] })];
+    }
 
     private sealed record Refused((Uuid Topic, int Partition) Key, ErrorCode Error);
 }

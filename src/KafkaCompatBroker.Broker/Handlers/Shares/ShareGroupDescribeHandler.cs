@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Handlers.Groups;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.ShareGroupDescribeResponse;
@@ -15,6 +16,17 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class ShareGroupDescribeHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<ShareGroupDescribeRequest, ShareGroupDescribeResponse>
 {
+    public AuthorizationResult<ShareGroupDescribeResponse> Authorize(RequestContext context, ShareGroupDescribeRequest request)
+    {
+        if (!ShareGroupProtocol.IsOn(cluster)) return default;
+        (request.GroupIds, var complete) = GroupAuthorization.SplitDescribable<ShareGroupDescribeResponse.DescribedGroup>(
+            context, request.GroupIds, static (id, code, text) => new() { GroupId = id, ErrorCode = code, ErrorMessage = text },
+            static (group, rights) => group.AuthorizedOperations = rights(group.AuthorizedOperations),
+            static group => (group.GroupId, group.Members.SelectMany(static member => member.Assignment.TopicPartitions)
+                .Select(static one => one.TopicName)));
+        return new Action<ShareGroupDescribeResponse>(response => response.Groups = complete(response.Groups));
+    }
+
     public async ValueTask<ShareGroupDescribeResponse> HandleAsync(
         RequestContext context, ShareGroupDescribeRequest request, CancellationToken token)
     {

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Handlers.Groups;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 
@@ -14,6 +15,14 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 public sealed class ShareGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>
 {
+    public AuthorizationResult<ShareGroupHeartbeatResponse> Authorize(RequestContext context, ShareGroupHeartbeatRequest request)
+    {
+        if (!ShareGroupProtocol.IsOn(cluster)) return default;
+        ErrorCode code = GroupAuthorization.MemberError(context, request.GroupId, request.SubscribedTopicNames ?? []);
+        if (code == ErrorCode.TopicAuthorizationFailed && request.MemberId.Length == 0) code = ErrorCode.InvalidRequest;
+        return code == ErrorCode.None ? default : new ShareGroupHeartbeatResponse { ErrorCode = code };
+    }
+
     public async ValueTask<ShareGroupHeartbeatResponse> HandleAsync(
         RequestContext context, ShareGroupHeartbeatRequest request, CancellationToken token)
     {

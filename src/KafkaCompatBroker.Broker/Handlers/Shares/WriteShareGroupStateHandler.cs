@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators.Shares;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -16,6 +18,9 @@ public sealed class WriteShareGroupStateHandler(ShareStates states)
 {
     public bool MayOverlap => true;
 
+    public AuthorizationResult<WriteShareGroupStateResponse> Authorize(RequestContext context, WriteShareGroupStateRequest request) =>
+        context.RequireOnCluster(AclOperation.ClusterAction, request, Refuse);
+
     public async ValueTask<WriteShareGroupStateResponse> HandleAsync(
         RequestContext context, WriteShareGroupStateRequest request, CancellationToken token) => new()
         {
@@ -31,4 +36,16 @@ public sealed class WriteShareGroupStateHandler(ShareStates states)
             .ConfigureAwait(false);
         return new() { Partition = key.Partition, ErrorCode = answer.Error, ErrorMessage = answer.Message() };
     }
+
+    private static WriteShareGroupStateResponse Refuse(WriteShareGroupStateRequest request, ErrorCode code, string text) => new()
+    {
+        Results = [.. request.Topics.Select(topic => new WriteShareGroupStateResponse.WriteStateResult
+        {
+            TopicId = topic.TopicId,
+            Partitions = [.. topic.Partitions.Select(one => new WriteShareGroupStateResponse.PartitionResult
+            {
+                Partition = one.Partition, ErrorCode = code, ErrorMessage = text,
+            })],
+        })],
+    };
 }

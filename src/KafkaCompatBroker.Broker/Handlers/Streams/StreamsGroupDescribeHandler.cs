@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Handlers.Groups;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.StreamsGroupDescribeResponse;
@@ -16,6 +17,18 @@ namespace KafkaCompatBroker.Broker.Handlers.Streams;
 public sealed class StreamsGroupDescribeHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>
 {
+    public AuthorizationResult<StreamsGroupDescribeResponse> Authorize(RequestContext context, StreamsGroupDescribeRequest request)
+    {
+        if (!StreamsGroupProtocol.IsOn(cluster)) return default;
+        (request.GroupIds, var complete) = GroupAuthorization.SplitDescribable<StreamsGroupDescribeResponse.DescribedGroup>(
+            context, request.GroupIds, static (id, code, text) => new() { GroupId = id, ErrorCode = code, ErrorMessage = text },
+            static (group, rights) => group.AuthorizedOperations = rights(group.AuthorizedOperations),
+            static group => (group.GroupId, (group.Topology?.Subtopologies ?? []).SelectMany(static part =>
+                part.RepartitionSourceTopics.Concat(part.StateChangelogTopics).Select(static one => one.Name)
+                    .Concat(part.SourceTopics).Concat(part.RepartitionSinkTopics))));
+        return new Action<StreamsGroupDescribeResponse>(response => response.Groups = complete(response.Groups));
+    }
+
     public async ValueTask<StreamsGroupDescribeResponse> HandleAsync(
         RequestContext context, StreamsGroupDescribeRequest request, CancellationToken token)
     {

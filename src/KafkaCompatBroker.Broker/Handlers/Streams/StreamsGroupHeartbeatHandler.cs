@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Handlers.Groups;
-using KafkaCompatBroker.Broker.Handlers.Security.Rights;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Groups.Streams;
 using KafkaCompatBroker.Coordination.Security;
@@ -20,6 +20,17 @@ public sealed class StreamsGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> 
     : IRequestHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>
 {
     private const int RefusalsTold = 3;
+
+    /// <summary>READ on the group and DESCRIBE on every topic of the topology; one refused topic refuses all.</summary>
+    public AuthorizationResult<StreamsGroupHeartbeatResponse> Authorize(RequestContext context, StreamsGroupHeartbeatRequest request)
+    {
+        if (!StreamsGroupProtocol.IsOn(cluster)) return default;
+        string[] topics = StreamsGroupProtocol.Topics(request);
+        // Topics that no application may have are refused for that, whoever asks.
+        ErrorCode code = GroupAuthorization.MemberError(
+            context, request.GroupId, StreamsGroupProtocol.Refuse(topics) is null ? topics : []);
+        return code == ErrorCode.None ? default : new StreamsGroupHeartbeatResponse { ErrorCode = code };
+    }
 
     public async ValueTask<StreamsGroupHeartbeatResponse> HandleAsync(
         RequestContext context, StreamsGroupHeartbeatRequest request, CancellationToken token)

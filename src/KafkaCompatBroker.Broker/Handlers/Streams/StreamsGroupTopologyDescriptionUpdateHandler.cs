@@ -1,7 +1,9 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Streams;
@@ -13,6 +15,11 @@ namespace KafkaCompatBroker.Broker.Handlers.Streams;
 public sealed class StreamsGroupTopologyDescriptionUpdateHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<StreamsGroupTopologyDescriptionUpdateRequest, StreamsGroupTopologyDescriptionUpdateResponse>
 {
+    public AuthorizationResult<StreamsGroupTopologyDescriptionUpdateResponse> Authorize(
+        RequestContext context, StreamsGroupTopologyDescriptionUpdateRequest request) =>
+        context.MayGroup(AclOperation.Read, request.GroupId)
+            ? default : new StreamsGroupTopologyDescriptionUpdateResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+
     public async ValueTask<StreamsGroupTopologyDescriptionUpdateResponse> HandleAsync(
         RequestContext context, StreamsGroupTopologyDescriptionUpdateRequest request, CancellationToken token)
     {

@@ -1,6 +1,9 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Topics;
 
@@ -11,6 +14,23 @@ namespace KafkaCompatBroker.Broker.Handlers.Topics;
 public sealed class CreatePartitionsHandler(ControllerShell controller) : IRequestHandler<CreatePartitionsRequest, CreatePartitionsResponse>
 {
     private const short FirstVersionWithStrictQuota = 3;
+
+    public AuthorizationResult<CreatePartitionsResponse> Authorize(RequestContext context, CreatePartitionsRequest request)
+    {
+        (request.Topics, CreatePartitionsRequest.CreatePartitionsTopic[] refused) = Split(
+            request.Topics, topic => context.MayTopic(AclOperation.Alter, topic.Name));
+        if (refused.Length == 0) return default;
+        return new Action<CreatePartitionsResponse>(response => response.Results =
+        [
+            .. response.Results,
+            .. refused.CountBy(static topic => topic.Name).Select(static named => new CreatePartitionsResponse.CreatePartitionsTopicResult
+            {
+                Name = named.Key,
+                ErrorCode = named.Value > 1 ? ErrorCode.InvalidRequest : ErrorCode.TopicAuthorizationFailed,
+                ErrorMessage = named.Value > 1 ? "Duplicate topic name." : null,
+            }),
+        ]);
+    }
 
     public ValueTask<CreatePartitionsResponse> HandleAsync(
         RequestContext context, CreatePartitionsRequest request, CancellationToken token) =>

@@ -1,6 +1,10 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Topics;
 
@@ -13,6 +17,39 @@ namespace KafkaCompatBroker.Broker.Handlers.Topics;
 public sealed class CreateTopicsHandler(ControllerShell controller) : IRequestHandler<CreateTopicsRequest, CreateTopicsResponse>
 {
     private const short FirstVersionWithStrictQuota = 6;
+
+    /// <summary>CREATE on the cluster, else on each topic. The settings of a new topic are shown with DESCRIBE_CONFIGS only.</summary>
+    public AuthorizationResult<CreateTopicsResponse> Authorize(RequestContext context, CreateTopicsRequest request)
+    {
+        CreateTopicsRequest.CreatableTopic[] refused = [];
+        if (!context.MayQuietly(AclOperation.Create, AclResourceType.Cluster))
+            (request.Topics, refused) = Split(request.Topics, topic => context.MayTopic(AclOperation.Create, topic.Name));
+        HashSet<string> invalid = [TopicName.ClusterMetadata, .. Duplicates(refused.Select(static topic => topic.Name))];
+        return new Action<CreateTopicsResponse>(response =>
+        {
+            foreach (CreateTopicsResponse.CreatableTopicResult topic in response.Topics)
+            {
+                if (topic.ErrorCode != ErrorCode.None
+                    || context.MayQuietly(AclOperation.DescribeConfigs, AclResourceType.Topic, topic.Name))
+                {
+                    continue;
+                }
+
+                topic.TopicConfigErrorCode = ErrorCode.TopicAuthorizationFailed;
+                topic.NumPartitions = topic.ReplicationFactor = -1;
+                topic.Configs = [];
+            }
+
+            response.Topics =
+            [
+                .. response.Topics,
+                .. from name in refused.Select(static topic => topic.Name).Distinct(StringComparer.Ordinal)
+                   let code = invalid.Contains(name) ? ErrorCode.InvalidRequest : ErrorCode.TopicAuthorizationFailed
+                   let text = invalid.Contains(name) ? code.Text() : "Authorization failed."
+                   select new CreateTopicsResponse.CreatableTopicResult { Name = name, ErrorCode = code, ErrorMessage = text },
+            ];
+        });
+    }
 
     public ValueTask<CreateTopicsResponse> HandleAsync(RequestContext context, CreateTopicsRequest request, CancellationToken token) =>
         TopicChange.RunAsync(

@@ -1,6 +1,11 @@
 using KafkaCompatBroker.Broker.Controller;
+using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Protocol.Messages.DeleteTopicsResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Topics;
 
@@ -8,10 +13,32 @@ namespace KafkaCompatBroker.Broker.Handlers.Topics;
 /// DeleteTopics (20): deletes topics by name, from v6 also by id (KIP-516). With delete.topic.enable=false v1 and v2 get
 /// INVALID_REQUEST, later versions TOPIC_DELETION_DISABLED (KIP-322). v5+: error texts, THROTTLING_QUOTA_EXCEEDED (KIP-599).
 /// </summary>
-public sealed class DeleteTopicsHandler(ControllerShell controller) : IRequestHandler<DeleteTopicsRequest, DeleteTopicsResponse>
+public sealed class DeleteTopicsHandler(ControllerShell controller, ClusterView cluster)
+    : IRequestHandler<DeleteTopicsRequest, DeleteTopicsResponse>
 {
     private const short FirstVersionWithDeletionDisabled = 3;
     private const short FirstVersionWithStrictQuota = 5;
+
+    /// <summary>DELETE on the cluster, else on each topic. What exists, and what an id is called, is told with DESCRIBE only.</summary>
+    public AuthorizationResult<DeleteTopicsResponse> Authorize(RequestContext context, DeleteTopicsRequest request)
+    {
+        if (context.MayQuietly(AclOperation.Delete, AclResourceType.Cluster)) return default;
+        List<(string? Name, Uuid Id)> refused = [];
+        request.Topics = [.. request.Topics.Where(topic => Keep(topic.Name, topic.TopicId))];
+        request.TopicNames = [.. request.TopicNames.Where(name => Keep(name, default))];
+        DeletableTopicResult[] refusals =
+            [.. refused.CountBy(static one => one).Select(one => RefuseDeletion(context, one.Key.Name, one.Key.Id, one.Value > 1))];
+        return new Action<DeleteTopicsResponse>(response => response.Responses = [.. response.Responses, .. refusals]);
+
+        // Not even a missing topic passes without the right: it may be there when the controller comes to it.
+        bool Keep(string? asked, Uuid id)
+        {
+            bool isAllowed = (id == default ? asked : cluster.Image.Topic(id)?.Name) is { } name
+                && (id != default || context.MayTopic(AclOperation.Describe, name)) && context.MayTopic(AclOperation.Delete, name);
+            if (!isAllowed) refused.Add((asked, id));
+            return isAllowed;
+        }
+    }
 
     public async ValueTask<DeleteTopicsResponse> HandleAsync(RequestContext context, DeleteTopicsRequest request, CancellationToken token)
     {
@@ -25,5 +52,15 @@ public sealed class DeleteTopicsHandler(ControllerShell controller) : IRequestHa
         }
 
         return response;
+    }
+
+    private DeletableTopicResult RefuseDeletion(RequestContext context, string? asked, Uuid id, bool isTwice)
+    {
+        string? name = asked ?? cluster.Image.Topic(id)?.Name;
+        (ErrorCode code, string? told) = isTwice || (asked is null) == (id == default) ? (ErrorCode.InvalidRequest, asked)
+            : name is null ? (ErrorCode.UnknownTopicId, null)
+            : !context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, name) ? (ErrorCode.TopicAuthorizationFailed, asked)
+            : (cluster.Image.Topic(name) is null ? ErrorCode.UnknownTopicOrPartition : ErrorCode.TopicAuthorizationFailed, name);
+        return new DeletableTopicResult { Name = told, TopicId = id, ErrorCode = code, ErrorMessage = code.Text() };
     }
 }

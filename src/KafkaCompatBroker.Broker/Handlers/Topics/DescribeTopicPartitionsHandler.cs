@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Broker.Handlers.Security.Rights;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -18,6 +18,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Topics;
 public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
     : IRequestHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>
 {
+    // Topics are authorized while the page is filled, so that hidden ones take no room in it.
+    public AuthorizationResult<DescribeTopicPartitionsResponse> Authorize(
+        RequestContext context, DescribeTopicPartitionsRequest request) => default;
+
     public ValueTask<DescribeTopicPartitionsResponse> HandleAsync(
         RequestContext context, DescribeTopicPartitionsRequest request, CancellationToken token)
     {
@@ -32,7 +36,7 @@ public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
             names = [.. names.SkipWhile(name => string.CompareOrdinal(name, cursor.TopicName) < 0)];
         }
 
-        (names, string[] hidden) = Asking.Part(names, name => context.MayTopic(AclOperation.Describe, name));
+        (names, string[] hidden) = AuthorizationChecks.Split(names, name => context.MayTopic(AclOperation.Describe, name));
         int first = request.Cursor is { } begun && begun.TopicName == names.FirstOrDefault() ? begun.PartitionIndex : 0;
         int most = cluster.BrokerValues().Int("max.request.partition.size.limit");
         DescribeTopicPartitionsResponse response =

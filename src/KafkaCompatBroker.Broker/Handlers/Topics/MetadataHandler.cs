@@ -1,9 +1,12 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.MetadataResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Topics;
@@ -24,6 +27,40 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation)
     private const short FirstVersionWithRebootstrap = 13;
 
     internal RecentlyFenced? RecentlyFenced { get; init; }
+
+    /// <summary>Topics without DESCRIBE are refused, or left out where all are asked for. Creation needs CREATE as well.</summary>
+    public AuthorizationResult<MetadataResponse> Authorize(RequestContext context, MetadataRequest request)
+    {
+        if (request.Topics is null || (context.ApiVersion < FirstVersionWithNoneAsEmpty && request.Topics.Length == 0))
+        {
+            return new Action<MetadataResponse>(response =>
+            {
+                response.Topics =
+                    [.. response.Topics.Where(topic => context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, topic.Name!))];
+                TellOperations(context, response);
+            });
+        }
+
+        (request.Topics, MetadataRequest.MetadataRequestTopic[] refused) = Split(request.Topics, topic =>
+            NameOf(topic) is not { } name || (context.MayTopic(AclOperation.Describe, name) && MayCreate(context, request, topic)));
+        bool isNothingLeft = request.Topics.Length == 0;
+        return new Action<MetadataResponse>(response =>
+        {
+            TellOperations(context, response);
+            response.Topics =
+            [
+                // The first version takes an empty list for everything.
+                .. isNothingLeft ? [] : response.Topics,
+                .. refused.DistinctBy(static topic => (topic.Name, topic.TopicId)).Select(static topic => new MetadataResponseTopic
+                {
+                    ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                    Name = topic.TopicId == default ? topic.Name : null,
+                    TopicId = topic.TopicId,
+                    TopicAuthorizedOperations = AuthorizedOperations.Omitted,
+                }),
+            ];
+        });
+    }
 
     public async ValueTask<MetadataResponse> HandleAsync(RequestContext context, MetadataRequest request, CancellationToken token)
     {
@@ -201,5 +238,25 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation)
             Partitions = partitions,
             TopicAuthorizedOperations = TopicOperations(request, isKnown: true),
         };
+    }
+
+    private string? NameOf(MetadataRequest.MetadataRequestTopic topic) =>
+        topic.TopicId == default ? topic.Name : cluster.Image.Topic(topic.TopicId)?.Name;
+
+    private bool MayCreate(RequestContext context, MetadataRequest request, MetadataRequest.MetadataRequestTopic topic) =>
+        topic.TopicId != default || cluster.Image.Topic(topic.Name!) is not null
+        || !request.AllowAutoTopicCreation || !cluster.BrokerValues().Boolean("auto.create.topics.enable")
+        || context.MayQuietly(AclOperation.Create, AclResourceType.Cluster) || context.MayTopic(AclOperation.Create, topic.Name!);
+
+    private static void TellOperations(RequestContext context, MetadataResponse response)
+    {
+        foreach (MetadataResponseTopic topic in response.Topics)
+        {
+            if (topic.TopicAuthorizedOperations != AuthorizedOperations.Omitted)
+                topic.TopicAuthorizedOperations = context.OperationsOnTopic(topic.Name!);
+        }
+
+        if (response.ClusterAuthorizedOperations != AuthorizedOperations.Omitted)
+            response.ClusterAuthorizedOperations = context.OperationsOnCluster();
     }
 }

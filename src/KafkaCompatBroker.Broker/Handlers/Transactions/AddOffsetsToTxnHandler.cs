@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -15,6 +17,14 @@ public sealed class AddOffsetsToTxnHandler(TransactionCoordinator coordinator, C
     : IRequestHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>
 {
     private const short FencedVersion = 2;
+
+    public AuthorizationResult<AddOffsetsToTxnResponse> Authorize(RequestContext context, AddOffsetsToTxnRequest request)
+    {
+        if (!context.MayTransact(AclOperation.Write, request.TransactionalId))
+            return new AddOffsetsToTxnResponse { ErrorCode = ErrorCode.TransactionalIdAuthorizationFailed };
+        return context.MayGroup(AclOperation.Read, request.GroupId)
+            ? default : new AddOffsetsToTxnResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+    }
 
     public async ValueTask<AddOffsetsToTxnResponse> HandleAsync(
         RequestContext context, AddOffsetsToTxnRequest request, CancellationToken token)

@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -17,8 +19,29 @@ namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator, ClusterView cluster)
     : IRequestHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>
 {
+    private const short BetweenBrokersVersion = 4;
     private const short FencedVersion = 2;
     private const short BatchedVersion = 4;
+
+    /// <summary>Nothing is added when one topic may not be written. Later versions are for brokers.</summary>
+    public AuthorizationResult<AddPartitionsToTxnResponse> Authorize(RequestContext context, AddPartitionsToTxnRequest request)
+    {
+        if (context.ApiVersion >= BetweenBrokersVersion)
+        {
+            return context.MayCluster(AclOperation.ClusterAction)
+                ? default : new AddPartitionsToTxnResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
+        }
+
+        AddPartitionsToTxnRequest.AddPartitionsToTxnTopic[] topics = request.V3AndBelowTopics;
+        if (!context.MayTransact(AclOperation.Write, request.V3AndBelowTransactionalId))
+            return Answer(topics, static (_, _) => ErrorCode.TransactionalIdAuthorizationFailed);
+        HashSet<string> refused = [.. topics.Select(static topic => topic.Name).Distinct(StringComparer.Ordinal)
+            .Where(name => TopicName.IsInternal(name) || !context.MayTopic(AclOperation.Write, name))];
+        return refused.Count == 0 ? default : Answer(topics, (name, index) =>
+            refused.Contains(name) ? ErrorCode.TopicAuthorizationFailed
+            : cluster.Image.Topic(name)?.Partition(index) is null ? ErrorCode.UnknownTopicOrPartition
+            : ErrorCode.OperationNotAttempted);
+    }
 
     public async ValueTask<AddPartitionsToTxnResponse> HandleAsync(
         RequestContext context, AddPartitionsToTxnRequest request, CancellationToken token)
@@ -89,4 +112,17 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
     }
 
     private bool IsUnknown(TopicPartition partition) => cluster.Image.Topic(partition.Topic)?.Partition(partition.Partition) is null;
+
+    private static AddPartitionsToTxnResponse Answer(
+        AddPartitionsToTxnRequest.AddPartitionsToTxnTopic[] topics, Func<string, int, ErrorCode> errorOf) => new()
+        {
+            ResultsByTopicV3AndBelow = [.. topics.Select(topic => new AddPartitionsToTxnTopicResult
+            {
+                Name = topic.Name,
+                ResultsByPartition = [.. topic.Partitions.Select(index => new AddPartitionsToTxnPartitionResult
+                {
+                    PartitionIndex = index, PartitionErrorCode = errorOf(topic.Name, index),
+                })],
+            })],
+        };
 }

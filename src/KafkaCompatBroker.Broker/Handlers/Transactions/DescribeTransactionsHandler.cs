@@ -1,6 +1,9 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
@@ -11,6 +14,25 @@ namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 public sealed class DescribeTransactionsHandler(TransactionCoordinator coordinator)
     : IRequestHandler<DescribeTransactionsRequest, DescribeTransactionsResponse>
 {
+    public AuthorizationResult<DescribeTransactionsResponse> Authorize(RequestContext context, DescribeTransactionsRequest request)
+    {
+        (request.TransactionalIds, string[] refused) = Split(
+            request.TransactionalIds, id => context.MayTransact(AclOperation.Describe, id));
+        return new Action<DescribeTransactionsResponse>(response =>
+        {
+            foreach (DescribeTransactionsResponse.TransactionStateData state in response.TransactionStates)
+                state.Topics = [.. state.Topics.Where(topic => context.MayTopic(AclOperation.Describe, topic.Topic))];
+            response.TransactionStates =
+            [
+                .. response.TransactionStates,
+                .. refused.Select(static id => new DescribeTransactionsResponse.TransactionStateData
+                {
+                    TransactionalId = id, ErrorCode = ErrorCode.TransactionalIdAuthorizationFailed,
+                }),
+            ];
+        });
+    }
+
     public async ValueTask<DescribeTransactionsResponse> HandleAsync(
         RequestContext context, DescribeTransactionsRequest request, CancellationToken token) =>
         new() { TransactionStates = await Task.WhenAll(request.TransactionalIds.Select(coordinator.DescribeAsync)) };

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 
@@ -14,6 +16,10 @@ public sealed class EndTxnHandler(TransactionCoordinator coordinator) : IRequest
 {
     private const short FencedVersion = 2;
     private const short EpochBumpVersion = 5;
+
+    public AuthorizationResult<EndTxnResponse> Authorize(RequestContext context, EndTxnRequest request) =>
+        context.MayTransact(AclOperation.Write, request.TransactionalId)
+            ? default : new EndTxnResponse { ErrorCode = ErrorCode.TransactionalIdAuthorizationFailed };
 
     public async ValueTask<EndTxnResponse> HandleAsync(RequestContext context, EndTxnRequest request, CancellationToken token)
     {

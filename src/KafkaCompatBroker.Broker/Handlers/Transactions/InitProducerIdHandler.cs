@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 
@@ -21,6 +23,23 @@ public sealed class InitProducerIdHandler(TransactionCoordinator coordinator, bo
     public ApiVersionRange Versions { get; } = withUnstable
         ? ApiVersionRange.Stable(ApiKey.InitProducerId) with { Highest = ApiTable.Find(ApiKey.InitProducerId)!.HighestVersion }
         : ApiVersionRange.Stable(ApiKey.InitProducerId);
+
+    /// <summary>WRITE on the transactional id; without one IDEMPOTENT_WRITE on the cluster or WRITE on any topic.</summary>
+    public AuthorizationResult<InitProducerIdResponse> Authorize(RequestContext context, InitProducerIdRequest request)
+    {
+        if (request.TransactionalId is { } id)
+        {
+            return context.MayTransact(AclOperation.Write, id)
+                && (!request.Enable2Pc || context.MayTransact(AclOperation.TwoPhaseCommit, id))
+                ? default : Refuse(ErrorCode.TransactionalIdAuthorizationFailed);
+        }
+
+        return context.MayQuietly(AclOperation.IdempotentWrite, AclResourceType.Cluster)
+            || context.Authorizer.AllowsSomewhere(context, AclOperation.Write, AclResourceType.Topic)
+            ? default : Refuse(ErrorCode.ClusterAuthorizationFailed);
+
+        static InitProducerIdResponse Refuse(ErrorCode code) => new() { ErrorCode = code, ProducerEpoch = -1 };
+    }
 
     public async ValueTask<InitProducerIdResponse> HandleAsync(
         RequestContext context, InitProducerIdRequest request, CancellationToken token)

@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 
@@ -13,6 +15,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 public sealed class ListTransactionsHandler(TransactionCoordinator coordinator)
     : IRequestHandler<ListTransactionsRequest, ListTransactionsResponse>
 {
+    public AuthorizationResult<ListTransactionsResponse> Authorize(RequestContext context, ListTransactionsRequest request) =>
+        new Action<ListTransactionsResponse>(response => response.TransactionStates = [.. response.TransactionStates.Where(state =>
+            context.MayQuietly(AclOperation.Describe, AclResourceType.TransactionalId, state.TransactionalId))]);
+
     public async ValueTask<ListTransactionsResponse> HandleAsync(
         RequestContext context, ListTransactionsRequest request, CancellationToken token)
     {

@@ -3,12 +3,15 @@ using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Handlers.Groups;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.TxnOffsetCommitRequest;
 using static KafkaCompatBroker.Protocol.Messages.TxnOffsetCommitResponse;
 
@@ -23,10 +26,27 @@ namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, PartitionHost host, TransactionVerifier verifier)
     : IRequestHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse>
 {
+    private const short CommitsInTransactionByIdVersion = 6;
     private const short AbortableVersion = 4;
     private const short AddsPartitionsVersion = 5;
     private const short TopicIdVersion = 6;
     private const int NoSequence = -1;
+
+    /// <summary>WRITE on the transactional id, then as without a transaction.</summary>
+    public AuthorizationResult<TxnOffsetCommitResponse> Authorize(RequestContext context, TxnOffsetCommitRequest request)
+    {
+        ErrorCode whole = !context.MayTransact(AclOperation.Write, request.TransactionalId) ? ErrorCode.TransactionalIdAuthorizationFailed
+            : !context.MayGroup(AclOperation.Read, request.GroupId) ? ErrorCode.GroupAuthorizationFailed
+            : ErrorCode.None;
+        if (whole != ErrorCode.None)
+            return new TxnOffsetCommitResponse { Topics = [.. request.Topics.Select(topic => Refuse(topic, whole))] };
+        bool isById = context.ApiVersion >= CommitsInTransactionByIdVersion;
+        (request.Topics, TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic[] refusals) = Split(
+            request.Topics, topic => context.TopicRefusal(AclOperation.Read, context.TopicName(isById, topic.TopicId, topic.Name)), Refuse);
+        if (refusals.Length == 0) return default;
+        return request.Topics.Length == 0 ? new TxnOffsetCommitResponse { Topics = refusals }
+            : new Action<TxnOffsetCommitResponse>(response => response.Topics = [.. response.Topics, .. refusals]);
+    }
 
     public async ValueTask<TxnOffsetCommitResponse> HandleAsync(
         RequestContext context, TxnOffsetCommitRequest request, CancellationToken token)
@@ -133,4 +153,15 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
         }).ConfigureAwait(false);
         return isVerified ? (answer.Error, answer.Response) : (ErrorCode.InvalidTxnState, null);
     }
+
+    private static TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic Refuse(
+        TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic topic, ErrorCode code) => new()
+        {
+            Name = topic.Name,
+            TopicId = topic.TopicId,
+            Partitions = [.. topic.Partitions.Select(partition => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
+            {
+                PartitionIndex = partition.PartitionIndex, ErrorCode = code,
+            })],
+        };
 }

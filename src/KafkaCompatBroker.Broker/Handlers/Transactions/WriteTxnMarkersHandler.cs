@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.WriteTxnMarkersRequest;
@@ -14,6 +16,31 @@ namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 /// </summary>
 public sealed class WriteTxnMarkersHandler(MarkerWriter writer) : IRequestHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>
 {
+    /// <summary>For brokers, and for operators who end a hanging transaction.</summary>
+    public AuthorizationResult<WriteTxnMarkersResponse> Authorize(RequestContext context, WriteTxnMarkersRequest request)
+    {
+        if (context.MayQuietly(AclOperation.Alter, AclResourceType.Cluster) || context.MayCluster(AclOperation.ClusterAction))
+            return default;
+        return new WriteTxnMarkersResponse
+        {
+            Markers = [.. request.Markers.Select(static marker => new WriteTxnMarkersResponse.WritableTxnMarkerResult
+            {
+                ProducerId = marker.ProducerId,
+                Topics = [.. marker.Topics.Select(static topic => new WriteTxnMarkersResponse.WritableTxnMarkerTopicResult
+                {
+                    Name = topic.Name,
+                    Partitions =
+                    [
+                        .. topic.PartitionIndexes.Select(static index => new WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult
+                        {
+                            PartitionIndex = index, ErrorCode = ErrorCode.ClusterAuthorizationFailed,
+                        }),
+                    ],
+                })],
+            })],
+        };
+    }
+
     public async ValueTask<WriteTxnMarkersResponse> HandleAsync(
         RequestContext context, WriteTxnMarkersRequest request, CancellationToken token) =>
         new() { Markers = await Task.WhenAll(request.Markers.Select(WriteAsync)) };

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Serving.Authorization;
@@ -36,6 +37,9 @@ public sealed class Authorizer
     public static Authorizer Off { get; } = new(null, null, null);
 
     public bool IsOn => _rules is not null;
+
+    /// <summary>ACLs name topics, not their ids. Null for an id that the metadata image does not have.</summary>
+    internal string? TopicName(Uuid id) => _publisher?.Image.Topic(id)?.Name;
 
     /// <summary>For questions about somebody who has sent no request; null when it is off.</summary>
     internal AclAuthorizer? Rules => _rules;

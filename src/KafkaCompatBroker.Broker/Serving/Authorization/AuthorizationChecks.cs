@@ -1,12 +1,12 @@
-using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.OAuth;
 
-namespace KafkaCompatBroker.Broker.Handlers.Security.Rights;
+namespace KafkaCompatBroker.Broker.Serving.Authorization;
 
-/// <summary>The questions that guards and handlers ask about a client's rights, in few words.</summary>
-internal static class Asking
+/// <summary>The authorization checks that handlers are made of.</summary>
+internal static class AuthorizationChecks
 {
     private static readonly AclOperation[] TopicOperations = Operations(AuthorizedOperations.EveryTopicOperation);
     private static readonly AclOperation[] GroupOperations = Operations(AuthorizedOperations.EveryGroupOperation);
@@ -24,6 +24,21 @@ internal static class Asking
     public static ErrorCode TopicRefusal(this RequestContext context, AclOperation operation, string? name, int references = 1) =>
         name is null ? ErrorCode.UnknownTopicId
         : context.MayTopic(operation, name, references) ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;
+
+    /// <summary>The name of a topic that a request gives by id or by name; null for an id that the image does not have.</summary>
+    public static string? TopicName(this RequestContext context, bool isById, Uuid id, string name) =>
+        isById ? context.Authorizer.TopicName(id) : name;
+
+    /// <summary>READ on a topic by its id. An unknown id passes, so that the handler reports it.</summary>
+    public static bool MayRead(this RequestContext context, Uuid topic) =>
+        context.Authorizer.TopicName(topic) is not { } name || context.MayTopic(AclOperation.Read, name);
+
+    /// <summary>The client needs one operation on the cluster; otherwise the whole request is refused.</summary>
+    public static AuthorizationResult<TResponse> RequireOnCluster<TRequest, TResponse>(
+        this RequestContext context, AclOperation operation, TRequest request, Func<TRequest, ErrorCode, string, TResponse> refuse)
+        where TResponse : class =>
+        context.MayCluster(operation) ? default(AuthorizationResult<TResponse>)
+        : refuse(request, ErrorCode.ClusterAuthorizationFailed, RefusalText);
 
     public static bool MayGroup(this RequestContext context, AclOperation operation, string name) =>
         context.Authorizer.Allows(context, operation, AclResourceType.Group, name);
@@ -55,8 +70,8 @@ internal static class Asking
         context.MayQuietly(AclOperation.Describe, AclResourceType.Cluster)
             ? Bits(context, AclResourceType.Cluster, AclNames.Cluster, ClusterOperations) : 0;
 
-    /// <summary>Parts what may pass from what may not, each looked at once and in its order.</summary>
-    public static (T[] Allowed, T[] Refused) Part<T>(T[] all, Func<T, bool> mayPass)
+    /// <summary>Splits items into the authorized and the others. Each is checked once, and the order is kept.</summary>
+    public static (T[] Allowed, T[] Refused) Split<T>(T[] all, Func<T, bool> mayPass)
     {
         bool[] passes = [.. all.Select(mayPass)];
         return Array.IndexOf(passes, false) < 0 ? (all, [])
@@ -64,7 +79,7 @@ internal static class Asking
     }
 
     /// <summary>The same where there are several reasons; gives the answers to what may not pass.</summary>
-    public static (T[] Allowed, TAnswer[] Refusals) Part<T, TAnswer>(T[] all, Func<T, ErrorCode> judge, Func<T, ErrorCode, TAnswer> refuse)
+    public static (T[] Allowed, TAnswer[] Refusals) Split<T, TAnswer>(T[] all, Func<T, ErrorCode> judge, Func<T, ErrorCode, TAnswer> refuse)
     {
         ErrorCode[] codes = [.. all.Select(judge)];
         return Array.TrueForAll(codes, static code => code == ErrorCode.None) ? (all, [])
@@ -76,7 +91,7 @@ internal static class Asking
     /// What a request names more than once. Kafka refuses that before it asks for rights; here it is the reason that a guard gives, and
     /// never one to let something pass unasked.
     /// </summary>
-    public static HashSet<T> Twice<T>(IEnumerable<T> named)
+    public static HashSet<T> Duplicates<T>(IEnumerable<T> named)
         where T : notnull => [.. named.CountBy(static one => one).Where(static one => one.Value > 1).Select(static one => one.Key)];
 
     private static int Bits(RequestContext context, AclResourceType type, string name, AclOperation[] operations)

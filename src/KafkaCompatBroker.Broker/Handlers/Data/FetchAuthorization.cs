@@ -1,17 +1,19 @@
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
-namespace KafkaCompatBroker.Broker.Handlers.Security.Rights;
+namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
 /// The rights of one fetch: followers need CLUSTER_ACTION, consumers READ on each topic. Asked again for each request, since a session
 /// lives longer than a right.
 /// </summary>
 /// <param name="nameOf">Names topics that are asked for by id; null when they come by name.</param>
-internal sealed class FetchRights(RequestContext context, bool isFollower, FetchedPartition[] partitions, Func<Uuid, string?>? nameOf)
+internal sealed class FetchAuthorization(
+    RequestContext context, bool isFollower, FetchedPartition[] partitions, Func<Uuid, string?>? nameOf)
 {
     private readonly bool _isOpen = !context.Authorizer.IsOn;
     private readonly bool _mayFollow = isFollower && context.Authorizer.IsOn && context.MayCluster(AclOperation.ClusterAction);

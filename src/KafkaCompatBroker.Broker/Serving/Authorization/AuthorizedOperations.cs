@@ -1,4 +1,4 @@
-namespace KafkaCompatBroker.Broker.Handlers;
+namespace KafkaCompatBroker.Broker.Serving.Authorization;
 
 /// <summary>Bit sets of operations as Metadata and DescribeCluster show them (KIP-430): bit n is operation n.</summary>
 public static class AuthorizedOperations

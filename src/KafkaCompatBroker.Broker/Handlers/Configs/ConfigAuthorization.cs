@@ -1,0 +1,47 @@
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
+
+namespace KafkaCompatBroker.Broker.Handlers.Configs;
+
+/// <summary>Authorizes access to configurations by resource. Those of brokers, loggers and subscriptions belong to the cluster.</summary>
+internal static class ConfigAuthorization
+{
+    private const sbyte Logger = (sbyte)ConfigResourceType.BrokerLogger;
+
+    /// <summary>Splits resources into those that the client may alter and the errors for the others.</summary>
+    public static (T[] Allowed, Refusal[] Refused) SplitAlterable<T>(
+        RequestContext context, T[] resources, Func<T, (sbyte Type, string Name)> keyOf)
+    {
+        bool isAtBroker = context.Listener.Kind == ApiListeners.Broker;
+        (T[] allowed, T[] refused) = Split(resources, resource => keyOf(resource) is var (type, name)
+            && May(context, type == Logger && !isAtBroker ? AclOperation.ClusterAction : AclOperation.AlterConfigs, type, name));
+        HashSet<(sbyte, string)> twice = Duplicates(refused.Select(keyOf));
+        return (allowed, [.. refused.Select(keyOf).Select(one => Refuse(one.Type, one.Name))]);
+
+        Refusal Refuse(sbyte type, string name) =>
+            twice.Contains((type, name)) || !IsKnown(type) || (type == Logger && context.ApiKey == ApiKey.AlterConfigs)
+                ? new(type, name, ErrorCode.InvalidRequest, "The resource is named twice, or is of a type that this request cannot change.")
+                : new(type, name, RefusalOf(type), isAtBroker && type == Logger ? null : RefusalOf(type).Text());
+    }
+
+    public static bool IsKnown(sbyte type) => type > 0 && Enum.IsDefined((ConfigResourceType)type);
+
+    public static bool May(RequestContext context, AclOperation operation, sbyte type, string name) => (ConfigResourceType)type switch
+    {
+        ConfigResourceType.Topic => context.MayTopic(operation, name),
+        ConfigResourceType.Group => context.MayGroup(operation, name),
+        _ => context.MayCluster(operation),
+    };
+
+    public static ErrorCode RefusalOf(sbyte type) => (ConfigResourceType)type switch
+    {
+        ConfigResourceType.Topic => ErrorCode.TopicAuthorizationFailed,
+        ConfigResourceType.Group => ErrorCode.GroupAuthorizationFailed,
+        _ => ErrorCode.ClusterAuthorizationFailed,
+    };
+
+    public sealed record Refusal(sbyte Type, string Name, ErrorCode Code, string? Text);
+}
