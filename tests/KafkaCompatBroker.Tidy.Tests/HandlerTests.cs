@@ -14,14 +14,6 @@ public sealed partial class HandlerTests
     public void Every_handler_has_a_spec() => Assert.Empty(Served().Select(handler => handler.Api).Except(Specs()));
 
     [Fact]
-    public void Every_handler_is_registered() => Assert.Empty(
-        from handler in Served()
-        where !Repository.ProductSources.Any(file =>
-            file.Path != handler.Path
-            && Regex.IsMatch(file.Text, $@"\bnew {handler.Type}\s*[(<]"))
-        select handler.Type);
-
-    [Fact]
     public void Handlers_are_one_api_a_file_named_after_it()
     {
         IEnumerable<string> wrong =

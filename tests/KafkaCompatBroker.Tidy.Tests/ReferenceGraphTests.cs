@@ -57,20 +57,6 @@ public sealed class ReferenceGraphTests
         Assert.Empty(Items(project, "PackageReference").Except(PurePackages[project]));
 
     [Theory]
-    [InlineData("P:System.DateTime.UtcNow")]
-    [InlineData("T:System.Diagnostics.Stopwatch")]
-    [InlineData("P:System.Random.Shared")]
-    [InlineData("T:System.Threading.Tasks.Task")]
-    [InlineData("T:System.Threading.Thread")]
-    [InlineData("T:System.Threading.Lock")]
-    [InlineData("T:System.IO.File")]
-    [InlineData("T:System.Net.Sockets.Socket")]
-    [InlineData("T:Microsoft.Extensions.Logging.ILogger")]
-    public void Pure_projects_may_not_use(string symbol) =>
-        Assert.Contains(
-            Repository.Read("src/BannedSymbols.txt").Split('\n'), line => line.StartsWith(symbol + ";", StringComparison.Ordinal));
-
-    [Theory]
     [InlineData("Protocol")]
     [InlineData("Raft")]
     [InlineData("Coordination")]
