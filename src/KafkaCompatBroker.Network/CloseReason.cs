@@ -21,4 +21,5 @@ public enum CloseReason
     AnswerUnreadable,
     ClosedByHandler,
     Shutdown,
+    RequestBlocked,
 }

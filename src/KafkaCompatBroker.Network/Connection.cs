@@ -87,6 +87,9 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
 
     internal ConnectionOrigin Origin { get; }
 
+    /// <inheritdoc cref="ResponseQueue.NewestSlot"/>
+    internal ResponseSlot? NewestSlot => _responses.NewestSlot;
+
     /// <summary>Bytes of answers that the peer has not taken.</summary>
     public long UnsentBytes => _responses.UnsentBytes;
 
@@ -197,7 +200,9 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         Authentication?.Begin();
         _transport.Start(this);
         _services.Events.OnOpened(this);
-        Read(dispatchFirst: false);
+
+        // Never on the thread that accepts: it is one of .NET's socket threads, which nothing could replace if a request blocked it.
+        if (TryWait()) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
 
     internal void OnMemoryAvailable()

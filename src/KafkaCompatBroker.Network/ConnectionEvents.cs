@@ -88,7 +88,7 @@ internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics m
 
     private static bool IsRemarkable(CloseReason reason) => reason is CloseReason.FrameSizeInvalid or CloseReason.FrameTooLarge
         or CloseReason.FrameTooSlow or CloseReason.WriteStalled or CloseReason.RequestMemoryExhausted or CloseReason.ProtocolViolation
-        or CloseReason.AnswerUnreadable
+        or CloseReason.AnswerUnreadable or CloseReason.RequestBlocked
         or CloseReason.AuthenticationFailed or CloseReason.AuthenticationTimeout or CloseReason.UnauthenticatedLimit;
 
     private sealed class ListenerCounts

@@ -6,6 +6,7 @@ internal sealed record ConnectionServices(
     MemoryBudget Memory,
     OutgoingBatchPool SendBuffers,
     ReadinessLoops Loops,
+    ReadinessLoops ControllerLoops,
     NetworkMetrics Metrics,
     ConnectionEvents Events,
     Func<long> NowMs);

@@ -51,5 +51,8 @@ public sealed record ListenerOptions
 /// <summary>Wraps an accepted socket into a transport (plaintext, TLS).</summary>
 public interface ITransportFactory
 {
-    ITransport Create(System.Net.Sockets.Socket socket, EndPoint remote);
+    /// <param name="socket">The socket.</param>
+    /// <param name="remote">Its peer.</param>
+    /// <param name="plaintext">Makes the transport that the socket would have without the factory.</param>
+    ITransport Create(System.Net.Sockets.Socket socket, EndPoint remote, Func<ITransport> plaintext);
 }

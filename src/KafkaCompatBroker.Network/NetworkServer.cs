@@ -12,6 +12,7 @@ public sealed class NetworkServer : IAsyncDisposable
 {
     // Each look misses the caches: with very many connections they get fewer, and deadlines become that much less exact.
     private const int LooksPerSecondMax = 2_000;
+    private const int ControllerThreads = 2;
     private const long SentAtOnceBytes = 1024 * 1024;
 
     private readonly NetworkOptions _options;
@@ -35,8 +36,9 @@ public sealed class NetworkServer : IAsyncDisposable
         var metrics = new NetworkMetrics(meter);
         var events = new ConnectionEvents(_limits, metrics, logger, NowMs);
         _services = new ConnectionServices(
-            options, new MemoryBudget(options.RequestMemoryBytesMax), new OutgoingBatchPool(), new ReadinessLoops(), metrics, events,
-            NowMs);
+            options, new MemoryBudget(options.RequestMemoryBytesMax), new OutgoingBatchPool(),
+            new ReadinessLoops("network", Environment.ProcessorCount), new ReadinessLoops("controller", ControllerThreads), metrics,
+            events, NowMs);
         _limits.Released += RetryAccepts;
         long idleMs = options.IdleMsMax < 0 ? long.MaxValue : options.IdleMsMax;
         var interval = TimeSpan.FromMilliseconds(Math.Clamp(idleMs / 4, 10, options.WatchIntervalMs));
@@ -52,7 +54,7 @@ public sealed class NetworkServer : IAsyncDisposable
     public IReadOnlyList<long> BusyTicks => NativeEpoll.IsSupported ? _services.Loops.BusyTicks : [];
 
     /// <summary>What each network thread has before it now.</summary>
-    public ThreadLoad[] Threads => NativeEpoll.IsSupported ? _services.Loops.Loads : [];
+    public ThreadLoad[] Threads => NativeEpoll.IsSupported ? [.. _services.Loops.Loads, .. _services.ControllerLoops.Loads] : [];
 
     internal long ReceiveMemoryUsedBytes => _services.Memory.UsedBytes;
 
@@ -99,6 +101,27 @@ public sealed class NetworkServer : IAsyncDisposable
     /// <summary>Takes over the limits of connections from other options, and nothing else of them. Open connections stay.</summary>
     public void ChangeLimits(NetworkOptions options) => _limits.Change(options);
 
+    /// <summary>
+    /// Lets new threads serve the other connections of threads that have been busy for so long: for a caller that knows that handlers
+    /// are blocked. Where .NET's threads serve, their pool does that.
+    /// </summary>
+    public void ReplaceBlockedThreads(TimeSpan longerThan) => _services.Loops.ReplaceBlockedThreads(longerThan);
+
+    /// <summary>Closes the connections of clients and brokers that have requests in service now, unless those complete in time.</summary>
+    public async Task CloseUnansweredAsync(TimeSpan grace)
+    {
+        (Connection Connection, ResponseSlot? Newest)[] waiting =
+        [
+            .. _services.Events.Open.Where(static connection => connection.OpenRequests > 0 && !connection.Origin.Listener.IsOfController)
+                .Select(static connection => (connection, connection.NewestSlot)),
+        ];
+        await Task.Delay(grace, _time).ConfigureAwait(false);
+        foreach ((Connection connection, ResponseSlot? newest) in waiting)
+        {
+            if (newest is { HasHadItsTurn: false }) connection.Close(CloseReason.RequestBlocked);
+        }
+    }
+
     /// <summary>Stops accepting, lets open requests finish for up to <paramref name="grace"/>, then closes what is left.</summary>
     public async Task StopAsync(TimeSpan grace)
     {
@@ -123,6 +146,7 @@ public sealed class NetworkServer : IAsyncDisposable
             foreach (Connection connection in _services.Events.Open) connection.Close(CloseReason.Shutdown);
         }
         _services.Loops.Stop();
+        _services.ControllerLoops.Stop();
         await _timer.DisposeAsync().ConfigureAwait(false);
     }
 

@@ -4,18 +4,30 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Network;
 
-/// <summary>A thread that waits until sockets are ready and calls their transports, which do all work of a request on it.</summary>
+/// <summary>
+/// A thread that waits until sockets are ready and calls their transports, which do all work of a request on it. If a request blocks it,
+/// another thread can take the loop over; the blocked one ends when its request does.
+/// </summary>
 internal sealed class ReadinessLoop
 {
     private const int EventsAtOnce = 256;
     private const long BellToken = -1;
+    private const int BlockedThreadsMax = 64;
 
     private readonly SafeFileHandle _epoll = NativeEpoll.Open();
     private readonly SafeFileHandle _bell = NativeEpoll.OpenBell();
     private readonly Lock _gate = new();
     private readonly Stack<int> _free = [];
     private EpollTransport?[] _transports = new EpollTransport?[16];
+    private readonly byte[] _events = new byte[EventsAtOnce * NativeEpoll.EventBytes];
+    private readonly string _name;
     private uint _generation;
+    private int _eventCount;
+    private long _lastEventNumber;
+
+    // The number of the event in service, else 0. Whoever sets it back to 0 has the loop.
+    private long _eventInService;
+    private int _blockedThreads;
     private long _busyTicks;
     private long _wokenTicks;
     private int _waiting;
@@ -26,7 +38,8 @@ internal sealed class ReadinessLoop
     {
         for (int slot = _transports.Length; slot-- > 0;) _free.Push(slot);
         NativeEpoll.TryAdd(_epoll, _bell, BellToken);
-        new Thread(Run) { IsBackground = true, Name = name }.Start();
+        _name = name;
+        StartThread();
     }
 
     /// <summary>How long it has worked since its start, in ticks of <see cref="Stopwatch"/>.</summary>
@@ -63,6 +76,16 @@ internal sealed class ReadinessLoop
         }
     }
 
+    /// <summary>Gives the loop to a new thread if its own has been serving events for so long.</summary>
+    public void ReplaceThreadIfBlocked(TimeSpan longerThan)
+    {
+        long inService = Volatile.Read(ref _eventInService);
+        if (inService == 0 || Load.Working < longerThan || Volatile.Read(ref _blockedThreads) >= BlockedThreadsMax) return;
+        if (Interlocked.CompareExchange(ref _eventInService, 0, inService) != inService) return;
+        Interlocked.Increment(ref _blockedThreads);
+        StartThread();
+    }
+
     /// <summary>Ends the thread, after what it is doing.</summary>
     public void Stop()
     {
@@ -81,26 +104,43 @@ internal sealed class ReadinessLoop
         return count;
     }
 
+    private void StartThread() => new Thread(Run) { IsBackground = true, Name = _name }.UnsafeStart();
+
     private void Run()
     {
-        byte[] events = new byte[EventsAtOnce * NativeEpoll.EventBytes];
-        while (!_isStopped)
+        // A thread that takes over finds events left.
+        while (TryServeEvents())
         {
-            int count = NativeEpoll.Wait(_epoll, events);
-            long wokenTicks = _wokenTicks = Stopwatch.GetTimestamp();
-            for (int index = 0; index < count; index++)
+            if (_isStopped)
             {
-                _waiting = count - index - 1;
-                (uint mask, long token) = NativeEpoll.Event(events, index);
-                if (token != BellToken) Tell(mask, token, wokenTicks);
+                _epoll.Dispose();
+                _bell.Dispose();
+                return;
             }
 
-            _wokenTicks = 0;
-            Volatile.Write(ref _busyTicks, _busyTicks + Stopwatch.GetTimestamp() - wokenTicks);
+            _waiting = _eventCount = NativeEpoll.Wait(_epoll, _events);
         }
 
-        _epoll.Dispose();
-        _bell.Dispose();
+        Interlocked.Decrement(ref _blockedThreads);
+    }
+
+    // False when another thread has the loop now.
+    private bool TryServeEvents()
+    {
+        long wokenTicks = _wokenTicks = Stopwatch.GetTimestamp();
+        while (_waiting > 0)
+        {
+            (uint mask, long token) = NativeEpoll.Event(_events, _eventCount - _waiting--);
+            if (token == BellToken) continue;
+            long number = ++_lastEventNumber;
+            Volatile.Write(ref _eventInService, number);
+            Tell(mask, token, wokenTicks);
+            if (Interlocked.CompareExchange(ref _eventInService, 0, number) != number) return false;
+        }
+
+        _wokenTicks = 0;
+        Volatile.Write(ref _busyTicks, _busyTicks + Stopwatch.GetTimestamp() - wokenTicks);
+        return true;
     }
 
     private void Tell(uint mask, long token, long wokenTicks)

@@ -2,11 +2,13 @@ using System.Diagnostics;
 
 namespace KafkaCompatBroker.Network;
 
-/// <summary>The threads that serve the connections of a broker, one per processor. Each starts with its first connection.</summary>
-internal sealed class ReadinessLoops
+/// <summary>Threads that serve connections. Each starts with its first connection.</summary>
+/// <param name="name">What the names of the threads begin with.</param>
+/// <param name="count">How many there are at most.</param>
+internal sealed class ReadinessLoops(string name, int count)
 {
     private readonly Lock _gate = new();
-    private readonly ReadinessLoop?[] _loops = new ReadinessLoop?[Environment.ProcessorCount];
+    private readonly ReadinessLoop?[] _loops = new ReadinessLoop?[count];
     private int _next;
     private bool _isStopped;
 
@@ -35,7 +37,16 @@ internal sealed class ReadinessLoops
             if (_isStopped) return null;
             int index = _next;
             _next = (index + 1) % _loops.Length;
-            return _loops[index] ??= new ReadinessLoop($"network-{index}");
+            return _loops[index] ??= new ReadinessLoop($"{name}-{index}");
+        }
+    }
+
+    /// <inheritdoc cref="ReadinessLoop.ReplaceThreadIfBlocked"/>
+    public void ReplaceBlockedThreads(TimeSpan longerThan)
+    {
+        lock (_gate)
+        {
+            foreach (ReadinessLoop? loop in _loops) loop?.ReplaceThreadIfBlocked(longerThan);
         }
     }
 

@@ -34,6 +34,9 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
     /// <summary>Requests read and not completed.</summary>
     public int OpenCount => _sequencer.OpenCount;
 
+    /// <inheritdoc cref="ResponseSequencer.Newest"/>
+    public ResponseSlot? NewestSlot => _sequencer.Newest;
+
     public long OpenBytes => _sequencer.OpenBytes;
 
     /// <summary>Bytes of answers, in turn, that the peer has not taken.</summary>

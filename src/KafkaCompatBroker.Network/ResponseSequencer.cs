@@ -14,6 +14,9 @@ internal sealed class ResponseSequencer
     /// <summary>Frame bytes of the slots that are opened and not completed.</summary>
     public long OpenBytes { get; private set; }
 
+    /// <summary>The last slot that was opened; null when every slot has had its turn.</summary>
+    public ResponseSlot? Newest => _tail;
+
     public void Open(ResponseSlot slot)
     {
         if (_tail is null) _head = slot;
@@ -41,6 +44,7 @@ internal sealed class ResponseSequencer
         _head = slot.Next;
         if (_head is null) _tail = null;
         slot.Next = null;
+        slot.HasHadItsTurn = true;
         return slot;
     }
 

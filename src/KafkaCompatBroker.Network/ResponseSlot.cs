@@ -22,6 +22,9 @@ public sealed class ResponseSlot
 
     internal bool IsCompleted { get; set; }
 
+    /// <summary>Whether it and all earlier slots have completed.</summary>
+    internal bool HasHadItsTurn { get; set; }
+
     internal ResponseFrame? Frame { get; set; }
 
     internal ConnectionEnd? CloseAfter { get; set; }

@@ -222,13 +222,15 @@ public sealed class TcpListenerLoop
             socket.Dispose();
             return;
         }
-        ITransport transport = _listener.Transports?.Create(socket, origin.Remote) ?? Plaintext(socket);
+        ITransport transport = _listener.Transports?.Create(socket, origin.Remote, () => Plaintext(socket)) ?? Plaintext(socket);
         if (_services.Options.Link is { } link) transport = new LinkedTransport(transport, link);
         new Connection(_nextConnectionId(), _services, origin, _handler, transport).Start();
     }
 
-    private ITransport Plaintext(Socket socket) =>
-        NativeEpoll.IsSupported ? new EpollTransport(socket, _services.Loops) : new PlaintextTransport(socket);
+    // Votes and heartbeats of brokers never queue behind the requests of clients.
+    private ITransport Plaintext(Socket socket) => NativeEpoll.IsSupported
+        ? new EpollTransport(socket, _listener.IsOfController ? _services.ControllerLoops : _services.Loops)
+        : new PlaintextTransport(socket);
 
     private void Configure(Socket socket)
     {

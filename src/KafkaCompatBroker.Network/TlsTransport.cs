@@ -30,12 +30,12 @@ internal sealed class TlsTransport : ITransport
     private volatile bool _mayRead;
     private volatile bool _isDisposed;
 
-    public TlsTransport(Socket socket, EndPoint remote, TlsTransportFactory factory)
+    public TlsTransport(Socket socket, EndPoint remote, TlsTransportFactory factory, ITransport? plaintext)
     {
         _socket = socket;
         _remote = remote;
         _factory = factory;
-        _wire = new TlsWire(socket) { HandshakeQueue = factory.HandshakeQueue };
+        _wire = new TlsWire(socket, plaintext) { HandshakeQueue = factory.HandshakeQueue };
         _stream = new SslStream(_wire);
     }
 
@@ -44,6 +44,7 @@ internal sealed class TlsTransport : ITransport
     public void Start(ITransportEvents events)
     {
         _events = events;
+        _wire.Start();
         _ = OpenAsync(events);
     }
 
@@ -213,7 +214,7 @@ internal sealed class TlsTransport : ITransport
             // He has gone first.
         }
 
-        _socket.Dispose();
+        _wire.CloseSocket();
         await _stream.DisposeAsync().ConfigureAwait(false);
     }
 

@@ -26,7 +26,8 @@ public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> opt
 
     internal Func<SslServerAuthenticationOptions> Options { get; } = options;
 
-    public ITransport Create(Socket socket, EndPoint remote) => new TlsTransport(socket, remote, this);
+    public ITransport Create(Socket socket, EndPoint remote, Func<ITransport> plaintext) =>
+        new TlsTransport(socket, remote, this, NativeEpoll.IsSupported ? plaintext() : null);
 
     internal void Failed(EndPoint remote, string reason)
     {

@@ -7,7 +7,12 @@ namespace KafkaCompatBroker.Network;
 /// The socket under an SslStream, which would call the kernel for each record of 16 KiB: here several come and go at once. Buffers are
 /// borrowed only while they hold something. One reader and one writer at a time.
 /// </summary>
-internal sealed class TlsWire(Socket socket) : NetworkStream(socket, ownsSocket: false)
+/// <param name="socket">The socket.</param>
+/// <param name="plaintext">
+/// Receives for it, so that requests run on the threads of the <see cref="ReadinessLoop"/>s, which can be replaced when a request blocks
+/// one. Null where there are none.
+/// </param>
+internal sealed class TlsWire(Socket socket, ITransport? plaintext) : NetworkStream(socket, ownsSocket: false), ITransportEvents
 {
     public const int PlainBytesMax = 64 * 1024;
 
@@ -19,11 +24,25 @@ internal sealed class TlsWire(Socket socket) : NetworkStream(socket, ownsSocket:
     private byte[]? _collected;
     private int _collectedBytes;
     private bool _hasReceived;
+    private bool _mayHaveMore;
+    private TaskCompletionSource? _readable;
 
     /// <summary>Where received bytes are processed while the handshake lasts; null afterwards.</summary>
     public AuthenticationQueue? HandshakeQueue { get; set; }
 
     public bool HasUnread => !_unread.IsEmpty;
+
+    public void Start() => plaintext?.Start(this);
+
+    public void CloseSocket()
+    {
+        plaintext?.Dispose();
+        Socket.Dispose();
+    }
+
+    void ITransportEvents.OnReadable() => _readable!.SetResult();
+
+    void ITransportEvents.OnSent(int bytes, TransferStatus status) => throw new InvalidOperationException("TLS sends by its socket.");
 
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         HasUnread ? new(Read(buffer.Span)) : ReceiveAsync(buffer, cancellationToken);
@@ -56,19 +75,43 @@ internal sealed class TlsWire(Socket socket) : NetworkStream(socket, ownsSocket:
 
     private async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken token)
     {
-        await Socket.ReceiveAsync(Memory<byte>.Empty, token).ConfigureAwait(false);
-        if (HandshakeQueue is { } queue)
+        int bytes;
+        do
         {
-            await queue;
-            token.ThrowIfCancellationRequested();
-        }
+            if (plaintext is null) await Socket.ReceiveAsync(Memory<byte>.Empty, token).ConfigureAwait(false);
+            else if (!_mayHaveMore) await WaitReadableAsync(plaintext, token).ConfigureAwait(false);
+            if (HandshakeQueue is { } queue)
+            {
+                await queue;
+                token.ThrowIfCancellationRequested();
+            }
 
-        _received = ArrayPool<byte>.Shared.Rent(BufferBytes);
-        _unread = _received.AsMemory(0, await Socket.ReceiveAsync(_received, token).ConfigureAwait(false));
+            _received = ArrayPool<byte>.Shared.Rent(BufferBytes);
+            bytes = plaintext is null ? await Socket.ReceiveAsync(_received, token).ConfigureAwait(false) : Receive(plaintext);
+        }
+        while (bytes < 0);
+
+        _unread = _received.AsMemory(0, bytes);
         // A client that has left after its hello gets no signature. Later, requests may come together with the end.
         if (!_hasReceived && Socket.Poll(0, SelectMode.SelectRead) && Socket.Available == 0) _unread = default;
         _hasReceived = true;
         return Read(buffer.Span);
+    }
+
+    private Task WaitReadableAsync(ITransport transport, CancellationToken token)
+    {
+        TaskCompletionSource readable = _readable = new();
+        return transport.WaitReadable() ? Task.CompletedTask : readable.Task.WaitAsync(token);
+    }
+
+    // 0 at the end of the stream; -1 when nothing has come after all.
+    private int Receive(ITransport transport)
+    {
+        TransferStatus status = transport.Receive(_received, out int bytes);
+        _mayHaveMore = status == TransferStatus.Closed || bytes == _received!.Length;
+        if (status != TransferStatus.WouldBlock) return bytes;
+        GiveBack(ref _received);
+        return -1;
     }
 
     private static void GiveBack(ref byte[]? buffer)

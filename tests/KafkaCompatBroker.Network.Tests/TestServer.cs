@@ -85,7 +85,7 @@ internal sealed class TestHandler(Func<Connection, ReadOnlyMemory<byte>, bool> o
 /// <summary>What serves where there is no epoll.</summary>
 internal sealed class PortableTransports : ITransportFactory
 {
-    public ITransport Create(Socket socket, EndPoint remote) => new PlaintextTransport(socket);
+    public ITransport Create(Socket socket, EndPoint remote, Func<ITransport> plaintext) => new PlaintextTransport(socket);
 }
 
 internal sealed class RecordingLog : ILogger<NetworkServer>
