@@ -47,7 +47,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     }
 
     /// <summary>Visits every intact batch up to the end, and returns the damage between them.</summary>
-    public SegmentDamage ScanPastDamage(BatchVisitor visit)
+    public DamagedRange[] ScanPastDamage(BatchVisitor visit)
     {
         var ranges = new List<DamagedRange>();
         while (!TryScanToEnd(visit))
@@ -55,13 +55,17 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
             ranges.Add(SkipDamage());
         }
 
-        return ranges.Count == 0 ? SegmentDamage.None : new SegmentDamage([.. ranges]);
+        return [.. ranges];
     }
 
     /// <summary>Visits intact batches; false when it stops before the end, with <see cref="Position"/> at the damage.</summary>
-    public bool TryScanToEnd(BatchVisitor visit)
+    public bool TryScanToEnd(BatchVisitor visit) => TryScanTo(length, visit);
+
+    /// <summary>As <see cref="TryScanToEnd"/> for the batches that begin before a position; reads little beyond them.</summary>
+    public bool TryScanTo(int endPosition, BatchVisitor visit)
     {
-        while (Position < length)
+        _bytes.ReadAheadEnd = endPosition;
+        while (Position < Math.Min(endPosition, length))
         {
             _ = _bytes.At(Position, BatchHeader.BytesMax);
             if (!TryReadIntact(Position, out RecordBatchView batch))

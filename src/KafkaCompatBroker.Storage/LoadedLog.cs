@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
@@ -24,6 +25,8 @@ internal sealed record LoadedLog(
 
     /// <summary>Whether the checkpoint vouches for offsets that the log does not have.</summary>
     public bool IsCheckpointBeyondEnd { get; init; }
+
+    public LostRange[] Lost { get; init; } = [];
 
     public required UnflushedEnds UnflushedEnds { get; init; }
 }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using Microsoft.Extensions.Logging;
 
@@ -39,6 +40,9 @@ public sealed class LogDirectory : IDisposable
     public StorageException? Failure => Environment.Failure;
 
     public DiskReserve Reserve => Environment.Reserve;
+
+    /// <summary>Its logs in which damage was found.</summary>
+    public DamageReports Damaged => Environment.Damaged;
 
     /// <summary>How many logs of partitions it holds.</summary>
     public int LogCount => Environment.LogCount;

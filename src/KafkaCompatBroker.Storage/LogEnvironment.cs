@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -25,6 +26,8 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
 
     /// <summary>What the next process learns of this one if it is killed.</summary>
     internal RunRecord Run { get; } = new(store);
+
+    internal DamageReports Damaged { get; } = new();
 
     /// <summary>The logs that have changed since their last periodic work.</summary>
     internal ConcurrentQueue<TopicPartition> Changed { get; } = new();

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -19,6 +20,8 @@ internal sealed class LogFiles
 
     /// <summary>See <see cref="UnflushedEnds"/>.</summary>
     public IReadOnlyList<long> Unflushed { get; private init; } = [];
+
+    public LostRange[] Lost { get; private init; } = [];
 
     /// <summary>Base offsets of the segments that have an offset index.</summary>
     public IReadOnlySet<long> Indexed { get; }
@@ -57,7 +60,7 @@ internal sealed class LogFiles
 
         RemoveOrphans(store, directory, names, baseOffsets);
         baseOffsets.Sort();
-        return new LogFiles([.. baseOffsets], [.. snapshots], indexed) { Unflushed = unflushed };
+        return new LogFiles([.. baseOffsets], [.. snapshots], indexed) { Unflushed = unflushed, Lost = LostRange.In(names) };
     }
 
     // Deleted files go; a compaction that had not come to its swap is undone, one that had is finished.

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Segments;
 using Microsoft.Win32.SafeHandles;
 
@@ -8,6 +9,11 @@ internal sealed class LogReader(SegmentList segments)
 {
     // Fewer bytes cost less when they are read together with the headers that lead to them.
     private const int SentFromFileMin = 16 * 1024;
+
+    private long _doubtedOffset = -1;
+
+    /// <summary>Has the next read at an offset check its batches, even if they count as verified.</summary>
+    public void Doubt(long offset) => Volatile.Write(ref _doubtedOffset, offset);
 
     /// <summary>
     /// Whole batches from the one that contains <paramref name="offset"/> on, all of them ending before <paramref name="endOffset"/>, at
@@ -76,7 +82,7 @@ internal sealed class LogReader(SegmentList segments)
     }
 
     // False when the segment has no batch from the offset on, and the next one must be asked.
-    private static bool TryRead(
+    private bool TryRead(
         BatchWalk walk, SegmentEnd end, long offset, int bytesMax, long endOffset, bool atLeastOneBatch, bool isToSend, out LogSlice slice)
     {
         Segment segment = walk.Segment;
@@ -113,6 +119,17 @@ internal sealed class LogReader(SegmentList segments)
             int whole = firstSize >= bytesMax ? start : isToSend
                 ? start + bytesMax : SegmentSearch.WholeBatchesEnd(segment, start, start + bytesMax);
             stop = whole > start ? whole : atLeastOneBatch || firstSize == bytesMax ? Math.Min(stop, start + firstSize) : start;
+        }
+
+        bool isDoubted = offset == Volatile.Read(ref _doubtedOffset);
+        bool isIntact = stop == start || ReadCheck.IsIntact(walk, offset, start, stop, isDoubted);
+        if (!isIntact && !walk.TryBlock()) return true;
+        if (isDoubted) Doubt(-1);
+        if (!isIntact)
+        {
+            SegmentDamage known = segment.Damage;
+            segment.FindDamage();
+            if (segment.Damage != known) return TryRead(walk.At(0), end, offset, bytesMax, endOffset, atLeastOneBatch, isToSend, out slice);
         }
 
         if (isToSend && stop - start >= SentFromFileMin && walk.TryCache(start, stop - start)

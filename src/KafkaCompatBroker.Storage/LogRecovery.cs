@@ -51,37 +51,7 @@ internal sealed class LogRecovery
         ProducerLog producers, SegmentList segments, long logStartOffset, long endOffset, LogConfig config, long nowMs)
     {
         long from = producers.Restore(logStartOffset, endOffset, nowMs, config.ProducerExpirationMs);
-        Replay(producers.States, segments.All, from, endOffset);
-    }
-
-    private static void Replay(ProducerStates states, ReadOnlySpan<Segment> segments, long from, long endOffset)
-    {
-        for (int at = Math.Max(0, SegmentList.Floor(segments, from)); at < segments.Length && from < endOffset; at++)
-        {
-            Segment segment = segments[at];
-            if (segment.End.NextOffset > from && SegmentSearch.TryFindBatch(segment, from, segment.SizeBytes, out int position, out _))
-            {
-                Replay(states, segment, position, endOffset);
-            }
-        }
-
-        states.AdvanceTo(endOffset);
-    }
-
-    private static void Replay(ProducerStates states, Segment segment, int position, long endOffset)
-    {
-        using var walk = new BatchWalk(segment, segment.SizeBytes);
-        walk.At(position);
-        while (walk.MovePastDamage() && walk.Current.BaseOffset < endOffset)
-        {
-            if (walk.TryReadBatch(out RecordBatchView batch)
-                && batch.HasProducerId
-                && batch.IsCrcValid()
-                && states.Apply(ProducerFacts.Of(batch, batch.BaseOffset, -1)) is { } completed)
-            {
-                states.Complete(completed);
-            }
-        }
+        ProducerReplay.Run(producers.States, segments.All, from, endOffset);
     }
 
     private LoadedLog Create()
@@ -141,6 +111,7 @@ internal sealed class LogRecovery
         {
             UnflushedEnds = _unflushed,
             IsCheckpointAhead = trusted < files.BaseOffsets.Length && checkpoint.RecoveryPoint > files.BaseOffsets[trusted],
+            Lost = files.Lost,
             IsCheckpointBeyondEnd = checkpoint.RecoveryPoint > logEndOffset,
         };
     }
@@ -222,7 +193,7 @@ internal sealed class LogRecovery
         if (states?.EndOffset != segment.BaseOffset)
         {
             states = _producers.ReadBefore(segment.BaseOffset, _nowMs, _config.ProducerExpirationMs);
-            Replay(states, _segments.All[..at], states.EndOffset, segment.BaseOffset);
+            ProducerReplay.Run(states, _segments.All[..at], states.EndOffset, segment.BaseOffset);
         }
 
         new SegmentRecovery(_environment, segment, states!, _epochs, _config).Reindex(nextBaseOffset);

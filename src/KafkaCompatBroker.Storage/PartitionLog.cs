@@ -2,6 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Compaction;
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
@@ -30,6 +31,7 @@ public sealed class PartitionLog : IDisposable
         _appender = new LogAppender(_log);
         _trimmer = new LogTrimmer(_log, _appender);
         Compactor = new LogCompactor(_log, _reader, _trimmer.Deletions);
+        Damage = new LogDamage(_log, _reader, _appender, Compactor, loaded.Lost);
     }
 
     public TopicPartition TopicPartition => _log.TopicPartition;
@@ -76,6 +78,8 @@ public sealed class PartitionLog : IDisposable
     public int LatestEpoch => _log.Epochs.History.LatestEpoch;
 
     public LogProducers Producers { get; }
+
+    public LogDamage Damage { get; }
 
     public IReadOnlyList<EpochStart> Epochs => _log.Epochs.History.Entries;
 
@@ -162,9 +166,11 @@ public sealed class PartitionLog : IDisposable
         {
             // Descriptors may have run out, which passes, or one sector may be bad: no reason to fence the directory.
             StorageLog.ReadFailed(_log.Environment.Logger, DirectoryPath, offset, cause.Message);
+            if (BadSectorReader.IsDeviceError(cause)) Damage.ReportUnreadable(offset);
             return LogSlice.Failed;
         }
 
+        if (slice.Status == ReadStatus.Corrupt) Damage.Report();
         if (offset >= LogStartOffset)
         {
             return slice;
@@ -319,6 +325,8 @@ public sealed class PartitionLog : IDisposable
     }
 
     internal LogCompactor Compactor { get; }
+
+    internal SegmentList Segments => _log.Segments;
 
     internal LogEnvironment Environment => _log.Environment;
 

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
@@ -33,7 +32,7 @@ internal sealed class SegmentRecovery(
     {
         ISegmentFile file = segment.File;
         using var scanner = new BatchScanner(file.ReadInto, file.FileLength, segment.BaseOffset, nextBaseOffset);
-        Publish(nextBaseOffset, file.FileLength, scanner.ScanPastDamage(Visit));
+        Publish(nextBaseOffset, file.FileLength, scanner.ScanPastDamage(Visit), DerivedState.Transactions);
         segment.HasCompleteIndexFiles = true;
     }
 
@@ -48,12 +47,13 @@ internal sealed class SegmentRecovery(
         ISegmentFile file = segment.File;
         int length = file.FileLength;
         using var scanner = new BatchScanner(file.ReadInto, length, segment.BaseOffset, segment.OffsetLimit) { FlushedEnd = flushedEnd };
+        using var bytes = new ScanBuffer(file.ReadInto, length);
         var kept = new List<DamagedRange>();
         SegmentTail tail = SegmentTail.Empty;
         int validBytes = length;
         while (!scanner.TryScanToEnd(Visit))
         {
-            if (IsZeroFrom(file, scanner.Position))
+            if (bytes.IsZeroFrom(scanner.Position))
             {
                 validBytes = scanner.Position;
                 break;
@@ -63,7 +63,8 @@ internal sealed class SegmentRecovery(
             if (range.EndPosition == length || range.FirstOffset >= flushedEnd || range.NextOffset > flushedEnd)
             {
                 validBytes = range.Position;
-                tail = range.EndPosition == length && IsTorn(file, range.Position) ? SegmentTail.Torn : SegmentTail.Damaged;
+                tail = range.EndPosition == length && bytes.IsTornBatch(range.Position, _nextOffset)
+                    ? SegmentTail.Torn : SegmentTail.Damaged;
                 break;
             }
 
@@ -74,20 +75,19 @@ internal sealed class SegmentRecovery(
             }
         }
 
-        Publish(_nextOffset, validBytes, new SegmentDamage([.. kept]));
+        Publish(_nextOffset, validBytes, [.. kept], DerivedState.Producers);
         segment.HasCompleteIndexFiles = false;
         return tail;
     }
 
-    private void Publish(long nextOffset, int sizeBytes, SegmentDamage damage)
+    private void Publish(long nextOffset, int sizeBytes, DamagedRange[] damage, DerivedState made)
     {
         segment.StartLoaded(nextOffset, sizeBytes, _indexes.Finish(), _transactions);
         segment.IndexesWritten = false;
-        segment.Damage = damage;
-        foreach (DamagedRange range in damage.Ranges)
-        {
-            DamageLog.Found(environment.Logger, segment.PathOf(SegmentName.LogSuffix), range);
-        }
+        segment.Verified.OnlyFrom(0);
+        segment.Damage = new SegmentDamage(damage);
+        segment.StateMadeOverDamage = damage.Length > 0 ? made : DerivedState.None;
+        segment.Damage.LogOnce(environment.Logger, segment.PathOf(SegmentName.LogSuffix));
     }
 
     private void Visit(in RecordBatchView batch, int position)
@@ -95,17 +95,7 @@ internal sealed class SegmentRecovery(
         _indexes.Note(position, batch.LastOffset, batch.MaxTimestamp);
         _nextOffset = batch.NextOffset;
         NoteEpoch(batch.PartitionLeaderEpoch, batch.BaseOffset);
-        if (batch.HasProducerId && producers.Apply(ProducerFacts.Of(batch, batch.BaseOffset, -1)) is { } completed)
-        {
-            if (completed.IsAborted)
-            {
-                long lastStableOffset = producers.LastStableOffsetAfter(completed);
-                _transactions.Append(
-                    new AbortedTransaction(completed.ProducerId, completed.FirstOffset, completed.LastOffset, lastStableOffset));
-            }
-
-            producers.Complete(completed);
-        }
+        ProducerReplay.Apply(producers, batch, _transactions);
     }
 
     private void NoteEpoch(int epoch, long startOffset)
@@ -114,38 +104,5 @@ internal sealed class SegmentRecovery(
         {
             epochs.Changed(epochs.History.Assign(epoch, startOffset));
         }
-    }
-
-    private bool IsTorn(ISegmentFile file, int position)
-    {
-        Span<byte> header = stackalloc byte[RecordBatchLayout.Records];
-        if (file.ReadInto(position, header) < header.Length)
-        {
-            return true;
-        }
-
-        long length = BinaryPrimitives.ReadInt32BigEndian(header[RecordBatchLayout.Length..]);
-        if (BinaryPrimitives.ReadInt64BigEndian(header) != _nextOffset
-            || header[RecordBatchLayout.Magic] != 2
-            || position + RecordBatchLayout.Overhead + length <= file.FileLength)
-        {
-            return false;
-        }
-
-        // A whole batch whose length field was damaged upwards looks the same, but its checksum is right.
-        using var bytes = new ScanBuffer(file.ReadInto, file.FileLength);
-        return bytes.StoredChecksum(position) != bytes.AppendChecksum(0, position + RecordBatchLayout.Attributes, bytes.Length);
-    }
-
-    private static bool IsZeroFrom(ISegmentFile file, int position)
-    {
-        using var bytes = new ScanBuffer(file.ReadInto, file.FileLength);
-        while (position < bytes.Length && bytes.At(position, 64 * 1024) is { IsEmpty: false } chunk)
-        {
-            if (chunk.ContainsAnyExcept((byte)0)) return false;
-            position += chunk.Length;
-        }
-
-        return true;
     }
 }

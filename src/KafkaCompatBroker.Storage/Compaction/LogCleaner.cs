@@ -9,8 +9,8 @@ namespace KafkaCompatBroker.Storage.Compaction;
 
 /// <summary>
 /// Chooses which log is compacted next: of those that are due the dirtiest. Any number of threads may ask for work; a log is compacted by
-/// one at a time. A log that cannot be read is left alone until the next start, one on which a round achieved nothing until all others have
-/// had theirs and whoever cleans has paused.
+/// one at a time. A damaged log is left alone until it is repaired, one whose records cannot be parsed until the next start, and one on
+/// which a round achieved nothing until all others have had theirs and the cleaner has paused.
 /// </summary>
 internal sealed class LogCleaner(
     ConcurrentDictionary<TopicPartition, PartitionLog> logs, FutureLogs futures, Action<PartitionLog> writeCleaned, CleanerPace pace,
@@ -58,7 +58,7 @@ internal sealed class LogCleaner(
                 // A copy that has a value already must see the tombstone that deletes it.
                 if (!candidate.Config.IsCompacted || futures.Find(name) is not null
                     || candidate.IsOffline || candidate.Compactor.IsTaken || candidate.Compactor.IsGivenUp
-                    || _resting.Contains(candidate))
+                    || _resting.Contains(candidate) || candidate.Damage.IsKnown)
                 {
                     continue;
                 }
@@ -132,7 +132,12 @@ internal sealed class LogCleaner(
             // The log was deleted under the round, and its directory has another name now.
             return false;
         }
-        catch (Exception cause) when (cause is RecordFormatException or DamagedSegmentException)
+        catch (DamagedSegmentException)
+        {
+            log.Damage.Report();
+            return false;
+        }
+        catch (RecordFormatException cause)
         {
             StorageLog.Uncleanable(logger, log.DirectoryPath, cause.Message);
             log.Compactor.IsGivenUp = true;

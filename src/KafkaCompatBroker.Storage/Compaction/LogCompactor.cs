@@ -17,6 +17,9 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
     /// <summary>Whether something in the log cannot be read, so that it is left as it is.</summary>
     public bool IsGivenUp { get; set; }
 
+    /// <summary>Held by a round, or by a repair: both write segments under the same temporary names.</summary>
+    public Lock Rewriting { get; } = new();
+
     /// <summary>What may be compacted now.</summary>
     public CompactionRange RangeAt(long nowMs)
     {
@@ -40,6 +43,8 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
     /// <exception cref="OperationCanceledException">The broker stops.</exception>
     public bool Run(in CompactionRange range, KeyOffsets keys, CleanerPace pace, long nowMs)
     {
+        using Lock.Scope rewriting = Rewriting.EnterScope();
+
         // What supersedes something must be on the device before the other is taken away there.
         log.Flusher.Flush(log.Lock, log.LogEndOffset);
         int truncations = log.Truncations;
@@ -181,7 +186,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
 
     // Names tell a restart how far this came: .cleaned files are thrown away; .swap files, complete by then, take the place of what they
     // cover.
-    private bool TryExchange(Segment[] group, Segment cleaned, int truncations, long nowMs)
+    public bool TryExchange(Segment[] group, Segment cleaned, int truncations, long nowMs)
     {
         bool isDone = false;
         log.Flusher.Exclusive(() =>
@@ -231,6 +236,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
         });
         if (end < Math.Min(size, segment.SizeBytes))
         {
+            segment.FindDamage();
             throw new DamagedSegmentException(segment.PathOf(SegmentName.LogSuffix), end);
         }
     }

@@ -16,6 +16,6 @@ internal static partial class DamageLog
         + "{Position}); the batches around them are kept")]
     public static partial void Found(ILogger logger, long firstOffset, long lastOffset, string path, int bytes, int position);
 
-    public static void Found(ILogger logger, string path, in DamagedRange range)
-        => Found(logger, range.FirstOffset, range.LastOffset, path, range.SizeBytes, range.Position);
+    [LoggerMessage(103, LogLevel.Information, "The scrub has checked all closed segments in {Directory}, in {Seconds} s")]
+    public static partial void ScrubCompleted(ILogger logger, string directory, long seconds);
 }

@@ -1,13 +1,34 @@
+using Microsoft.Extensions.Logging;
+
 namespace KafkaCompatBroker.Storage.Damage;
 
-/// <summary>The damage that is known of one segment, in order of position. Immutable, so that readers need no lock.</summary>
+/// <summary>The damage that is known of one segment, in order of position. The ranges never change, so readers need no lock.</summary>
 internal sealed class SegmentDamage(DamagedRange[] ranges)
 {
+    private int _loggedCount;
+
     public static SegmentDamage None { get; } = new([]);
 
     public IReadOnlyList<DamagedRange> Ranges => ranges;
 
     public bool IsEmpty => ranges.Length == 0;
+
+    /// <summary>Whether the device refused to read some of the bytes.</summary>
+    public bool HasBadSectors { get; init; }
+
+    /// <summary>Logs the ranges, unless that was done before.</summary>
+    public void LogOnce(ILogger logger, string path)
+    {
+        if (Interlocked.Exchange(ref _loggedCount, ranges.Length) == ranges.Length) return;
+        foreach (DamagedRange range in ranges)
+        {
+            DamageLog.Found(logger, range.FirstOffset, range.LastOffset, path, range.SizeBytes, range.Position);
+        }
+    }
+
+    /// <summary>What is known after another scan: this object if that has found the same.</summary>
+    public SegmentDamage After(DamagedRange[] found, bool hasBadSectors)
+        => found.AsSpan().SequenceEqual(ranges) && hasBadSectors == HasBadSectors ? this : new(found) { HasBadSectors = hasBadSectors };
 
     public bool HasOffset(long offset)
     {
@@ -53,5 +74,6 @@ internal sealed class SegmentDamage(DamagedRange[] ranges)
     }
 
     /// <summary>What remains when the file is truncated at a position.</summary>
-    public SegmentDamage Before(int position) => IsEmpty ? this : new([.. ranges.Where(range => range.EndPosition <= position)]);
+    public SegmentDamage Before(int position)
+        => IsEmpty ? this : After([.. ranges.Where(range => range.EndPosition <= position)], HasBadSectors);
 }

@@ -21,17 +21,9 @@ internal sealed class SetAsideFiles(LogEnvironment environment, string directory
     public void Copy(ISegmentFile file, int position, int endPosition, long firstOffset)
     {
         string path = FreePath(firstOffset);
-        using IMemoryOwner<byte> chunk = MemoryPool<byte>.Shared.Rent(ChunkBytes);
         try
         {
-            for (long at = position; at < endPosition; at += ChunkBytes)
-            {
-                Span<byte> bytes = chunk.Memory.Span[..(int)Math.Min(ChunkBytes, endPosition - at)];
-                Store.WriteFrom(path, at - position, bytes[..file.ReadInto((int)at, bytes)]);
-            }
-
-            Store.Flush(path);
-            Store.SyncDirectory(directory);
+            CopyTo(Path.GetFileName(path), file.ReadInto, position, endPosition);
             DamageLog.SetAside(environment.Logger, endPosition - position, directory, firstOffset, path);
         }
         catch (DiskFullException)
@@ -39,6 +31,22 @@ internal sealed class SetAsideFiles(LogEnvironment environment, string directory
             Store.Delete(path);
             DamageLog.NoRoomToSetAside(environment.Logger, endPosition - position, directory, firstOffset);
         }
+    }
+
+    /// <summary>Copies a part of a segment durably to a file of the partition's directory.</summary>
+    /// <exception cref="DiskFullException">There is no room; a part may have been written.</exception>
+    public void CopyTo(string fileName, SegmentBytesReader read, int position, int endPosition)
+    {
+        string path = Path.Combine(directory, fileName);
+        using IMemoryOwner<byte> chunk = MemoryPool<byte>.Shared.Rent(ChunkBytes);
+        for (long at = position; at < endPosition; at += ChunkBytes)
+        {
+            Span<byte> bytes = chunk.Memory.Span[..(int)Math.Min(ChunkBytes, endPosition - at)];
+            Store.WriteFrom(path, at - position, bytes[..read((int)at, bytes)]);
+        }
+
+        Store.Flush(path);
+        Store.SyncDirectory(directory);
     }
 
     /// <summary>Renames the data file of a segment, which is closed by that; the caller syncs the directory.</summary>

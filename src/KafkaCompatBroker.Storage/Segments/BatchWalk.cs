@@ -87,7 +87,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         return At(behindDamage > before ? behindDamage : stopped).MoveNext();
     }
 
-    /// <summary>Asks whether the walk may read the whole segment; one that reads only cached bytes may not, and is cold from then on.</summary>
+    /// <summary>Asks whether the walk may read the whole segment; one that reads only cached bytes may not, and becomes cold.</summary>
     public bool TryBlock()
     {
         IsCold |= OnlyCached;
@@ -147,13 +147,14 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
             }
 
             _from = position;
-            _filled = Fill(position, _buffer.AsSpan(0, Math.Min(_buffer.Length, wanted)));
+            _filled = ReadInto(position, _buffer.AsSpan(0, Math.Min(_buffer.Length, wanted)));
         }
 
         return _buffer.AsSpan(position - _from, Math.Min(length, _filled - (position - _from)));
     }
 
-    private int Fill(int position, Span<byte> window)
+    /// <summary>Copies bytes of the segment out; none when the walk becomes cold by that.</summary>
+    public int ReadInto(int position, Span<byte> window)
     {
         if (!OnlyCached) return segment.ReadInto(position, window);
 

@@ -18,13 +18,16 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length) : IDisposa
 
     public int Length => length;
 
+    /// <summary>Bytes from here on are read only when they are asked for.</summary>
+    public int ReadAheadEnd { get; set; } = int.MaxValue;
+
     /// <summary>Some bytes, valid until the next call; fewer when the file ends before.</summary>
     public ReadOnlySpan<byte> At(int position, int count)
     {
         count = Math.Min(count, length - position);
         if (!Has(position, count))
         {
-            int wanted = Math.Max(count, Math.Min(BufferBytes, length - position));
+            int wanted = Math.Max(count, Math.Min(BufferBytes, Math.Min(length, ReadAheadEnd) - position));
             if (wanted > _buffer.Length)
             {
                 Dispose();
@@ -81,6 +84,31 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length) : IDisposa
         }
 
         return checksum;
+    }
+
+    /// <summary>Whether only zeros follow a position: space that was allocated and never written.</summary>
+    public bool IsZeroFrom(int position)
+    {
+        while (position < length && At(position, BufferBytes) is { IsEmpty: false } bytes)
+        {
+            if (bytes.ContainsAnyExcept((byte)0)) return false;
+            position += bytes.Length;
+        }
+
+        return true;
+    }
+
+    /// <summary>Whether the file ends inside the batch that begins at a position with an offset, as after a kill during a write.</summary>
+    public bool IsTornBatch(int position, long baseOffset)
+    {
+        ReadOnlySpan<byte> header = At(position, BatchHeader.BytesMax);
+        if (header.Length < BatchHeader.BytesMax) return true;
+
+        long end = (long)position + RecordBatchLayout.Overhead + BinaryPrimitives.ReadInt32BigEndian(header[RecordBatchLayout.Length..]);
+
+        // A whole batch whose length field was damaged upwards looks the same, but its checksum is right.
+        return BinaryPrimitives.ReadInt64BigEndian(header) == baseOffset && end > length && StoredChecksum(position) is { } stored
+            && stored != AppendChecksum(0, position + RecordBatchLayout.Attributes, length);
     }
 
     public void Dispose()

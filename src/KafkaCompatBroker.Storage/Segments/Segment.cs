@@ -61,6 +61,10 @@ internal sealed class Segment : IDisposable
     /// <summary>The damage that has been found so far; walks step over it.</summary>
     public SegmentDamage Damage { get => _damage; set => _damage = value; }
 
+    public DerivedState StateMadeOverDamage { get; set; }
+
+    public VerifiedBytes Verified { get; } = new();
+
     /// <summary>Unix milliseconds of the last read or write, as far as the log was told the time.</summary>
     public long LastUsedMs { get; set; }
 
@@ -123,6 +127,7 @@ internal sealed class Segment : IDisposable
     {
         Volatile.Write(ref _transactions, transactions);
         Publish(nextOffset, sizeBytes);
+        Verified.OnlyFrom(sizeBytes);
         if (indexes is not null)
         {
             Volatile.Write(ref _indexes, indexes);
@@ -177,6 +182,13 @@ internal sealed class Segment : IDisposable
     public void AppendAborted(in AbortedTransaction transaction)
     {
         _transactions.Append(transaction);
+        IndexesChanged();
+    }
+
+    public void ReplaceTransactions(TransactionIndex transactions)
+    {
+        Volatile.Write(ref _transactions, transactions);
+        _indexFiles.Disagree();
         IndexesChanged();
     }
 
@@ -271,6 +283,7 @@ internal sealed class Segment : IDisposable
             LastUsedMs = nowMs;
         }
 
+        if (nowMs - LastUsedMs >= VerifiedBytes.ExpiryMs) Verified.OnlyFrom(SizeBytes);
         if (nowMs - LastUsedMs < idleMs)
         {
             return;
@@ -394,9 +407,11 @@ internal sealed class Segment : IDisposable
         lock (_gate)
         {
             SegmentEnd end = End;
-            using var scanner = new BatchScanner(ReadInto, end.SizeBytes, BaseOffset, end.NextOffset);
-            SegmentDamage damage = scanner.ScanPastDamage(visit ?? (static (in RecordBatchView _, int _) => { }));
-            Damage = _disposed ? SegmentDamage.None : damage;
+            var reader = new BadSectorReader(ReadInto);
+            using var scanner = new BatchScanner(reader.ReadInto, end.SizeBytes, BaseOffset, end.NextOffset);
+            DamagedRange[] found = scanner.ScanPastDamage(visit ?? (static (in RecordBatchView _, int _) => { }));
+            Damage = _disposed ? SegmentDamage.None : Damage.After(found, reader.HasBadSectors);
+            Verified.OnlyFrom(0);
         }
     }
 

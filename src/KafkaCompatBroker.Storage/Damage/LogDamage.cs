@@ -1,0 +1,98 @@
+using KafkaCompatBroker.Storage.Compaction;
+using KafkaCompatBroker.Storage.Segments;
+
+namespace KafkaCompatBroker.Storage.Damage;
+
+/// <summary>What is known to be damaged in one log, what was lost for good, and the way to a repair. Any thread.</summary>
+public sealed class LogDamage
+{
+    private readonly LogState _log;
+    private readonly LogReader _reader;
+    private readonly LogAppender _appender;
+    private readonly LogCompactor _compactor;
+    private readonly Lock _lock = new();
+    private RepeatedReads? _repeatedReads;
+    private volatile LostRange[] _lost;
+    private long _unreadableOffset = -1;
+
+    internal LogDamage(LogState log, LogReader reader, LogAppender appender, LogCompactor compactor, LostRange[] lost)
+    {
+        (_log, _reader, _appender, _compactor, _lost) = (log, reader, appender, compactor, lost);
+        if (IsKnown) log.Environment.Damaged.Add(log.TopicPartition);
+    }
+
+    public bool IsKnown
+    {
+        get
+        {
+            foreach (Segment segment in _log.Segments.All)
+            {
+                if (!segment.Damage.IsEmpty) return true;
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>The damage that waits for a repair, in order of offsets.</summary>
+    public List<DamagedRange> Ranges => [.. _log.Segments.All.ToArray().SelectMany(static segment => segment.Damage.Ranges)];
+
+    /// <summary>What was given up and has not been acknowledged by deleting its file; looks for those files.</summary>
+    public IReadOnlyList<LostRange> Lost
+    {
+        get
+        {
+            LostRange[] gone = Array.FindAll(
+                _lost, lost => !_log.Environment.Store.FileExists(Path.Combine(_log.Directory, lost.FileName)));
+            if (gone.Length == 0) return _lost;
+            lock (_lock) return _lost = [.. _lost.Except(gone)];
+        }
+    }
+
+    /// <summary>Notes that a fetch was given records. When its sender keeps asking for that offset, the next read checks them.</summary>
+    public void NoteServed(int replicaId, long offset, long nowMs)
+    {
+        if ((_repeatedReads ??= new()).IsRepeated(replicaId, offset, nowMs)) _reader.Doubt(offset);
+    }
+
+    /// <summary>Searches the segment in which a read failed, if any did, and logs damage that is new. May read a whole segment.</summary>
+    /// <exception cref="IOException">The segment cannot be read at all.</exception>
+    public void Investigate()
+    {
+        ReadOnlySpan<Segment> all = _log.Segments.All;
+        if (Interlocked.Exchange(ref _unreadableOffset, -1) is >= 0 and var offset)
+        {
+            all[Math.Max(0, SegmentList.Floor(all, offset))].FindDamage();
+        }
+
+        foreach (Segment segment in all)
+        {
+            segment.Damage.LogOnce(_log.Environment.Logger, segment.PathOf(SegmentName.LogSuffix));
+        }
+    }
+
+    /// <summary>Begins the repair of the oldest segment that has damage at or after an offset; null when there is none.</summary>
+    public SegmentRepair? BeginRepair(long fromOffset, long nowMs)
+    {
+        int truncations = _log.Truncations;
+        Segment? segment = Array.Find(
+            _log.Segments.All.ToArray(), candidate => candidate.BaseOffset >= fromOffset && !candidate.Damage.IsEmpty);
+        return segment is null ? null : new SegmentRepair(
+            new SegmentPatch(_log, segment, nowMs), new SegmentRewrite(_log, _appender, _compactor, truncations, nowMs), NoteLost);
+    }
+
+    /// <summary>A read has met damage.</summary>
+    internal void Report() => _log.Environment.Damaged.Add(_log.TopicPartition);
+
+    /// <summary>The device could not read at an offset.</summary>
+    internal void ReportUnreadable(long offset)
+    {
+        if (!IsKnown) Volatile.Write(ref _unreadableOffset, offset);
+        Report();
+    }
+
+    private void NoteLost(LostRange range)
+    {
+        lock (_lock) _lost = [.. _lost.Union([range])];
+    }
+}

@@ -1,0 +1,32 @@
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Segments;
+
+namespace KafkaCompatBroker.Storage.Damage;
+
+/// <summary>Checks the batches that a read is about to return, unless <see cref="VerifiedBytes"/> covers them.</summary>
+internal static class ReadCheck
+{
+    /// <summary>False when the segment has to be searched for damage, or when the walk has become cold.</summary>
+    /// <param name="walk">The walk that found the bytes.</param>
+    /// <param name="offset">The offset that was asked for.</param>
+    /// <param name="start">Where the bytes begin.</param>
+    /// <param name="stop">Where they end; a batch that reaches beyond it is checked as a whole.</param>
+    /// <param name="isDoubted">Whether to check them even if they count as verified.</param>
+    public static bool IsIntact(BatchWalk walk, long offset, int start, int stop, bool isDoubted)
+    {
+        Segment segment = walk.Segment;
+        if (!isDoubted && segment.Verified.Covers(start, stop)) return true;
+
+        // From the index entry on: a batch whose base offset was damaged downwards may have been skipped on the way to the start.
+        int from = segment.Indexes.Offsets.Lookup(offset).Position;
+        from = from > start || segment.Damage.Skip(from) > from || segment.Damage.NextFrom(from) < start ? start : from;
+        if (!walk.At(from).MoveNext()) return false;
+
+        long firstOffset = from == 0 ? segment.BaseOffset : walk.Current.BaseOffset;
+        using var scanner = new BatchScanner(walk.ReadInto, segment.SizeBytes, firstOffset, segment.End.NextOffset) { Position = from };
+        if (!scanner.TryScanTo(stop, static (in RecordBatchView _, int _) => { }) || walk.IsCold) return false;
+
+        segment.Verified.Add(from, scanner.Position);
+        return true;
+    }
+}

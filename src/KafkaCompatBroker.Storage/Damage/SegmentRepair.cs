@@ -1,0 +1,48 @@
+using KafkaCompatBroker.Storage.Files;
+
+namespace KafkaCompatBroker.Storage.Damage;
+
+/// <summary>
+/// The repair of one segment. For each of <see cref="Ranges"/> in turn the caller gives what belongs there, in order of offsets, and then
+/// commits; the log does not change before. Works by offsets, so the batches may come from a replica that is compacted differently.
+/// </summary>
+public sealed class SegmentRepair : IDisposable
+{
+    private readonly SegmentPatch _patch;
+    private readonly SegmentRewrite _rewrite;
+    private readonly Action<LostRange> _noteLost;
+
+    internal SegmentRepair(SegmentPatch patch, SegmentRewrite rewrite, Action<LostRange> noteLost)
+        => (_patch, _rewrite, _noteLost) = (patch, rewrite, noteLost);
+
+    public long BaseOffset => _patch.Segment.BaseOffset;
+
+    public IReadOnlyList<DamagedRange> Ranges => _patch.Damage.Ranges;
+
+    /// <summary>Whether the device refused to read some of the bytes. That may pass, so such ranges should not be given up.</summary>
+    public bool HasBadSectors => _patch.Damage.HasBadSectors;
+
+    /// <summary>Adds one intact batch that lies inside a range.</summary>
+    /// <exception cref="DiskFullException">There is no room.</exception>
+    public void Add(ReadOnlySpan<byte> batch) => _patch.Add(batch);
+
+    /// <summary>Gives up offsets inside a range; the end is exclusive.</summary>
+    /// <exception cref="DiskFullException">There is no room.</exception>
+    public void GiveUp(long firstOffset, long nextOffset) => _patch.GiveUp(firstOffset, nextOffset);
+
+    /// <summary>
+    /// Replaces the segment durably. False when the repair has to be begun again: the log was truncated or is being compacted, the segment
+    /// is gone, or its damage has changed.
+    /// </summary>
+    /// <exception cref="IOException">There is no room, or a file failed.</exception>
+    public bool TryCommit()
+    {
+        _patch.Finish();
+        if (!_rewrite.TryReplace(_patch)) return false;
+
+        _patch.Lost.ForEach(_noteLost);
+        return true;
+    }
+
+    public void Dispose() => _patch.Dispose();
+}

@@ -1,0 +1,144 @@
+using System.Buffers;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Compaction;
+using KafkaCompatBroker.Storage.Segments;
+
+namespace KafkaCompatBroker.Storage.Damage;
+
+/// <summary>
+/// Writes the intact batches of a segment and those of a patch to a new segment, and exchanges the two as compaction does: a crash leaves
+/// either the old segment or the new one, and readers are not held up.
+/// </summary>
+internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogCompactor compactor, int truncations, long nowMs)
+{
+    private const int WriteBytes = 1024 * 1024;
+
+    /// <inheritdoc cref="SegmentRepair.TryCommit"/>
+    public bool TryReplace(SegmentPatch patch)
+    {
+        if (!compactor.Rewriting.TryEnter()) return false;
+
+        try
+        {
+            CloseIfActive(patch.Segment);
+
+            // Below the recovery point no start mistakes a segment that now ends earlier for one whose end was lost.
+            log.Flusher.Flush(log.Lock, log.LogEndOffset);
+            if (Write(patch) is not { } repaired || !TryExchange(patch, repaired)) return false;
+
+            if (patch.Segment.StateMadeOverDamage == DerivedState.Producers) ProducerReplay.Redo(log, repaired.BaseOffset, nowMs);
+            return true;
+        }
+        finally
+        {
+            compactor.Rewriting.Exit();
+        }
+    }
+
+    private void CloseIfActive(Segment segment)
+    {
+        lock (log.Lock)
+        {
+            ObjectDisposedException.ThrowIf(log.IsClosed, log);
+            if (segment == log.Segments.Active) appender.Roll(log.LogEndOffset, nowMs);
+        }
+    }
+
+    private Segment? Write(SegmentPatch patch)
+    {
+        Segment old = patch.Segment;
+        var repaired = new Segment(log.Environment.Store, log.Directory, old.BaseOffset, log.Config, nowMs, old.JitterMs);
+        bool isComplete = false;
+        try
+        {
+            repaired.LastUsedMs = nowMs;
+            repaired.StartApart(log.Directory);
+            if (!TryMerge(patch, repaired))
+            {
+                old.FindDamage();
+                return null;
+            }
+
+            repaired.ReplaceTransactions(
+                old.StateMadeOverDamage == DerivedState.Transactions
+                    ? ProducerReplay.TransactionsOf(log, repaired, nowMs) : old.Transactions);
+            repaired.WriteIndexes(durable: true);
+            repaired.File.Flush();
+            repaired.TakeAge(log.Environment.Store.ModifiedMs(old.PathOf(SegmentName.LogSuffix)));
+            isComplete = true;
+            return repaired;
+        }
+        finally
+        {
+            if (!isComplete) repaired.DeleteFiles();
+        }
+    }
+
+    // False when the segment has other damage than the patch was made for.
+    private bool TryMerge(SegmentPatch patch, Segment repaired)
+    {
+        SegmentEnd end = patch.Segment.End;
+        using var intact = new BatchScanner(
+            new BadSectorReader(patch.Segment.ReadInto).ReadInto, end.SizeBytes, repaired.BaseOffset, end.NextOffset);
+        using var added = new ScanBuffer(patch.ReadInto, patch.SizeBytes);
+        var pending = new ArrayBufferWriter<byte>();
+        int position = 0;
+        foreach (DamagedRange range in patch.Damage.Ranges)
+        {
+            if (intact.TryScanToEnd(Copy) || intact.SkipDamage() != range) return false;
+
+            while (added.TryPeek(position, out BatchHeader header, out _) && header.BaseOffset < range.NextOffset)
+            {
+                if (!added.TryReadIntact(position, header.SizeInBytes, out RecordBatchView batch)) return false;
+                Copy(batch, position);
+                position += header.SizeInBytes;
+            }
+        }
+
+        if (!intact.TryScanToEnd(Copy) || position < patch.SizeBytes) return false;
+        if (pending.WrittenCount > 0) repaired.Append(pending.WrittenSpan);
+        return true;
+
+        void Copy(in RecordBatchView batch, int _)
+        {
+            log.Environment.Reserve.AdmitCompaction(batch.SizeInBytes);
+            pending.Write(batch.Bytes);
+            if (pending.WrittenCount < WriteBytes) return;
+            repaired.Append(pending.WrittenSpan);
+            pending.ResetWrittenCount();
+        }
+    }
+
+    private bool TryExchange(SegmentPatch patch, Segment repaired)
+    {
+        Segment old = patch.Segment;
+        var files = new SetAsideFiles(log.Environment, log.Directory, nowMs);
+        try
+        {
+            foreach (LostRange lost in patch.Lost)
+            {
+                DamagedRange range = patch.Damage.Ranges.First(damaged => damaged.NextOffset > lost.FirstOffset);
+                files.CopyTo(lost.FileName, new BadSectorReader(old.ReadInto).ReadInto, range.Position, range.EndPosition);
+            }
+        }
+        catch
+        {
+            repaired.DeleteFiles();
+            DeleteLostFiles(patch);
+            throw;
+        }
+
+        if (!compactor.TryExchange([old], repaired, truncations, nowMs))
+        {
+            DeleteLostFiles(patch);
+            return false;
+        }
+
+        // The other replica may have had records that compaction has removed here.
+        log.CleanedUpTo = Math.Min(log.CleanedUpTo, old.BaseOffset);
+        return true;
+    }
+
+    private void DeleteLostFiles(SegmentPatch patch)
+        => patch.Lost.ForEach(lost => log.Environment.Store.Delete(Path.Combine(log.Directory, lost.FileName)));
+}

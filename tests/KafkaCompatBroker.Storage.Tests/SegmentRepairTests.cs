@@ -1,0 +1,206 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Compaction;
+using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Testing;
+using static KafkaCompatBroker.Storage.Tests.DamagedLogs;
+
+namespace KafkaCompatBroker.Storage.Tests;
+
+/// <summary>Damaged batches are replaced by a good copy, or by an empty batch when there is none.</summary>
+public class SegmentRepairTests
+{
+    private const int RecordCount = 30;
+    private const int InValue = RecordBatchLayout.Records + 8;
+
+    private static readonly LogConfig Config = TestLog.Config() with { SegmentBytes = 600, IndexIntervalBytes = 100 };
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    [InlineData(RecordCount - 2)]
+    public void A_repair_restores_the_bytes_of_the_log(long offset)
+    {
+        using var home = new TestDirectory();
+        byte[] good = WriteAndClose(home.Path, Fill, offset);
+        byte[] before = [.. FilesOf(home.Path, "*.log").SelectMany(File.ReadAllBytes)];
+        Flip(home.Path, offset, InValue, 1);
+        using (TestLog test = TestLog.Open(home.Path, Config))
+        {
+            Assert.Equal([offset], Unreadable(test.Log));
+            Repair(test, repair => repair.Add(good));
+            Assert.Equal(RecordCount, TestLog.ReadAll(test.Log, 0).Count);
+            Assert.Empty(test.Log.Damage.Lost);
+        }
+
+        using TestLog reopened = TestLog.Open(home.Path, Config);
+        Assert.Equal(before, FilesOf(home.Path, "*.log").SelectMany(ReadShared));
+    }
+
+    [Fact]
+    public void Offsets_that_are_given_up_are_skipped_by_readers_and_followers_and_reported_until_their_file_is_deleted()
+    {
+        using var home = new TestDirectory();
+        WriteAndClose(home.Path, Fill, 3);
+        Flip(home.Path, 3, InValue, 1);
+        using (TestLog test = TestLog.Open(home.Path, Config))
+        {
+            Assert.Equal([3], Unreadable(test.Log));
+            Repair(test, repair => repair.GiveUp(3, 4));
+        }
+
+        using TestLog leader = TestLog.Open(home.Path, Config);
+        using TestLog follower = TestLog.Create(Config);
+        Copy(leader, follower);
+        Assert.Equal(Enumerable.Range(0, RecordCount).Except([3]), TestLog.ReadAll(follower.Log, 0).Select(record => (int)record.Offset));
+        Assert.Equal(leader.Log.Epochs, follower.Log.Epochs);
+        Assert.Equal([new LostRange(3, 3)], leader.Log.Damage.Lost);
+        string kept = FilesOf(home.Path, "*.lost").Single();
+        Assert.Equal(Batches.Of("value-3").Length, new FileInfo(kept).Length);
+        File.Delete(kept);
+        Assert.Empty(leader.Log.Damage.Lost);
+    }
+
+    [Fact]
+    public void A_kill_at_any_step_of_a_repair_leaves_the_damaged_or_the_repaired_segment()
+    {
+        using var home = new TestDirectory();
+        byte[] good = WriteAndClose(home.Path, Fill, 3);
+        Flip(home.Path, 3, InValue, 1);
+        FaultyFileStore files = new(home.Path);
+        List<TestDirectory> images = [];
+        using (TestLog test = TestLog.Open(home.Path, Config, _ => files))
+        {
+            Assert.Equal([3], Unreadable(test.Log));
+            files.BeforeChange = () => images.Add(TestDirectory.CrashImageOf(home.Path, inMemory: true));
+            Repair(test, repair => repair.Add(good));
+            files.BeforeChange = null;
+        }
+
+        HashSet<string> outcomes = [];
+        foreach (TestDirectory image in images)
+        {
+            using (image)
+            using (TestLog test = TestLog.Open(image.Path, Config))
+            {
+                outcomes.Add($"{test.Log.LogEndOffset}: {string.Join(',', Unreadable(test.Log))}");
+            }
+        }
+
+        Assert.Equal([$"{RecordCount}: ", $"{RecordCount}: 3"], outcomes.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void A_repair_is_void_after_a_truncation_and_when_more_damage_has_come()
+    {
+        using var home = new TestDirectory();
+        byte[] good = WriteAndClose(home.Path, Fill, 3);
+        Flip(home.Path, 3, InValue, 1);
+        using TestLog test = TestLog.Open(home.Path, Config);
+        Assert.Equal([3], Unreadable(test.Log));
+        foreach (Action change in (Action[])[() => test.Log.TruncateTo(20, TestLog.NowMs), () => Flip(home.Path, 5, InValue, 1)])
+        {
+            using SegmentRepair repair = test.Log.Damage.BeginRepair(0, TestLog.NowMs)!;
+            repair.Add(good);
+            change();
+            Assert.False(repair.TryCommit());
+        }
+
+        Assert.Equal([3, 5], test.Log.Damage.Ranges.Select(range => range.FirstOffset));
+        Assert.Empty(FilesOf(home.Path, "*.cleaned").Concat(FilesOf(home.Path, "*.repair*")));
+    }
+
+    [Fact]
+    public void The_cleaner_finds_damage_and_continues_after_the_repair()
+    {
+        using TestLog test = TestLog.Create(Config with { IsCompacted = true, IsDeleted = false });
+        for (int at = 0; at < RecordCount; at++) test.Append(Keyed.Batch("key", $"value-{at}"));
+        test.Log.UpdateHighWatermark(RecordCount);
+        Flip(test.Path, 3, InValue, 1);
+
+        Assert.False(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
+        Assert.Equal([TestLog.Partition], test.Store.Directories[0].Damaged.Take());
+        Repair(test, repair => repair.GiveUp(3, 4));
+        Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
+        Assert.Equal(test.Log.ActiveSegmentBaseOffset - 1, Keyed.ReadAll(test.Log)[0].Offset);
+    }
+
+    [Fact]
+    public void A_lost_abort_marker_is_written_again_so_that_the_next_transaction_stays_committed()
+    {
+        using var home = new TestDirectory();
+        WriteAndClose(home.Path, AbortThenCommit, 1);
+        Flip(home.Path, 1, RecordBatchLayout.Crc, 1);
+        using TestLog leader = TestLog.Open(home.Path, Config);
+        Assert.Equal([1], Unreadable(leader.Log));
+        Repair(leader, repair => repair.GiveUp(1, 2));
+
+        using TestLog follower = TestLog.Create(Config);
+        Copy(leader, follower);
+        Assert.Equal([(0, 1)], follower.Log.AbortedTransactions(0, 4).Select(aborted => (aborted.FirstOffset, aborted.LastOffset)));
+    }
+
+    [Fact]
+    public void Transactions_are_made_anew_when_recovery_had_to_skip_a_marker()
+    {
+        using var home = new TestDirectory();
+        byte[] good = WriteAndClose(home.Path, AbortThenCommit, 1);
+        Flip(home.Path, 1, RecordBatchLayout.Crc, 1);
+        File.Delete(FilesOf(home.Path, "*.index")[0]);
+        using (TestLog test = TestLog.Open(home.Path, Config))
+        {
+            Assert.Empty(test.Log.AbortedTransactions(0, 4));
+            Repair(test, repair => repair.Add(good));
+            Assert.Equal([(0, 1)], test.Log.AbortedTransactions(0, 4).Select(aborted => (aborted.FirstOffset, aborted.LastOffset)));
+            Assert.True(test.Append(Batches.Produced(7, 0, 1, transactional: true)).IsDuplicate);
+        }
+
+        using TestLog reopened = TestLog.Open(home.Path, Config);
+        Assert.Single(reopened.Log.AbortedTransactions(0, 4));
+    }
+
+    private static void Repair(TestLog test, Action<SegmentRepair> fill)
+    {
+        using SegmentRepair repair = test.Log.Damage.BeginRepair(0, TestLog.NowMs)!;
+        fill(repair);
+        Assert.True(repair.TryCommit());
+        Assert.False(test.Log.Damage.IsKnown);
+    }
+
+    private static void Copy(TestLog leader, TestLog follower)
+    {
+        while (follower.Log.LogEndOffset < leader.Log.LogEndOffset)
+        {
+            byte[] batch = TestLog.ReadBytes(leader.Log, follower.Log.LogEndOffset, 1);
+            Assert.Equal(ErrorCode.None, follower.Log.AppendFromLeader(batch, TestLog.NowMs).Error);
+        }
+    }
+
+    // Returns the batch at an offset.
+    private static byte[] WriteAndClose(string home, Action<TestLog> fill, long offset)
+    {
+        using TestLog test = TestLog.Open(home, Config);
+        fill(test);
+        byte[] batch = TestLog.ReadBytes(test.Log, offset, 1);
+        test.Store.Close(clean: true);
+        return batch;
+    }
+
+    private static void Fill(TestLog test)
+    {
+        for (int at = 0; at < RecordCount; at++) test.Append(Batches.Of($"value-{at}"), leaderEpoch: at / 3);
+    }
+
+    private static void AbortThenCommit(TestLog test)
+    {
+        for (int sequence = 0; sequence < 2; sequence++)
+        {
+            byte[] records = Batches.Assigned(Batches.Produced(7, 0, sequence, transactional: true), 2 * sequence, 0);
+            Assert.Equal(ErrorCode.None, test.Log.AppendFromLeader(records, TestLog.NowMs).Error);
+            Assert.Equal(ErrorCode.None, test.Append(Batches.Marker(commit: sequence == 1, 7, 0), origin: AppendOrigin.Coordinator).Error);
+        }
+
+        Fill(test);
+    }
+}
