@@ -1,0 +1,138 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+
+namespace KafkaCompatBroker.Coordination.Partitions;
+
+/// <summary>What a repair needs to know of the damaged replica.</summary>
+/// <param name="LogStartOffset">Offsets below are deleted and need no repair.</param>
+/// <param name="HighWatermark">Offsets below are committed.</param>
+/// <param name="IsCompacted">Whether offsets that another replica lacks may have been removed by compaction.</param>
+/// <param name="EpochOf">The leader epoch of an offset by the epoch history of this replica; -1 when unknown.</param>
+public sealed record DamagedReplica(long LogStartOffset, long HighWatermark, bool IsCompacted, Func<long, int> EpochOf);
+
+/// <summary>
+/// Collects the batches of one damaged range of offsets from other replicas. The caller fetches <see cref="Offset"/> from
+/// <see cref="Source"/> and passes the response to <see cref="Take"/> until the range is done or no source is left. Pure.
+/// </summary>
+/// <param name="firstOffset">The first damaged offset.</param>
+/// <param name="nextOffset">The offset after the last damaged one.</param>
+/// <param name="replica">The damaged replica.</param>
+/// <param name="sources">The other replicas, in the order in which they are asked.</param>
+public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica replica, IReadOnlyList<int> sources)
+{
+    private long _copiedTo = firstOffset;
+    private int _source;
+    private int _sourcesAsked;
+    private long _resumesAt = long.MaxValue;
+
+    /// <summary>The next offset that is needed.</summary>
+    public long Offset => Math.Max(_copiedTo, replica.LogStartOffset);
+
+    /// <summary>Whether every offset was copied or given up.</summary>
+    public bool IsDone => Offset >= nextOffset;
+
+    /// <summary>The broker to ask for <see cref="Offset"/>; null when all have been asked.</summary>
+    public int? Source => _sourcesAsked < sources.Count ? sources[_source] : null;
+
+    /// <summary>The brokers that did not say whether they have <see cref="Offset"/>, each with its error; they may have a copy.</summary>
+    public List<(int BrokerId, ErrorCode Error)> Unavailable { get; } = [];
+
+    /// <summary>Takes the response of <see cref="Source"/>.</summary>
+    /// <param name="response">The response; NETWORK_EXCEPTION stands for none.</param>
+    /// <returns>The batches that belong into the range, in order. They are slices of the response.</returns>
+    public List<ReadOnlyMemory<byte>> Take(FetchResponse.PartitionData response)
+    {
+        List<ReadOnlyMemory<byte>> batches = [];
+        long before = Offset;
+        ReadOnlyMemory<byte> records = response.Records ?? default;
+        bool isCertain = response.ErrorCode switch
+        {
+            ErrorCode.None when records.IsEmpty => response.HighWatermark <= before,
+            ErrorCode.None => Collect(records, response, batches),
+            ErrorCode.CorruptMessage or ErrorCode.OffsetOutOfRange => true,
+            _ => false,
+        };
+        if (Offset > before)
+        {
+            StartAnew();
+            return batches;
+        }
+
+        if (!isCertain) Unavailable.Add((sources[_source], response.ErrorCode));
+        _source = (_source + 1) % sources.Count;
+        _sourcesAsked++;
+        return batches;
+    }
+
+    /// <summary>Skips the offsets that no source has, up to the next one that a source has offered.</summary>
+    /// <returns>The first offset that is lost, and the offset after the last.</returns>
+    public (long FirstOffset, long NextOffset) GiveUp()
+    {
+        (long FirstOffset, long NextOffset) lost = (Offset, Math.Min(_resumesAt, nextOffset));
+        _copiedTo = lost.NextOffset;
+        StartAnew();
+        return lost;
+    }
+
+    private void StartAnew()
+    {
+        (_sourcesAsked, _resumesAt) = (0, long.MaxValue);
+        Unavailable.Clear();
+    }
+
+    // False when the source may have the next batch although it cannot be used now.
+    private bool Collect(ReadOnlyMemory<byte> records, FetchResponse.PartitionData response, List<ReadOnlyMemory<byte>> batches)
+    {
+        AbortedBatches aborted = new(response.AbortedTransactions ?? []);
+        long before = Offset;
+        while (!IsDone && RecordBatchView.TryRead(records.Span, out RecordBatchView batch) == RecordBatchStatus.Ok && batch.IsCrcValid())
+        {
+            ReadOnlyMemory<byte> bytes = records[..batch.SizeInBytes];
+            records = records[batch.SizeInBytes..];
+            if (batch.LastOffset < Offset) continue;
+
+            bool isLost = LostBatch.Is(batch);
+            if (isLost || (batch.BaseOffset > Offset && !replica.IsCompacted))
+            {
+                if (Offset == before) _resumesAt = Math.Min(_resumesAt, isLost ? batch.NextOffset : batch.BaseOffset);
+                break;
+            }
+
+            if (batch.BaseOffset >= nextOffset)
+            {
+                // Compaction has removed the rest of the range there, and it removes only what is committed.
+                _copiedTo = nextOffset;
+                break;
+            }
+
+            if (batch.BaseOffset < _copiedTo || batch.NextOffset > nextOffset) break;
+            if (!IsSameHistory(batch, response.HighWatermark)) return response.HighWatermark >= batch.NextOffset;
+
+            // The cleaner may have removed an aborted transaction here, with its entry in the index: its records would look committed.
+            if (!aborted.Contains(batch)) batches.Add(bytes);
+            _copiedTo = batch.NextOffset;
+        }
+
+        return true;
+    }
+
+    // Two replicas have the same batch at an offset when both have it in the same leader epoch, or when both know it as committed.
+    private bool IsSameHistory(in RecordBatchView batch, long sourceHighWatermark)
+        => (batch.PartitionLeaderEpoch >= 0 && batch.PartitionLeaderEpoch == replica.EpochOf(batch.LastOffset))
+            || batch.NextOffset <= Math.Min(sourceHighWatermark, replica.HighWatermark);
+
+    // Follows the aborted transactions of a response through its batches, as a read_committed consumer does.
+    private sealed class AbortedBatches(IEnumerable<FetchResponse.AbortedTransaction> transactions)
+    {
+        private readonly List<FetchResponse.AbortedTransaction> _open = [.. transactions];
+
+        public bool Contains(in RecordBatchView batch)
+        {
+            (long producerId, long lastOffset) = (batch.ProducerId, batch.LastOffset);
+            bool HasBegun(FetchResponse.AbortedTransaction aborted)
+                => aborted.ProducerId == producerId && aborted.FirstOffset <= lastOffset;
+            if (batch.IsControl) _open.RemoveAll(HasBegun);
+            return batch.IsTransactional && !batch.IsControl && _open.Exists(HasBegun);
+        }
+    }
+}
