@@ -117,6 +117,28 @@ public sealed class AclAuthorizerTests
             Rules.IsAllowedSomewhere(Index(acls), "User:ann", Here, AclOperation.Write, AclResourceType.Topic);
     }
 
+    /// <summary>Every combination of three ACLs on nested names, against the definition: some topic can be written.</summary>
+    [Fact]
+    public void Writing_somewhere_is_allowed_exactly_when_some_name_is_writable()
+    {
+        string[] names = ["h", "hard", "hat", "hats"];
+        AccessControlEntryRecord[] all =
+        [
+            .. from name in names
+               from pattern in (AclPatternType[])[AclPatternType.Literal, AclPatternType.Prefixed]
+               from permission in (AclPermission[])[AclPermission.Allow, AclPermission.Deny]
+               from principal in (string[])["User:ann", "User:*"]
+               select Acl(name, pattern, principal, operation: AclOperation.Write, permission: permission),
+        ];
+        string[] topics = [.. names, .. names.Select(static name => name + "-other")];
+        foreach (AclIndex acls in from first in all from second in all from third in all select Index(first, second, third))
+        {
+            Assert.Equal(
+                topics.Any(topic => Rules.Decide(acls, "User:ann", Here, AclOperation.Write, AclResourceType.Topic, topic).IsAllowed),
+                Rules.IsAllowedSomewhere(acls, "User:ann", Here, AclOperation.Write, AclResourceType.Topic));
+        }
+    }
+
     [Fact]
     public void A_decision_allocates_nothing()
     {
