@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Tools;
 using Microsoft.Win32.SafeHandles;
 
@@ -26,7 +26,7 @@ internal static class ToolStreams
             IsInteractive = isTerminal && !Console.IsInputRedirected,
             IsTerminal = isTerminal,
             ShowsProgress = (isTerminal || output.CanSeek) && !Console.IsErrorRedirected,
-            LogInFile = NodeProperties.JaasFile(Environment.GetEnvironmentVariable("KAFKA_OPTS")),
+            SystemProperties = JavaOptions.ForSecurity(Environment.GetEnvironmentVariables(), isServer: false),
         };
     }
 

@@ -45,7 +45,7 @@ internal sealed class ClientSecurity(NodeSecurity security) : IConnectionSecurit
         string mechanism = (properties.GetValueOrDefault("sasl.mechanism") ?? SaslMechanisms.Kerberos).Trim();
         Dictionary<string, string> own = new(properties);
         if (MissingSecurity.Find(own) is { } missing) throw new ToolFailure(missing);
-        if (context.LogInFile is { } file) own[ListenerProperties.JaasFile] = file;
+        foreach ((string name, string value) in context.SystemProperties) own[name] = value;
         return new ClientSecurity(NodeSecurity.From(
             ListenerProperties.OfClient(own), protocol, mechanism, context.Time, problem => context.Log("WARN", problem)));
     }

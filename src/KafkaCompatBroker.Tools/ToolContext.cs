@@ -60,8 +60,8 @@ public sealed class ToolContext : IDisposable
 
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>A file with login modules for clients whose properties have none; null without one.</summary>
-    public string? LogInFile { get; init; }
+    /// <summary>The system properties of Java that concern security, such as the JAAS file and the default trust store.</summary>
+    public IReadOnlyDictionary<string, string> SystemProperties { get; init; } = new Dictionary<string, string>();
 
     public string LocalTime(long ms, string format = "yyyy-MM-dd HH:mm:ss,fff")
     {
