@@ -213,7 +213,8 @@ internal static class AlterConfigsCommand
         IEnumerable<string> touched,
         List<IMessage> records)
     {
-        ConfigProblem? problem = CheckAll(context, resource, after) ?? CheckMinInSyncReplicas(context, resource, before, after);
+        ConfigProblem? problem = CheckAll(context, resource, after) ?? CheckMinInSyncReplicas(context, resource, before, after)
+            ?? (resource.Type == ConfigResourceType.Broker ? StaticSecurity.CheckChange(before, after) : null);
         if (problem is not null)
             return new CommandError(problem.IsInvalidRequest ? ErrorCode.InvalidRequest : ErrorCode.InvalidConfig, problem.Message);
         bool changesMinInSync = false;

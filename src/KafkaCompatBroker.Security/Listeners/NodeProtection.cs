@@ -20,8 +20,10 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
 {
     private const string BrokersLogIn = "sasl.mechanism.inter.broker.protocol";
     private const string ControllersLogIn = "sasl.mechanism.controller.protocol";
+    private const string HttpListener = "HTTP";
 
     private readonly ConcurrentDictionary<string, ListenerIdentity> _made = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, NodeSecurity> _clients = new(StringComparer.Ordinal);
     private readonly ProvidedConfigs _provided = new(config.Resolver.StaticConfigs, time, refused);
 
     /// <summary>How it reaches other brokers.</summary>
@@ -44,14 +46,22 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     {
         try
         {
+            SecurityChange change = new(config, _provided.Current(image().DynamicConfigsOf(config.NodeId)), changed, names, time);
             foreach (ListenerConfig listener in config.With(changed).Listeners)
             {
-                ListenerProperties properties = new(listener.Name, config.Resolver, () => changed);
-                if (!_made.TryGetValue(listener.Name, out ListenerIdentity? open)) _ = Make(listener, properties);
-                else if (names.Any(name => name.StartsWith($"listener.name.{listener.Name}.ssl.", StringComparison.OrdinalIgnoreCase)))
-                    open.Tls?.Stores.CheckChange(properties, listener.Name == config.InterBrokerListener);
+                if (_made.GetValueOrDefault(listener.Name) is { } open && open.SecurityProtocol == listener.SecurityProtocol)
+                {
+                    change.CheckListener(open, image);
+                }
+                else
+                {
+                    _ = Make(listener, new ListenerProperties(listener.Name, config.Resolver, () => changed));
+                }
             }
 
+            if (_made.GetValueOrDefault(HttpListener) is { } https) change.CheckListener(https, image);
+            if (config.IsBroker) change.CheckClient(config.InterBrokerListener, BrokersLogIn);
+            change.CheckClient(config.ControllerListener, ControllersLogIn);
             return null;
         }
         catch (BrokerConfigException cause)
@@ -67,6 +77,30 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
             .Select(static one => $"{one.Name}://{one.Host}:{one.Port}"),
     ];
 
+    /// <summary>Logs <see cref="FindWarnings"/> now and once a day, until the result is disposed.</summary>
+    public IDisposable WatchCertificates()
+    {
+        LogWarnings();
+        return time.CreateTimer(_ => LogWarnings(), null, TimeSpan.FromDays(1), TimeSpan.FromDays(1));
+
+        void LogWarnings()
+        {
+            foreach (string warning in FindWarnings()) refused(warning);
+        }
+    }
+
+    /// <summary>Certificates that have expired or expire soon, and listeners that trust more than an operator is likely to mean.</summary>
+    public IEnumerable<string> FindWarnings()
+    {
+        IEnumerable<TlsStores?> stores =
+            [.. _made.Values.Select(static listener => listener.Tls?.Stores), .. _clients.Values.Select(static client => client.Stores)];
+        return stores.SelectMany(store => store?.FindExpiring(time.GetUtcNow()) ?? []).Distinct().Concat(
+            from listener in _made.Values
+            where listener.Tls is { AsksForCertificates: true } tls && tls.Stores.Now().Trusted is null
+            select $"Listener {listener.Name} has no trust store, so it accepts client certificates of every authority that the system "
+                + "trusts: set ssl.truststore.location.");
+    }
+
     /// <summary>Opens everything that a start would open, and says in words what is wrong.</summary>
     public IReadOnlyList<string> FindProblems()
     {
@@ -75,7 +109,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         {
             Try(() => Of(listener).Sasl?.Opened.Wait());
             if (!listener.HasTls) continue;
-            Try(() => problems.AddRange(ProblemsOf(listener, new TlsStores(PropertiesOf(listener.Name), refused).Now().Own)));
+            Try(() => problems.AddRange(ProblemsOf(listener, new TlsStores(PropertiesOf(listener.Name), refused, isServer: true).Now().Own)));
         }
 
         if (config.IsBroker) Try(() => AtBrokers());
@@ -116,7 +150,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
             yield return $"{listener.Name}: clients are told {host}, which is no name in the certificate of {certificate.Subject}.";
     }
 
-    private NodeSecurity At(string listener, string mechanismProperty, bool mayBeAlone) => NodeSecurity.From(
+    private NodeSecurity At(string listener, string mechanismProperty, bool mayBeAlone) => _clients[listener] = NodeSecurity.From(
         PropertiesOf(listener), config.SecurityProtocolOf(listener), config.Values.Text(mechanismProperty) ?? "", time, refused,
         mayBeAlone);
 

@@ -11,7 +11,7 @@ public sealed class TlsClient(ListenerProperties properties, Action<string> warn
 {
     private readonly Reconfigurable<TlsAlgorithms> _algorithms = new(properties, ["ssl."], () => TlsAlgorithms.From(properties), warn);
 
-    internal TlsStores Stores { get; } = new(properties, warn);
+    internal TlsStores Stores { get; } = new(properties, warn, isServer: false);
 
     /// <summary>A node connects for one of its users: it does not lend its certificate, and knows itself by it under any name.</summary>
     public bool IsForUser { get; init; }

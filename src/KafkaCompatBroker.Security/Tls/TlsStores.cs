@@ -24,7 +24,7 @@ public sealed class TlsStores
     /// <param name="warn">Logs why a changed store is not used, and a renewed certificate that expires.</param>
     /// <param name="isServer">Whether the key must be able to serve handshakes.</param>
     /// <exception cref="BrokerConfigException">A store cannot be used.</exception>
-    public TlsStores(ListenerProperties properties, Action<string> warn, bool isServer = false)
+    public TlsStores(ListenerProperties properties, Action<string> warn, bool isServer)
     {
         (_properties, _isServer, _warn) = (properties, isServer, warn);
         if (bool.TryParse(properties.SystemProperty(JavaOptions.CheckRevocation), out bool checksRevocation) && checksRevocation)

@@ -1,0 +1,55 @@
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Security;
+
+/// <summary>A dynamic change of security is applied or refused, never confirmed and ignored.</summary>
+public sealed class DynamicSecurityTests
+{
+    private const string Users = "listener.name.clients.plain.sasl.jaas.config";
+    private const string Module = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+
+    [Fact]
+    public async Task A_removed_user_and_a_disabled_mechanism_are_gone_at_once()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        using TestClient admin = await broker.ConnectAsync();
+        Assert.Equal("bob", await broker.WhoIsAsync(new PlainClient("bob", "secret")));
+        Assert.Equal(ErrorCode.None, (await SetAsync(admin, Users, $"{Module} user_ann=\"renewed\";")).ErrorCode);
+        await UntilAsync(async () => await broker.WhoIsAsync(new PlainClient("bob", "secret")) is null);
+        Assert.Equal("ann", await broker.WhoIsAsync(new PlainClient("ann", "renewed")));
+
+        Assert.Equal(ErrorCode.None, (await SetAsync(admin, "sasl.enabled.mechanisms", "SCRAM-SHA-512")).ErrorCode);
+        await UntilAsync(async () =>
+        {
+            using TestClient client = await broker.ConnectAsync("CLIENTS");
+            var response = await client.CallAsync<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = "PLAIN" }, 1);
+            return response is { ErrorCode: ErrorCode.UnsupportedSaslMechanism, Mechanisms: ["SCRAM-SHA-512"] };
+        });
+    }
+
+    [Fact]
+    public async Task A_change_that_could_have_no_effect_is_refused_by_name()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+            ("inter.broker.listener.name", "CLIENTS"), ("sasl.mechanism.inter.broker.protocol", "PLAIN"),
+            ("super.users", "User:ANONYMOUS;User:node"), (Users, $"{Module} username=node password=secret user_node=secret;"));
+        using TestClient admin = await broker.ConnectAsync();
+        foreach ((string name, string value) in ((string, string)[])
+        [
+            ("super.users", "User:root"), ("allow.everyone.if.no.acl.found", "false"), ("console.mode", "off"),
+            ("javax.net.ssl.trustStore", "/trust.jks"), ("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-512"),
+            ("listener.name.clients.sasl.jaas.config", $"{Module};"), (Users, "no module"), (Users, $"{Module} user_node=secret;"),
+        ])
+        {
+            var response = await SetAsync(admin, name, value);
+            Assert.Equal((name, ErrorCode.InvalidRequest), (name, response.ErrorCode));
+            Assert.Contains(name, response.ErrorMessage, StringComparison.Ordinal);
+        }
+    }
+
+    private static Task<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse> SetAsync(
+        TestClient admin, string name, string value) => admin.SetAsync(ConfigResourceType.Broker, "1", name, value);
+}
