@@ -1,14 +1,26 @@
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
 /// <summary>
-/// Every property of Kafka is either acted on, which means that the product's source names it outside the tables and rules of
-/// Coordination/Configs, or is in the table of properties-without-effect.md: nothing is silently pretended.
+/// Every property of Kafka is read by a node, refused, or listed as without effect. What properties-without-effect.md says about the last
+/// two kinds is tried with real configurations.
 /// </summary>
 public partial class KnownPropertiesTests
 {
+    // Clients, tools and the executable have properties of the same names, or only translate them.
+    private static readonly string[] NotOfNodes =
+        ["KafkaCompatBroker", "KafkaCompatBroker.Client", "KafkaCompatBroker.Host", "KafkaCompatBroker.Tools"];
+
+    private static readonly (string Kind, ConfigSchema Schema, IReadOnlyList<string> WithoutEffect)[] Kinds =
+    [
+        ("broker", ConfigDefinitions.Broker, PropertiesWithoutEffect.Broker),
+        ("topic", ConfigDefinitions.Topic, PropertiesWithoutEffect.Topic),
+        ("group", ConfigDefinitions.Group, PropertiesWithoutEffect.Group), ("client-metrics", ConfigDefinitions.ClientMetrics, []),
+    ];
+
     private static string Root
     {
         get
@@ -19,65 +31,95 @@ public partial class KnownPropertiesTests
         }
     }
 
-    private static SortedSet<string> Known => new(
-        Prefixed("broker", ConfigDefinitions.Broker).Concat(Prefixed("topic", ConfigDefinitions.Topic))
-            .Concat(Prefixed("group", ConfigDefinitions.Group)).Concat(Prefixed("client-metrics", ConfigDefinitions.ClientMetrics)),
-        StringComparer.Ordinal);
+    private static IEnumerable<string> WithoutEffect => Kinds.SelectMany(kind => kind.WithoutEffect.Select(name => $"{kind.Kind} {name}"));
 
     [Fact]
-    public void Every_property_is_acted_on_or_in_the_table()
+    public void Every_property_is_read_by_a_node_or_refused_or_listed_as_without_effect()
     {
-        SortedSet<string> acted = ActedOn();
-        SortedSet<string> listed = Listed();
-        Assert.Equal([], Known.Except(acted).Except(listed));
-        Assert.Equal([], listed.Intersect(acted));
-        Assert.Equal([], listed.Except(Known));
+        string[] known = [.. Kinds.SelectMany(kind => kind.Schema.Definitions.Select(definition => $"{kind.Kind} {definition.Name}"))];
+        HashSet<string> read = ReadByNodes();
+
+        Assert.Equal("", string.Join(", ", known.Except(read).Except(OnPage("Refused")).Except(WithoutEffect)));
+        Assert.Equal("", string.Join(", ", WithoutEffect.Intersect(read)));
+        Assert.Equal("", string.Join(", ", WithoutEffect.Except(known)));
     }
 
-    private static IEnumerable<string> Prefixed(string kind, ConfigSchema schema) =>
-        schema.Definitions.Select(definition => $"{kind} {definition.Name}");
+    [Fact]
+    public void The_page_lists_what_the_check_command_reports_as_without_effect() =>
+        Assert.Equal(WithoutEffect.Order(StringComparer.Ordinal), OnPage("No effect").Order(StringComparer.Ordinal));
 
-    private static SortedSet<string> ActedOn()
+    [Fact]
+    public void The_page_lists_as_refused_exactly_the_properties_that_refuse_a_foreign_class_or_a_switch()
     {
-        var literals = new HashSet<string>(StringComparer.Ordinal);
-        foreach (string file in Directory.EnumerateFiles(Path.Combine(Root, "src"), "*.cs", SearchOption.AllDirectories))
-        {
-            string path = Path.GetRelativePath(Root, file).Replace('\\', '/');
-            if (path.Contains("/obj/") || path.Contains("/bin/") || path.Contains("Coordination/Configs/")) continue;
-            foreach (Match match in Literal().Matches(File.ReadAllText(file))) literals.Add(match.Groups[1].Value);
-        }
+        IEnumerable<string> ofNodes = ConfigDefinitions.Broker.Definitions
+            .Where(definition => Unusual(definition) is { } value && IsRefused(definition.Name, value))
+            .Select(definition => $"broker {definition.Name}");
+        IEnumerable<string> ofTopics = ConfigDefinitions.Topic.Definitions
+            .Where(definition => Unusual(definition) is { } value && TopicConfigRules.Check(
+                new Dictionary<string, string> { [definition.Name] = value }, new ConfigResolver(Node()), DynamicBrokerConfigs.None)
+                is not null)
+            .Select(definition => $"topic {definition.Name}");
 
-        var acted = new SortedSet<string>(StringComparer.Ordinal);
-        foreach (ConfigDefinition definition in ConfigDefinitions.Topic.Definitions.Where(definition => literals.Contains(definition.Name)))
-        {
-            acted.Add($"topic {definition.Name}");
-            foreach (BrokerSynonym synonym in definition.BrokerSynonyms) acted.Add($"broker {synonym.Name}");
-        }
-
-        foreach (ConfigDefinition definition in ConfigDefinitions.Broker.Definitions)
-            if (literals.Contains(definition.Name)) acted.Add($"broker {definition.Name}");
-        acted.UnionWith(Prefixed("group", ConfigDefinitions.Group).Concat(Prefixed("client-metrics", ConfigDefinitions.ClientMetrics))
-            .Where(name => literals.Contains(name[(name.IndexOf(' ') + 1)..])));
-        return acted;
+        Assert.Equal(ofNodes.Concat(ofTopics).Order(StringComparer.Ordinal), OnPage("Refused").Order(StringComparer.Ordinal));
     }
 
-    private static SortedSet<string> Listed()
+    private static string? Unusual(ConfigDefinition definition) =>
+        definition.Type == ConfigType.Boolean ? (definition.Default == "true" ? "false" : "true")
+        : NamesClass().IsMatch(definition.Name) ? "com.example.Plugin" : null;
+
+    private static Dictionary<string, string> Node() => new()
+    {
+        ["process.roles"] = "broker,controller",
+        ["node.id"] = "1",
+        ["listeners"] = "PLAINTEXT://:9092,CONTROLLER://:9093",
+        ["controller.listener.names"] = "CONTROLLER",
+    };
+
+    private static bool IsRefused(string name, string value) =>
+        Record.Exception(() => BrokerConfig.From(Node().Append(new(name, value)).ToDictionary())) is BrokerConfigException;
+
+    private static HashSet<string> ReadByNodes()
+    {
+        HashSet<string> literals =
+        [
+            .. Directory.GetDirectories(Path.Combine(Root, "src")).Where(project => !NotOfNodes.Contains(Path.GetFileName(project)))
+                .SelectMany(project => Directory.EnumerateFiles(project, "*.cs", SearchOption.AllDirectories))
+                .Where(file => !NotReading().IsMatch(Path.GetRelativePath(Root, file).Replace('\\', '/')))
+                .SelectMany(File.ReadLines).Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal))
+                .SelectMany(line => Literal().Matches(line)).Select(match => match.Groups[1].Value),
+        ];
+        HashSet<string> read = [];
+        foreach ((string kind, ConfigSchema schema, _) in Kinds)
+        {
+            foreach (ConfigDefinition definition in schema.Definitions.Where(definition => literals.Contains(definition.Name)))
+            {
+                read.Add($"{kind} {definition.Name}");
+                if (kind == "topic") read.UnionWith(definition.BrokerSynonyms.Select(synonym => $"broker {synonym.Name}"));
+            }
+        }
+
+        return read;
+    }
+
+    private static IEnumerable<string> OnPage(string heading)
     {
         string page = File.ReadAllText(Path.Combine(Root, "src/KafkaCompatBroker.Host/properties-without-effect.md"));
-        var listed = new SortedSet<string>(StringComparer.Ordinal);
-        foreach (Match row in Row().Matches(page))
-        {
-            foreach (Match name in Name().Matches(row.Groups["names"].Value))
-                listed.Add($"{row.Groups["kind"].Value} {name.Groups[1].Value}");
-        }
-
-        return listed;
+        return Row().Matches(page.Split("\n## ").Single(section => section.StartsWith(heading, StringComparison.Ordinal)))
+            .SelectMany(row => Name().Matches(row.Groups["names"].Value).Select(name => $"{row.Groups["kind"]} {name.Groups[1]}"));
     }
 
-    [GeneratedRegex("\"([a-z0-9._-]+)\"")]
+    // The definitions name every property, and the rules beside them only validate.
+    [GeneratedRegex("/obj/|/bin/|Coordination/Configs/")]
+    private static partial Regex NotReading();
+
+    [GeneratedRegex(@"\.class(\.name)?$|\.reporters$|^security\.providers$")]
+    private static partial Regex NamesClass();
+
+    // Not a key that is being assigned.
+    [GeneratedRegex("\"([a-z0-9._-]+)\"(?!\\] = )")]
     private static partial Regex Literal();
 
-    [GeneratedRegex(@"^\| (?<kind>broker|topic|group|client-metrics) \|[^|]*\| (?<names>.*) \|$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| (?<kind>broker|topic|group) \|[^|]*\| (?<names>.*) \|$", RegexOptions.Multiline)]
     private static partial Regex Row();
 
     [GeneratedRegex("`([^`]+)`")]
