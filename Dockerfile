@@ -12,11 +12,12 @@ RUN apt-get update \
  && apt-get install -y --no-install-recommends ca-certificates libgssapi-krb5-2 netcat-openbsd openssl \
  && apt-get clean && rm -rf /var/lib/apt/lists/* \
  && useradd --uid 1000 --create-home --shell /bin/bash appuser \
- && install -d -o appuser -g root -m 775 /etc/kafka /etc/kafka/secrets /var/lib/kafka /var/lib/kafka/data /mnt/shared/config
+ && install -d -o appuser -g root -m 775 /etc/kafka /etc/kafka/secrets /var/lib/kafka /var/lib/kafka/data /mnt/shared/config \
+      /bitnami /bitnami/kafka
 COPY --from=build --chown=1000:0 /opt/kafka /opt/kafka
 COPY src/KafkaCompatBroker.Host/docker/ /etc/kafka/docker/
 # What is written for Confluent's images looks for the start script and the tools under these names.
-RUN mkdir /etc/confluent && ln -s /etc/kafka/docker /etc/confluent/docker \
+RUN mkdir /etc/confluent && ln -s /etc/kafka/docker /etc/confluent/docker && ln -s /etc/kafka/docker/cub /usr/bin/cub \
  && for tool in /opt/kafka/bin/kafka-*.sh; do ln -s "$tool" "/usr/bin/$(basename "$tool" .sh)"; done
 USER 1000
 EXPOSE 9092 9404

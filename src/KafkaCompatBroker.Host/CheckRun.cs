@@ -1,24 +1,73 @@
 using System.Collections;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Host;
 
-/// <summary>Reads a node's properties and opens its stores as a start would, and says what is wrong. Nothing is bound or written.</summary>
+/// <summary>
+/// Reads a node's properties and opens its stores as a start would, and lists in one run everything that is refused or ignored. Nothing is
+/// bound or written.
+/// </summary>
 internal static class CheckRun
 {
+    // Without these the other properties describe another node, and further findings would mislead.
+    private static readonly string[] Structural = ["process.roles", "node.id", "listener.security.protocol.map", "listeners"];
+
     /// <returns>Whether the node could start.</returns>
     public static bool Run(HostOptions options, IDictionary environment, TextWriter output)
     {
-        BrokerConfig config = BrokerConfig.From(NodeProperties.Load(options.PropertiesFile, options.Overrides, environment));
-        List<string> refused = [];
-        NodeProtection protection = new(config, static () => MetadataImage.Empty, TimeProvider.System, refused.Add);
-        string[] problems = [.. protection.FindProblems(), .. refused];
-        foreach (string problem in problems) output.WriteLine(problem);
-        foreach (string open in protection.FindOpen()) output.WriteLine($"Note: whoever reaches {open} need not say who he is.");
-        if (problems.Length == 0) output.WriteLine("The node can start with these properties.");
-        return problems.Length == 0;
+        Findings findings = new();
+        Dictionary<string, string> properties = NodeProperties.Load(options, environment, findings);
+        _ = new InitialTopics(properties, findings);
+        findings.Warnings.AddRange([.. IgnoredProperties.Warnings(properties), .. IgnoredProperties.WithoutEffect(properties)]);
+        IReadOnlyList<string> open = [];
+        if (Read(properties, findings.Refusals) is { } config)
+        {
+            if (options.AutoFormat && new DataDirectories(config, properties).QuorumRefusal is { } refusal) findings.Refusals.Add(refusal);
+            List<string> refused = [];
+            NodeProtection protection = new(config, static () => MetadataImage.Empty, TimeProvider.System, refused.Add);
+            findings.Refusals.AddRange([.. protection.FindProblems(), .. refused]);
+            open = protection.FindOpen();
+        }
+
+        foreach (string refusal in findings.Refusals.Distinct()) output.WriteLine(refusal);
+        foreach (string warning in findings.Warnings) output.WriteLine($"Warning: {warning}.");
+        foreach (string listener in open) output.WriteLine($"Note: clients of {listener} are not authenticated.");
+        if (findings.Refusals.Count == 0) output.WriteLine("The node can start with these properties.");
+        return findings.Refusals.Count == 0;
+    }
+
+    /// <summary>Leaves out each property that is refused and goes on without it; null if a refusal cannot be got round that way.</summary>
+    private static BrokerConfig? Read(Dictionary<string, string> properties, List<string> refusals)
+    {
+        bool isUsable = true;
+        foreach ((string name, string value) in properties.OrderBy(pair => pair.Key, StringComparer.Ordinal).ToArray())
+        {
+            Dictionary<string, string> alone = new() { [name] = value };
+            if ((BrokerConfigRules.CheckStatic(alone) is [var bad] ? bad : MissingSecurity.Find(alone)) is not { } refusal) continue;
+            refusals.Add(refusal);
+            properties.Remove(name);
+            isUsable &= !Structural.Contains(name);
+        }
+
+        while (isUsable)
+        {
+            try
+            {
+                return BrokerConfig.From(properties);
+            }
+            catch (BrokerConfigException cause)
+            {
+                refusals.Add(cause.Message);
+                isUsable = cause.Message.Split('=', ':')[0] is var name && !Structural.Contains(name)
+                    && !name.StartsWith("controller.", StringComparison.Ordinal) && properties.Remove(name);
+            }
+        }
+
+        return null;
     }
 }

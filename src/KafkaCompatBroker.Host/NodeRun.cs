@@ -1,13 +1,10 @@
 using System.Collections;
-using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Host.Export;
 using KafkaCompatBroker.Host.Idle;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Node;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging;
 
@@ -19,10 +16,13 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
     public async Task RunAsync()
     {
         using var signals = new ShutdownSignals();
-        var properties = NodeProperties.Load(options.PropertiesFile, options.Overrides, environment);
+        Findings findings = new();
+        var properties = NodeProperties.Load(options, environment, findings);
+        InitialTopics topics = new(properties, findings);
+        if (findings.Refusals is [var refusal, ..]) throw new BrokerConfigException(refusal);
         properties.TryAdd(ObservationConfig.ListenerProperty, "127.0.0.1:9404");
         var config = BrokerConfig.From(properties);
-        PrepareDirectories(new DataDirectories(config, properties));
+        PrepareDirectories(new DataDirectories(config, properties), properties);
 
         // Not a FileStream: that one writes at positions of its own, over what others put into the same file.
         using var output = Console.OpenStandardOutput();
@@ -32,17 +32,9 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         var logger = log.CreateLogger("kafka.server.KafkaRaftServer");
         if (otlp.Problem is { } problem) HostLog.ExportRefused(logger, problem);
         AppDomain.CurrentDomain.UnhandledException += (_, crash) => HostLog.Crashed(logger, (Exception)crash.ExceptionObject);
-        foreach (var name in properties.Keys.Order(StringComparer.Ordinal))
-        {
-            if (!BrokerConfigRules.IsKnown(name) && !ConfigProviders.Owns(name) && !Authorizer.Owns(name)
-                && name != ListenerProperties.JaasFile && !ObservationConfig.Owns(name) && name != InitialQuorum.Property
-                && !FailureConfig.Owns(name))
-            {
-                HostLog.UnknownProperty(logger, name);
-            }
-        }
+        foreach (var warning in findings.Warnings.Concat(IgnoredProperties.Warnings(properties))) HostLog.Ignored(logger, warning);
 
-        await using (var server = await StartAsync(config, log, signals))
+        await using (var server = await StartAsync(config, log, signals, topics, logger))
         {
             if (server is null)
             {
@@ -55,7 +47,10 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
             var notice = new ServiceNotice(environment["NOTIFY_SOCKET"] as string, logger);
             notice.Ready();
             using var idle = IdleHeap.Watch(time);
+            using var running = new CancellationTokenSource();
+            if (config.IsBroker) _ = topics.RetryAsync(server.CreateTopicsAsync, logger, time, running.Token);
             await Task.WhenAny(signals.First, server.Failure);
+            await running.CancelAsync();
             if (server.Failure.IsCompleted)
             {
                 HostLog.GivingUp(logger, OperatorMessage.Of(await server.Failure));
@@ -70,10 +65,12 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
     }
 
     /// <summary>Null when a signal came first: a node without a quorum waits for as long as it takes.</summary>
-    private async Task<BrokerServer?> StartAsync(BrokerConfig config, ConsoleLog log, ShutdownSignals signals)
+    private async Task<BrokerServer?> StartAsync(
+        BrokerConfig config, ConsoleLog log, ShutdownSignals signals, InitialTopics topics, ILogger logger)
     {
         using var stopping = new CancellationTokenSource();
-        var starting = BrokerServer.StartAsync(config, log, time, stopping.Token);
+        var starting = BrokerServer.StartAsync(
+            config, log, time, (server, token) => topics.CreateAsync(server.CreateTopicsAsync, logger, token), stopping.Token);
         if (await Task.WhenAny(starting, signals.First) != starting)
         {
             await stopping.CancelAsync();
@@ -96,7 +93,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
 
     private static string Address(ListenerConfig listener) => $"{listener.Name}://{listener.Host}:{listener.Port}";
 
-    private void PrepareDirectories(DataDirectories directories)
+    private void PrepareDirectories(DataDirectories directories, Dictionary<string, string> properties)
     {
         if (directories.Unformatted is not { Count: > 0 } unformatted)
         {
@@ -109,6 +106,8 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
                 $"{string.Join(", ", unformatted)} is not formatted; run: {directories.FormatCommand(options.PropertiesFile)}");
         }
 
-        directories.Format(environment["CLUSTER_ID"] as string ?? environment["KAFKA_CLUSTER_ID"] as string, time);
+        directories.Format(
+            environment["CLUSTER_ID"] as string ?? environment["KAFKA_CLUSTER_ID"] as string, time,
+            scramCredentials: [.. new BitnamiUsers(new BitnamiVariables(environment), properties).ScramCredentials()]);
     }
 }

@@ -31,7 +31,7 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Node;
 
 /// <summary>
-/// One node, composed by hand: the order in which it starts is <see cref="StartAsync(CancellationToken)"/>, the order in which it stops
+/// One node, composed by hand: the order in which it starts is <see cref="StartPartsAsync"/>, the order in which it stops
 /// is the reverse. Nothing is process-wide: several nodes may run in one process, on any ports.
 /// </summary>
 public sealed class BrokerServer : IAsyncDisposable
@@ -91,15 +91,21 @@ public sealed class BrokerServer : IAsyncDisposable
     public Task<Exception> Failure => _failure.Task;
 
     /// <summary>Starts a node; it serves when the task completes.</summary>
+    /// <param name="config">Its properties.</param>
+    /// <param name="loggers">Where it logs to.</param>
+    /// <param name="time">Null for the system's clock.</param>
+    /// <param name="beforeServing">Runs on a broker that has joined the cluster, before it accepts clients and reports ready.</param>
+    /// <param name="token">Cancels the start.</param>
     /// <exception cref="BrokerStartException">The operator has to do something; the message says what.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled first; everything is stopped again.</exception>
     public static async Task<BrokerServer> StartAsync(
-        BrokerConfig config, ILoggerFactory loggers, TimeProvider? time = null, CancellationToken token = default)
+        BrokerConfig config, ILoggerFactory loggers, TimeProvider? time = null,
+        Func<BrokerServer, CancellationToken, Task>? beforeServing = null, CancellationToken token = default)
     {
         BrokerServer server = new(config, loggers, time ?? TimeProvider.System);
         try
         {
-            await server.StartUnlessFailedAsync(token).ConfigureAwait(false);
+            await server.StartUnlessFailedAsync(beforeServing, token).ConfigureAwait(false);
             return server;
         }
         catch
@@ -124,10 +130,10 @@ public sealed class BrokerServer : IAsyncDisposable
     public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
 
     /// <summary>A start waits for the metadata log, which may fail meanwhile, for example on a record of a newer release.</summary>
-    private async Task StartUnlessFailedAsync(CancellationToken token)
+    private async Task StartUnlessFailedAsync(Func<BrokerServer, CancellationToken, Task>? beforeServing, CancellationToken token)
     {
         using var abort = CancellationTokenSource.CreateLinkedTokenSource(token);
-        Task starting = StartAsync(abort.Token);
+        Task starting = StartPartsAsync(beforeServing, abort.Token);
         if (await Task.WhenAny(starting, Failure).ConfigureAwait(false) == starting && !Failure.IsCompleted)
         {
             await starting.ConfigureAwait(false);
@@ -140,7 +146,7 @@ public sealed class BrokerServer : IAsyncDisposable
         throw new BrokerStartException(cause.Message, cause);
     }
 
-    private async Task StartAsync(CancellationToken token)
+    private async Task StartPartsAsync(Func<BrokerServer, CancellationToken, Task>? beforeServing, CancellationToken token)
     {
         NodeDirectories directories = NodeDirectories.Open(_config, _time, _loggers);
         ClusterId = directories.ClusterId;
@@ -194,6 +200,7 @@ public sealed class BrokerServer : IAsyncDisposable
         {
             await _broker.StartAsync(publisher, _incarnationId, Advertised(isController: false), Endpoints, token).ConfigureAwait(false);
             administration.RecentlyFenced.Follow(publisher);
+            if (beforeServing is not null) await beforeServing(this, token).ConfigureAwait(false);
             _listeners.Start(isController: false);
             _listeners.Follow(publisher);
             NodeLog.Running(_logger, NodeId);

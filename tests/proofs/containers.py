@@ -42,6 +42,7 @@ class Container:
         self.variables = [*site.config["Env"], *(f"{key}={value}" for key, value in (variables or {}).items())]
         self.volumes = site.work / self.network
         self.volumes.mkdir()
+        self.mounts = list(site.config["Volumes"])
         run("cp", "-a", "--parents", *(volume[1:] for volume in site.config["Volumes"]), self.volumes, cwd=site.root)
         with open(site.work / "hosts", "a") as hosts:
             print(self.address, name, *aliases, file=hosts)
@@ -49,9 +50,26 @@ class Container:
             ip netns add $0; ip link add $0 up master site type veth peer name eth0 netns $0
             ip -n $0 address add $1/24 dev eth0; ip -n $0 link set eth0 up; ip -n $0 link set lo up""", self.network, self.address)
 
+    def mount(self, path):
+        """A further volume, which begins as a copy of the image's directory; gives its place on this machine."""
+        run("cp", "-a", "--parents", path[1:], self.volumes, cwd=self.site.root)
+        self.mounts.append(path)
+        return self.volumes / path[1:]
+
     def start(self, *command):
+        self.launch(command)
+        wait_for(f"a process in {self.name}", self.pid)
+        return self
+
+    def refused(self):
+        """What a start that fails has written."""
+        self.launch(())
+        assert self.process.wait(90) == 1, self.log()
+        return self.log()
+
+    def launch(self, command):
         root, hosts = self.site.root, self.site.work / "hosts"
-        mounts = "; ".join(f"mount --bind {self.volumes}{volume} {root}{volume}" for volume in self.site.config["Volumes"])
+        mounts = "; ".join(f"mount --bind {self.volumes}{volume} {root}{volume}" for volume in self.mounts)
         script = f"""
             hostname {self.name}; mount --bind {hosts} /etc/hosts; mount --bind -o ro {root} {root}; {mounts}
             mount --bind {hosts} {root}/etc/hosts; mount -t proc proc {root}/proc; mount --rbind /dev {root}/dev
@@ -59,8 +77,6 @@ class Container:
         with open(self.volumes / "log", "w") as log:
             self.process = subprocess.Popen(
                 ["ip", "netns", "exec", self.network, "unshare", "--pid", "--kill-child", "--uts", "sh", "-ec", script], stdout=log, stderr=log)
-        wait_for(f"a process in {self.name}", self.pid)
-        return self
 
     def as_image(self, command):
         return ["chroot", f"--userspec={self.site.config['User']}", self.site.root, "env", "-i", *self.variables, *command]

@@ -20,23 +20,35 @@ internal static class EnvironmentProperties
     public static Dictionary<string, string> From(IDictionary variables)
     {
         var properties = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (DictionaryEntry variable in variables)
+
+        // Bitnami's names first: the plain ones win.
+        foreach (var name in variables.Keys.Cast<string>().Where(IsProperty).OrderBy(name => PrefixOf(name) == Prefix))
         {
-            var name = (string)variable.Key;
-            if (name.Length > Prefix.Length && name.StartsWith(Prefix, StringComparison.Ordinal) && !NotProperties.Contains(name))
+            var text = variables[name] as string ?? "";
+            if (IsWhole(name, text))
             {
-                // The image writes the value into a properties file, so escapes in it mean what they mean there.
-                foreach (var (key, value) in JavaProperties.Parse(PropertyName(name) + "=" + variable.Value))
-                {
-                    properties[key] = value;
-                }
+                properties[PropertyName(name)] = text;
+                continue;
             }
+
+            // The image writes the value into a properties file, so escapes in it mean what they mean there.
+            foreach (var (key, value) in JavaProperties.Parse(PropertyName(name) + "=" + text)) properties[key] = value;
         }
 
         return properties;
     }
 
-    private static string PropertyName(string variable) => variable[Prefix.Length..]
+    private static bool IsProperty(string name) => name.Length > PrefixOf(name).Length && name.StartsWith(Prefix, StringComparison.Ordinal)
+        && !NotProperties.Contains(name) && !BitnamiVariables.Owns(name);
+
+    // The lines of a key, or of a list of topics, must not be read as further properties.
+    private static bool IsWhole(string name, string text) => name.StartsWith("KAFKA_CREATE_TOPICS", StringComparison.Ordinal)
+        || (text.Contains("-----BEGIN", StringComparison.Ordinal) && !text.Contains('\\', StringComparison.Ordinal));
+
+    private static string PrefixOf(string variable) =>
+        variable.StartsWith(BitnamiVariables.PropertyPrefix, StringComparison.Ordinal) ? BitnamiVariables.PropertyPrefix : Prefix;
+
+    private static string PropertyName(string variable) => variable[PrefixOf(variable).Length..]
         .ToLowerInvariant()
         .Replace('_', '.')
         .Replace("...", "-", StringComparison.Ordinal)

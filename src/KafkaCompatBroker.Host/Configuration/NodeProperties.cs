@@ -1,6 +1,7 @@
 using System.Collections;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Formatting;
 
@@ -13,28 +14,88 @@ namespace KafkaCompatBroker.Host.Configuration;
 internal static class NodeProperties
 {
     private const string JaasProperty = "java.security.auth.login.config";
+    private const string Providers = "config.providers";
 
-    /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <param name="options">The file and the overrides.</param>
+    /// <param name="environment">The variables.</param>
+    /// <param name="findings">Gets what is refused or ignored on the way; the properties are still as complete as they can be.</param>
+    /// <exception cref="IOException">A file cannot be read.</exception>
     /// <exception cref="FormatException">The file is not in Java properties syntax.</exception>
-    public static Dictionary<string, string> Load(
-        string? file, IEnumerable<KeyValuePair<string, string>> overrides, IDictionary environment)
+    public static Dictionary<string, string> Load(HostOptions options, IDictionary environment, Findings findings)
     {
-        var fromEnvironment = EnvironmentProperties.From(environment);
+        var stronger = EnvironmentProperties.From(environment);
+        var properties = options.PropertiesFile is { } file ? JavaProperties.ReadFile(file) : BuiltIn(stronger, options);
+        foreach (var (key, value) in stronger) properties[key] = value;
+        foreach (var (key, value) in options.Overrides) properties[key] = value;
+        PastedSecrets.Remove(properties, findings);
+        AddJavaOptions(properties, environment);
+        properties = Provide(properties, environment, findings)
+            .ToDictionary(pair => pair.Key, pair => ConfigText.Trim(pair.Value), StringComparer.Ordinal);
+
+        ZooKeeperNode.Apply(properties, options.AutoFormat, findings);
+        HashSet<string> strongerNames = [.. options.Overrides.Select(pair => pair.Key)];
+        var listeners = ListenerNames.Of(properties).Keys;
+        foreach (var name in stronger.Keys.Except(strongerNames).ToArray())
+        {
+            var repaired = ListenerNames.Repair(name, listeners);
+            if (properties.Remove(name, out var value) && strongerNames.Add(repaired)) properties[repaired] = value;
+        }
+
+        BitnamiVariables bitnami = new(environment);
+        bitnami.Apply(properties, findings);
+        BitnamiTls.Apply(bitnami, properties, strongerNames, findings);
+        new BitnamiUsers(bitnami, properties).Apply(findings);
+        return properties;
+    }
+
+    private static Dictionary<string, string> BuiltIn(Dictionary<string, string> fromEnvironment, HostOptions options)
+    {
         // A node whose roles come from the environment is described there as a whole, as in a container: the single node's
         // listeners and quorum would contradict it.
-        var properties = file is not null ? JavaProperties.ReadFile(file)
-            : fromEnvironment.ContainsKey("process.roles") ? new(StringComparer.Ordinal)
-            : SingleNode();
-        var isSingleNode = file is null && properties.Count > 0;
-        foreach (var (key, value) in fromEnvironment.Concat(overrides))
+        if (fromEnvironment.ContainsKey("process.roles")) return new(StringComparer.Ordinal);
+        var node = SingleNode();
+        if (fromEnvironment.GetValueOrDefault(ZooKeeperNode.Property, "").Length > 0)
         {
-            properties[key] = value;
-            isSingleNode &= key is not ("controller.quorum.bootstrap.servers" or "controller.quorum.voters");
+            return new(StringComparer.Ordinal) { ["listeners"] = "PLAINTEXT://localhost:9092", ["log.dirs"] = node["log.dirs"] };
         }
 
         // The built-in bootstrap server means this node, also when its controller listener is moved to another port.
-        if (isSingleNode) properties.TryAdd(InitialQuorum.Property, InitialQuorum.Standalone);
+        if (!fromEnvironment.Concat(options.Overrides)
+            .Any(pair => pair.Key is "controller.quorum.bootstrap.servers" or "controller.quorum.voters"))
+        {
+            node[InitialQuorum.Property] = InitialQuorum.Standalone;
+        }
 
+        return node;
+    }
+
+    /// <summary>Tries each provider alone first, so that every class which is not built in is named.</summary>
+    private static Dictionary<string, string> Provide(Dictionary<string, string> properties, IDictionary environment, Findings findings)
+    {
+        foreach (var provider in ListenerNames.Items(properties, Providers))
+        {
+            var alone = properties.Where(pair => ConfigProviders.Owns(pair.Key)).Append(new(Providers, provider)).ToDictionary();
+            if (TryResolve(alone) is null) properties.Remove($"{Providers}.{provider}.class");
+        }
+
+        return TryResolve(properties) ?? properties;
+
+        Dictionary<string, string>? TryResolve(Dictionary<string, string> unresolved)
+        {
+            try
+            {
+                return ConfigProviders.Resolve(unresolved, environment);
+            }
+            catch (BrokerConfigException cause)
+            {
+                findings.Refusals.Add(cause.Message);
+                return null;
+            }
+        }
+    }
+
+    private static void AddJavaOptions(Dictionary<string, string> properties, IDictionary environment)
+    {
         // Java would read its log-in modules from the file of this property.
         if (JaasFile(environment["KAFKA_OPTS"] as string) is { } logInModules)
         {
@@ -52,8 +113,6 @@ internal static class NodeProperties
             properties[ObservationConfig.LevelsProperty] =
                 $"{Understood(string.Join(',', ofFile))},{properties.GetValueOrDefault(ObservationConfig.LevelsProperty)}".Trim(',');
         }
-
-        return ConfigProviders.Resolve(properties, environment);
     }
 
     /// <summary>The file of login modules that a Java machine would be told of.</summary>

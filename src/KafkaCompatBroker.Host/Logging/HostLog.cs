@@ -5,8 +5,11 @@ namespace KafkaCompatBroker.Host.Logging;
 /// <summary>Every event of the Host.</summary>
 internal static partial class HostLog
 {
-    [LoggerMessage(1, LogLevel.Warning, "Unknown property '{Name}' is ignored")]
-    public static partial void UnknownProperty(ILogger logger, string name);
+    [LoggerMessage(1, LogLevel.Warning, "{Finding}")]
+    public static partial void Ignored(ILogger logger, string finding);
+
+    [LoggerMessage(6, LogLevel.Warning, "Topic {Topic} of create.topics cannot be created yet and is retried: {Reason}")]
+    public static partial void InitialTopicDelayed(ILogger logger, string topic, string reason);
 
     // Scripts and test containers wait for this line, word for word.
     [LoggerMessage(2, LogLevel.Information, "[KafkaRaftServer nodeId={NodeId}] Kafka Server started")]

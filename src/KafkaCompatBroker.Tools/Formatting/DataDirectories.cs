@@ -14,6 +14,9 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
     /// <summary>Directories without identity. One that is a file or that cannot be entered is no news of this kind.</summary>
     public IReadOnlyList<string> Unformatted => [.. _directories.Where(directory => !File.Exists(Path.Combine(directory, IdentityFile)))];
 
+    /// <summary>Why they cannot be formatted without a further choice about the quorum; null if they can.</summary>
+    public string? QuorumRefusal => QuorumOptions() is null ? _quorum.Refusal : null;
+
     /// <summary>The command that formats them, as the user would type it.</summary>
     public string FormatCommand(string? propertiesFile) =>
         $"bin/kafka-storage.sh format -t {ClusterId(null)} -c "
@@ -23,8 +26,9 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
     /// <param name="clusterIdWish">The id for a cluster that has none yet; null for a random one.</param>
     /// <param name="time">For the time stamps in files.</param>
     /// <param name="quorumOptions">Options of format about the quorum; null for what the node's properties ask for.</param>
+    /// <param name="scramCredentials">The first users of a new cluster, as values of --add-scram.</param>
     /// <exception cref="FormatFailure">It cannot be done; the message is for the user.</exception>
-    public void Format(string? clusterIdWish, TimeProvider time, string[]? quorumOptions = null)
+    public void Format(string? clusterIdWish, TimeProvider time, string[]? quorumOptions = null, string[]? scramCredentials = null)
     {
         quorumOptions ??= QuorumOptions() ?? throw Failure(_quorum.Refusal);
         if (_quorum.NeedsClusterId && (StoredClusterId() ?? clusterIdWish) is null)
@@ -37,6 +41,7 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
         string[] arguments =
         [
             "format", "--ignore-formatted", "--cluster-id=" + ClusterId(clusterIdWish), "--config=-", .. quorumOptions,
+            .. (scramCredentials ?? []).Select(credential => "--add-scram=" + credential),
         ];
         if (storage.Run(arguments) != 0)
         {

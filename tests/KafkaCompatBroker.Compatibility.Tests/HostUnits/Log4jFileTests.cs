@@ -69,6 +69,6 @@ public sealed class Log4jFileTests
         var given = new Hashtable { ["KAFKA_LOG4J_OPTS"] = $"-Dgiven=debug -D{option}{scratch.Write(name, text)}", ["LEVEL"] = "ERROR" };
         Assert.Equal(
             "root=WARN,kafka.server=debug,a.B$C=ERROR,root=INFO",
-            NodeProperties.Load(null, [new("log.levels", "root=INFO")], given)["log.levels"]);
+            NodePropertiesTests.Load(null, [new("log.levels", "root=INFO")], given)["log.levels"]);
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections;
+using KafkaCompatBroker.Host;
 using KafkaCompatBroker.Host.Configuration;
 
 namespace KafkaCompatBroker.Compatibility.Tests.HostUnits;
@@ -30,7 +31,7 @@ public sealed class NodePropertiesTests
     {
         var file = Path.GetTempFileName();
         File.WriteAllText(file, "a=file\nb=file\nc=file\n");
-        var properties = NodeProperties.Load(
+        var properties = Load(
             file, [new("c", "override")], new Hashtable { ["KAFKA_B"] = "environment", ["KAFKA_C"] = "environment" });
         File.Delete(file);
         Assert.Equal(("file", "environment", "override"), (properties["a"], properties["b"], properties["c"]));
@@ -39,7 +40,7 @@ public sealed class NodePropertiesTests
     [Fact]
     public void Without_a_file_the_node_is_broker_and_controller_on_localhost()
     {
-        var properties = NodeProperties.Load(null, [], new Hashtable());
+        var properties = Load(null, [], new Hashtable());
         Assert.Equal("broker,controller", properties["process.roles"]);
         Assert.Equal("PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093", properties["listeners"]);
         Assert.Equal(Path.GetFullPath("data"), properties["log.dirs"]);
@@ -48,8 +49,11 @@ public sealed class NodePropertiesTests
     [Fact]
     public void Roles_in_the_environment_replace_the_built_in_node_and_anything_less_completes_it()
     {
-        Assert.Equal(["process.roles"], NodeProperties.Load(null, [], new Hashtable { ["KAFKA_PROCESS_ROLES"] = "controller" }).Keys);
-        var completed = NodeProperties.Load(null, [], new Hashtable { ["KAFKA_NUM_PARTITIONS"] = "4" });
+        Assert.Equal(["process.roles"], Load(null, [], new Hashtable { ["KAFKA_PROCESS_ROLES"] = "controller" }).Keys);
+        var completed = Load(null, [], new Hashtable { ["KAFKA_NUM_PARTITIONS"] = "4" });
         Assert.Equal(("4", "1"), (completed["num.partitions"], completed["node.id"]));
     }
+
+    internal static Dictionary<string, string> Load(string? file, KeyValuePair<string, string>[] overrides, IDictionary environment) =>
+        NodeProperties.Load(new HostOptions(HostVerb.Start, file, overrides, AutoFormat: true, []), environment, new Findings());
 }

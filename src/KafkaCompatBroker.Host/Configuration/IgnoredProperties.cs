@@ -1,0 +1,75 @@
+using KafkaCompatBroker.Coordination.Configs;
+
+namespace KafkaCompatBroker.Host.Configuration;
+
+/// <summary>One line for everything in a node's properties that it does not act on, so that nobody relies on it.</summary>
+internal static class IgnoredProperties
+{
+    private const string JmxReporter = "org.apache.kafka.common.metrics.JmxReporter";
+    private const string KafkasOwn = "org.apache.kafka.";
+    private const string NoReports = "it reports nothing. Metrics are on /metrics of http.listener and can be sent by OTLP";
+    private const string OwnAssignors = "only Kafka's own assignors are built in";
+
+    // Plug-ins whose absence loses no data and opens nothing; MissingSecurity refuses the others.
+    private static readonly (string Property, string BuiltIn, string Consequence)[] Plugins =
+    [
+        ("metric.reporters", JmxReporter, NoReports),
+        ("kafka.metrics.reporters", JmxReporter, NoReports),
+        ("replica.selector.class", KafkasOwn, "consumers fetch from leaders"),
+        ("group.streams.topology.description.plugin.class", KafkasOwn, "the coordinator keeps descriptions in memory"),
+        ("group.consumer.assignors", KafkasOwn, OwnAssignors),
+        ("group.share.assignors", KafkasOwn, OwnAssignors),
+        ("group.streams.assignors", KafkasOwn, OwnAssignors),
+    ];
+
+    // Generated configurations have dozens of these; one line says what takes their place.
+    private static readonly (string Prefix, string Reason)[] Families =
+    [
+        ("zookeeper.", "ZooKeeper is not supported"),
+        ("confluent.balancer.", "move replicas with kafka-reassign-partitions.sh"),
+        ("confluent.security.event.", "kafka.authorizer.logger in log.levels logs authorization decisions"),
+        ("confluent.", "they belong to Confluent Server"),
+        ("ldap.", "users come from SCRAM, OAuth or sasl.jaas.config"),
+        ("cruise.control.", "nothing is reported to Cruise Control"),
+        ("prometheus.metrics.reporter.", "metrics.topics.include and similar properties choose what /metrics shows"),
+        ("rsm.config.", "tiered storage is not supported"),
+        ("rlmm.config.", "tiered storage is not supported"),
+    ];
+
+    public static IEnumerable<string> Warnings(IReadOnlyDictionary<string, string> properties)
+    {
+        string[] names = [.. properties.Keys.Order(StringComparer.Ordinal)];
+        foreach (var family in names.Where(name => !KnownProperties.Contains(name))
+            .GroupBy(name => Array.Find(Families, family => name.StartsWith(family.Prefix, StringComparison.Ordinal))))
+        {
+            if (family.Key.Prefix is not null) yield return $"{string.Join(", ", family)}: ignored; {family.Key.Reason}";
+            else foreach (string name in family) yield return $"Unknown property '{name}' is ignored";
+        }
+
+        // The HTTP port takes its TLS properties as a listener named HTTP.
+        string[] listeners = [.. ListenerNames.Of(properties).Keys.Append("http").Select(name => $"{ListenerNames.Prefix}{name}.")];
+        foreach (string name in names.Where(name => name.StartsWith(ListenerNames.Prefix, StringComparison.Ordinal)))
+        {
+            if (KnownProperties.Contains(name) && !listeners.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+            {
+                yield return $"Property '{name}' is ignored: this node has no listener of that name, which must be in lower case here";
+            }
+        }
+
+        foreach ((string property, string builtIn, string consequence) in Plugins)
+        {
+            foreach (string name in ListenerNames.Items(properties, property))
+            {
+                if (name.Contains('.', StringComparison.Ordinal) && !name.StartsWith(builtIn, StringComparison.Ordinal))
+                {
+                    yield return $"{property}: the Java class {name} is not loaded; {consequence}";
+                }
+            }
+        }
+    }
+
+    /// <summary>Kafka's properties that are accepted and change nothing. Harmless, so only check lists them.</summary>
+    public static IEnumerable<string> WithoutEffect(IReadOnlyDictionary<string, string> properties) =>
+        properties.Keys.Where(PropertiesWithoutEffect.HasBroker).Except(Plugins.Select(plugin => plugin.Property))
+            .Order(StringComparer.Ordinal).Select(name => $"Property '{name}' has no effect");
+}

@@ -1,0 +1,94 @@
+using System.Globalization;
+using KafkaCompatBroker.Storage.Checkpoints;
+
+namespace KafkaCompatBroker.Host.Configuration;
+
+/// <summary>
+/// A broker that is configured for ZooKeeper, as in most older compose files. A single one without data becomes its own controller. Any
+/// other is refused: its metadata is in ZooKeeper, or it would split from the other brokers.
+/// </summary>
+internal static class ZooKeeperNode
+{
+    public const string Property = "zookeeper.connect";
+    private const string Listener = "CONTROLLER";
+    private const string ProtocolMap = "listener.security.protocol.map";
+
+    private static readonly string[] Replicas =
+    [
+        "offsets.topic.replication.factor", "transaction.state.log.replication.factor", "transaction.state.log.min.isr",
+        "share.coordinator.state.topic.replication.factor", "share.coordinator.state.topic.min.isr", "default.replication.factor",
+        "min.insync.replicas",
+    ];
+
+    /// <param name="properties">Is completed, also after a refusal, so that check can go on.</param>
+    /// <param name="mayFormat">Whether the node formats empty directories by itself.</param>
+    /// <param name="findings">Gets one line that names ZooKeeper.</param>
+    public static void Apply(Dictionary<string, string> properties, bool mayFormat, Findings findings)
+    {
+        if (properties.GetValueOrDefault(Property, "").Length == 0 || properties.ContainsKey("process.roles")) return;
+        if (FindObstacle(properties, mayFormat) is { } obstacle)
+        {
+            findings.Refusals.Add(
+                $"{Property}: ZooKeeper is not supported, and {obstacle}. Configure KRaft with process.roles, node.id and "
+                + "controller.quorum.voters; migrate existing data with Apache Kafka 3.9 first.");
+        }
+        else
+        {
+            findings.Warnings.Add($"{Property} is ignored: ZooKeeper is not supported, so this node runs alone as its own controller");
+        }
+
+        foreach (string name in properties.Keys.Where(name => name.StartsWith("zookeeper.", StringComparison.Ordinal)).ToArray())
+        {
+            properties.Remove(name);
+        }
+
+        AddController(properties);
+    }
+
+    private static string? FindObstacle(Dictionary<string, string> properties, bool mayFormat)
+    {
+        string directories = properties.GetValueOrDefault("log.dirs") ?? properties.GetValueOrDefault("log.dir", "/tmp/kafka-logs");
+        if (directories.Split(',', StringSplitOptions.TrimEntries).FirstOrDefault(HasZooKeeperData) is { } used)
+        {
+            return $"{used} has the data of a broker that used it";
+        }
+
+        if (Replicas.FirstOrDefault(name => Number(properties, name) > 1) is { } replicated)
+        {
+            return $"{replicated}={properties[replicated]} needs several brokers";
+        }
+
+        if (Number(properties, "broker.id") > 1) return $"broker.id={properties["broker.id"]} suggests several brokers";
+        if (properties.GetValueOrDefault("authorizer.class.name", "").Length > 0) return "its ACLs would not be in force";
+        return mayFormat ? null : "a single node becomes its own controller only with --auto-format";
+    }
+
+    private static bool HasZooKeeperData(string directory) =>
+        Path.Combine(directory, MetaProperties.FileName) is var file && File.Exists(file)
+        && JavaProperties.ReadFile(file).GetValueOrDefault("version", "0").Trim() == "0";
+
+    private static int? Number(Dictionary<string, string> properties, string name) =>
+        int.TryParse(properties.GetValueOrDefault(name), CultureInfo.InvariantCulture, out int number) ? number : null;
+
+    private static void AddController(Dictionary<string, string> properties)
+    {
+        string listeners = properties.GetValueOrDefault("listeners", "PLAINTEXT://:9092");
+        int port = Enumerable.Range(9093, 100).First(free => !listeners.Contains($":{free}", StringComparison.Ordinal));
+        Dictionary<string, string> protocols = ListenerNames.Of(properties);
+        if (!protocols.ContainsKey(Listener.ToLowerInvariant()))
+        {
+            properties["listeners"] = $"{listeners},{Listener}://localhost:{port}";
+            properties.TryAdd(ProtocolMap, string.Join(',', protocols.Select(pair => $"{pair.Key.ToUpperInvariant()}:{pair.Value}")));
+            if (!properties[ProtocolMap].Contains(Listener + ":", StringComparison.Ordinal))
+            {
+                properties[ProtocolMap] += $",{Listener}:PLAINTEXT";
+            }
+        }
+
+        properties["process.roles"] = "broker,controller";
+        properties["controller.listener.names"] = Listener;
+        if (Number(properties, "broker.id") < 0) properties.Remove("broker.id");
+        properties.TryAdd("node.id", properties.GetValueOrDefault("broker.id", "1"));
+        foreach (string name in Replicas) properties.TryAdd(name, "1");
+    }
+}

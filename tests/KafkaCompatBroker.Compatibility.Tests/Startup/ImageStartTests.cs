@@ -1,0 +1,87 @@
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+
+namespace KafkaCompatBroker.Compatibility.Tests.Startup;
+
+/// <summary>What older compose files and volumes meet in the start script of the image.</summary>
+public sealed class ImageStartTests : IDisposable
+{
+    private readonly UnpackedImage _image = new();
+
+    private string[] WithZooKeeper =>
+    [
+        "KAFKA_BROKER_ID=1", "KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181", $"KAFKA_ADVERTISED_LISTENERS=INSIDE://localhost:{_image.Port}",
+        $"KAFKA_LISTENERS=INSIDE://localhost:{_image.Port}", "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=INSIDE:PLAINTEXT",
+        "KAFKA_INTER_BROKER_LISTENER_NAME=INSIDE",
+    ];
+
+    [BrokerExecutableFact]
+    public async Task A_single_broker_for_ZooKeeper_becomes_its_own_controller_and_has_its_topics_when_it_is_ready()
+    {
+        string[] node = [.. WithZooKeeper, "KAFKA_CREATE_TOPICS=orders:3:1,prices:1:1:compact,later:1:2"];
+        foreach (int _ in Enumerable.Range(0, 2))
+        {
+            await using BrokerProcess broker = await _image.StartAsync(node);
+            string topics = (await _image.TopicsAsync(_image.Port, [], "--describe")).Succeeded().Output;
+            Assert.Matches("Topic: orders.*PartitionCount: 3", topics);
+            Assert.Matches("Topic: prices.*cleanup.policy=compact", topics);
+            await broker.StopAsync();
+            Assert.Single(broker.Output, line => line.Contains("ZooKeeper", StringComparison.OrdinalIgnoreCase));
+            Assert.Single(broker.Output, line => line.Contains("Topic later of create.topics", StringComparison.Ordinal));
+        }
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_broker_for_ZooKeeper_with_others_beside_it_or_with_data_is_refused()
+    {
+        Assert.Matches("ZooKeeper.*several", await _image.RefusedAsync([.. WithZooKeeper, "KAFKA_BROKER_ID=2"]));
+        Assert.Matches("ZooKeeper.*several", await _image.RefusedAsync([.. WithZooKeeper, "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=3"]));
+        _image.Write("var/lib/kafka/data/meta.properties", "version=0\nbroker.id=1\n");
+        Assert.Matches("ZooKeeper.*has the data", await _image.RefusedAsync(WithZooKeeper));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_topic_that_needs_another_broker_is_created_when_that_one_has_started()
+    {
+        using UnpackedImage other = new();
+        string[] common =
+        [
+            $"KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=localhost:{_image.ControllerPort}", "KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER",
+        ];
+        await using BrokerProcess first = await _image.StartAsync(
+        [
+            .. common, "KAFKA_NODE_ID=1", "KAFKA_PROCESS_ROLES=broker,controller", "KAFKA_CREATE_TOPICS=copied:1:2",
+            $"KAFKA_LISTENERS=PLAINTEXT://localhost:{_image.Port},CONTROLLER://localhost:{_image.ControllerPort}",
+        ]);
+        Assert.Equal(1, (await CubAsync("2", "0")).ExitCode);
+
+        await using BrokerProcess second = await other.StartAsync(
+            [.. common, "KAFKA_NODE_ID=2", "KAFKA_PROCESS_ROLES=broker", $"KAFKA_LISTENERS=PLAINTEXT://localhost:{other.Port}"]);
+
+        (await CubAsync("2", "120")).Succeeded();
+        await UntilAsync(async () => (await _image.TopicsAsync(_image.Port, [], "--list")).Lines.Contains("copied"));
+    }
+
+    [RootFact]
+    public async Task A_volume_of_the_earlier_image_is_refused_with_the_step_that_mends_it()
+    {
+        _image.Write("var/lib/kafka/data/meta.properties", "");
+        (await CommandResult.RunAsync("sh", ["-ec", "chmod -R a+rX . && chown -R 1655 var"], workingDirectory: _image[""])).Succeeded();
+
+        var result = await CommandResult.RunAsync(
+            "setpriv", ["--reuid=1000", "--regid=1000", "--clear-groups", _image["etc/kafka/docker/run"], .. WithZooKeeper]);
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Matches("belongs to user 1655.*chown -R 1000", result.Errors);
+    }
+
+    public void Dispose() => _image.Dispose();
+
+    private Task<CommandResult> CubAsync(params string[] arguments) =>
+        CommandResult.RunAsync(_image["etc/kafka/docker/cub"], ["kafka-ready", "-b", $"localhost:{_image.Port}", .. arguments]);
+
+    private sealed class RootFactAttribute : FactAttribute
+    {
+        public RootFactAttribute() =>
+            Skip = Environment.IsPrivilegedProcess && Requirements.OnPath("setpriv") ? null : "changing the user needs root and setpriv";
+    }
+}
