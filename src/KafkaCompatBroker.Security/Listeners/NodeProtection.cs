@@ -109,7 +109,8 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         {
             Try(() => Of(listener).Sasl?.Opened.Wait());
             if (!listener.HasTls) continue;
-            Try(() => problems.AddRange(ProblemsOf(listener, new TlsStores(PropertiesOf(listener.Name), refused, isServer: true).Now().Own)));
+            Try(() => problems.AddRange(
+                ProblemsOf(listener, new TlsStores(PropertiesOf(listener.Name), refused, isServer: true).Now().Own)));
         }
 
         if (config.IsBroker) Try(() => AtBrokers());
