@@ -55,6 +55,12 @@ public sealed class RaftNode
     /// <summary>Every record below this is committed and will never change.</summary>
     public long HighWatermark => _state.Log.HighWatermark;
 
+    /// <summary>
+    /// The first high watermark of a leader that this node has learned since it started; null before. State that was built from fewer
+    /// records, such as that of a snapshot, may be outdated. It can lie beyond the end of this node's log.
+    /// </summary>
+    public long? InitialHighWatermark => _state.InitialHighWatermark;
+
     /// <summary>The voters in force.</summary>
     public VoterSet Voters => _state.Log.Voters;
 

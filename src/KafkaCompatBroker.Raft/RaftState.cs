@@ -45,6 +45,9 @@ internal sealed class RaftState
 
     public ReplicaKey? Voted { get; private set; }
 
+    /// <inheritdoc cref="RaftNode.InitialHighWatermark"/>
+    public long? InitialHighWatermark { get; set; }
+
     public Role Role { get; private set; } = null!;
 
     public bool IsVoter => Log.Voters.Contains(Options.Local);

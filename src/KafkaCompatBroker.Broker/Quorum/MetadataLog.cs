@@ -95,6 +95,9 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
     /// <summary>Who leads, as this node sees it; any thread.</summary>
     public Leadership Leadership => _driver?.Leadership ?? new Leadership(0, QuorumStateRecord.NoLeader);
 
+    /// <inheritdoc cref="RaftNode.InitialHighWatermark"/>
+    public long? InitialHighWatermark => _driver?.InitialHighWatermark;
+
     /// <summary>Raises kraft.version as the leader; completes when that is appended. Any thread.</summary>
     public Task<KRaftVersionOutcome> UpgradeAsync(short kraftVersion, bool onlyCheck) =>
         _driver is { } driver && !_isClosed

@@ -43,6 +43,7 @@ internal sealed class RaftDriver
     private RaftNode? _node;
     private Leadership? _unannounced;
     private long _retryMs;
+    private long _initialHighWatermark = -1;
     private long _cleanMs;
     private volatile bool _isStopping;
     private volatile bool _hasEnded;
@@ -63,6 +64,9 @@ internal sealed class RaftDriver
     public RaftTransport? Transport { get; init; }
 
     public QuorumMeasures Measures { get; }
+
+    /// <inheritdoc cref="RaftNode.InitialHighWatermark"/>
+    public long? InitialHighWatermark => Volatile.Read(ref _initialHighWatermark) is >= 0 and var offset ? offset : null;
 
     /// <summary>Who leads, as this node sees it; any thread.</summary>
     public Leadership Leadership
@@ -290,6 +294,7 @@ internal sealed class RaftDriver
         {
             (Ready Ready, long EndOffset) taken;
             lock (_gate) taken = (node.TakeReady(), node.EndOffset);
+            if (_initialHighWatermark < 0 && node.InitialHighWatermark is { } initial) Volatile.Write(ref _initialHighWatermark, initial);
             CarryOut(node, taken.Ready, taken.EndOffset);
             lock (_gate) node.Advance(taken.Ready, _clock.NowMs);
             foreach (var chunk in taken.Ready.SnapshotChunks) Keep(node, chunk);

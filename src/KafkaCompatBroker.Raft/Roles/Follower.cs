@@ -163,6 +163,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
 
             State.Log.Append(entry);
         }
+        if (response.HighWatermark >= 0) State.InitialHighWatermark ??= response.HighWatermark;
         var highWatermark = Math.Min(response.HighWatermark, State.Log.EndOffset);
         if (highWatermark > State.Log.HighWatermark) State.Log.RaiseHighWatermark(highWatermark);
     }

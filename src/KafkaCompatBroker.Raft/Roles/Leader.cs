@@ -200,6 +200,7 @@ internal sealed class Leader : Role
         // Records of earlier epochs count only together with one of this epoch (Raft, section 5.4.2).
         if (committed <= _epochStartOffset || committed <= _highWatermark) return;
         _highWatermark = committed;
+        State.InitialHighWatermark ??= committed;
         if (committed > State.Log.HighWatermark) State.Log.RaiseHighWatermark(committed);
         _parked.AnswerBehind(committed);
         Changes.OnHighWatermark(committed, nowMs);
