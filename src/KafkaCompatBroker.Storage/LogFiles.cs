@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Metadata;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
@@ -20,6 +21,9 @@ internal sealed class LogFiles
 
     /// <summary>See <see cref="UnflushedEnds"/>.</summary>
     public IReadOnlyList<long> Unflushed { get; private init; } = [];
+
+    /// <summary>Where the newest snapshot of the metadata log ends; 0 without one, so for every other log.</summary>
+    public long SnapshotEnd { get; private init; }
 
     public LostRange[] Lost { get; private init; } = [];
 
@@ -60,7 +64,12 @@ internal sealed class LogFiles
 
         RemoveOrphans(store, directory, names, baseOffsets);
         baseOffsets.Sort();
-        return new LogFiles([.. baseOffsets], [.. snapshots], indexed) { Unflushed = unflushed, Lost = LostRange.In(names) };
+        return new LogFiles([.. baseOffsets], [.. snapshots], indexed)
+        {
+            Unflushed = unflushed,
+            Lost = LostRange.In(names),
+            SnapshotEnd = names.Max(static name => SnapshotName.TryParse(name, out var id) ? id?.Offset : null) ?? 0,
+        };
     }
 
     // Deleted files go; a compaction that had not come to its swap is undone, one that had is finished.

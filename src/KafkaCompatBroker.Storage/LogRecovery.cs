@@ -79,7 +79,7 @@ internal sealed class LogRecovery
         }
 
         int trusted = checkpoint.CleanShutdown ? LoadClean(files.BaseOffsets) : LoadTrusted(files.BaseOffsets, checkpoint.RecoveryPoint);
-        long flushedEnd = checkpoint.CleanShutdown ? long.MaxValue : checkpoint.RecoveryPoint;
+        long flushedEnd = checkpoint.CleanShutdown ? long.MaxValue : Math.Max(checkpoint.RecoveryPoint, files.SnapshotEnd);
         long logEndOffset = trusted == files.BaseOffsets.Length
             ? _segments.Active.End.NextOffset : Recover(files.BaseOffsets, trusted, logStartOffset, flushedEnd);
         if (logEndOffset < Math.Max(logStartOffset, checkpoint.HighWatermark))
@@ -263,11 +263,17 @@ internal sealed class LogRecovery
             }
 
             int length = segment.File.FileLength;
-            SegmentTail tail = new SegmentRecovery(_environment, segment, _producers.States, _epochs, _config)
-                .Recover(flushedEnd, checkpointedEpochs);
+            bool isLast = at + 1 == baseOffsets.Length;
+            var recovery = new SegmentRecovery(_environment, segment, _producers.States, _epochs, _config);
+            if (!isLast && baseOffsets[at + 1] <= flushedEnd)
+            {
+                recovery.Reindex(baseOffsets[at + 1]);
+                continue;
+            }
+
+            SegmentTail tail = recovery.Recover(flushedEnd, checkpointedEpochs);
             int valid = segment.SizeBytes;
             bool isCut = tail != SegmentTail.Empty;
-            bool isLast = at + 1 == baseOffsets.Length;
             bool isTorn = isLast && tail == SegmentTail.Torn;
 
             // A compacted segment may end early; one with room behind its last batch had more, unless it goes on without a gap.

@@ -28,6 +28,7 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
         var newest = snapshots.Newest;
         // A log that ends below its snapshot was lost, or the snapshot was brought here without it.
         if (newest is { } id && log.LogEndOffset < id.Id.Offset) log.TruncateFullyAndStartAt(id.Id.Offset, NowMs);
+        if (newest is not null && log.Damage.IsKnown) StartAt(newest.Id);
         var voters = new List<(long, VoterSet)>();
         if (newest?.Voters is { } inSnapshot) voters.Add((newest.Id.Offset - 1, inSnapshot));
         foreach (var batch in Scan(log.LogStartOffset))
@@ -104,6 +105,14 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
     public void Tick() => log.Tick(NowMs, long.MaxValue);
 
     public void Close(bool clean) => log.Close(clean);
+
+    // Recovery keeps damage only below the newest snapshot, which replaces those records for this node and for whoever fetches from it.
+    private void StartAt(LogPosition snapshot)
+    {
+        foreach (LogPosition older in snapshots.Ids.Where(id => id.Offset < snapshot.Offset).ToArray()) snapshots.Delete(older);
+        log.UpdateHighWatermark(snapshot.Offset);
+        DeleteBelow(snapshot.Offset);
+    }
 
     private IEnumerable<BatchContents> Scan(long offset)
     {

@@ -168,6 +168,31 @@ public sealed class MetadataLogTests : IDisposable
     }
 
     [Fact]
+    public async Task Damage_in_the_log_below_the_newest_snapshot_costs_no_record()
+    {
+        _properties["metadata.log.max.record.bytes.between.snapshots"] = "2000";
+        var node = await MetadataNode.LeadAsync(_properties);
+        for (var i = 0; i < 60; i++) await node.AppendTopicAsync($"topic-{i:d2}");
+        await UntilAsync(() => Directory.GetFiles(LogDirectory, "*.checkpoint")
+            .Any(path => !path.EndsWith("0-0000000000.checkpoint", StringComparison.Ordinal)));
+        node.Close(clean: true);
+        _properties.Remove("metadata.log.max.record.bytes.between.snapshots");
+        node = await MetadataNode.LeadAsync(_properties);
+        await node.AppendTopicAsync("after-the-snapshot");
+        node.Close(clean: true);
+        var segment = Directory.GetFiles(LogDirectory, "*.log").Order().First();
+        var bytes = File.ReadAllBytes(segment);
+        bytes[bytes.AsSpan().IndexOf("topic-01"u8)] ^= 1;
+        File.WriteAllBytes(segment, bytes);
+
+        for (var start = 0; start < 2; start++)
+        {
+            using var again = await MetadataNode.LeadAsync(_properties);
+            Assert.Equal(61, again.Machine.Topics.Count());
+        }
+    }
+
+    [Fact]
     public async Task Records_of_a_transaction_are_applied_when_it_ends_or_not_at_all()
     {
         using var node = await MetadataNode.LeadAsync(_properties);
