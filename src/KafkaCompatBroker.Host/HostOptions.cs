@@ -4,6 +4,7 @@ internal enum HostVerb
 {
     Start,
     Check,
+    Scrub,
     Storage,
     Version,
     Help,
@@ -15,7 +16,7 @@ internal sealed record HostOptions(
     string? PropertiesFile,
     IReadOnlyList<KeyValuePair<string, string>> Overrides,
     bool AutoFormat,
-    IReadOnlyList<string> StorageArguments)
+    IReadOnlyList<string> Arguments)
 {
     /// <exception cref="UsageException">The arguments make no sense; the message says which.</exception>
     public static HostOptions Parse(string[] arguments) => arguments switch
@@ -23,6 +24,7 @@ internal sealed record HostOptions(
         [] => new(HostVerb.Start, null, [], AutoFormat: true, []),
         ["start", .. var rest] => ParseStart(rest),
         ["check", .. var rest] => ParseStart(rest) with { Verb = HostVerb.Check },
+        ["scrub", .. var rest] => new(HostVerb.Scrub, null, [], AutoFormat: false, rest),
         ["storage", .. var rest] => new(HostVerb.Storage, null, [], AutoFormat: false, rest),
         ["--version"] => new(HostVerb.Version, null, [], AutoFormat: false, []),
         ["--help" or "-h" or "help"] => new(HostVerb.Help, null, [], AutoFormat: false, []),

@@ -43,7 +43,9 @@ internal static class Program
                 Console.WriteLine(Usage.Text);
                 return Success;
             case HostVerb.Storage:
-                return new StorageCommand(Console.Out, Console.Error, ReadProperties, TimeProvider.System).Run(options.StorageArguments);
+                return new StorageCommand(Console.Out, Console.Error, ReadProperties, TimeProvider.System).Run(options.Arguments);
+            case HostVerb.Scrub:
+                return new ScrubRun(Console.Out).Run(options.Arguments) ? Success : Failure;
             case HostVerb.Check:
                 return CheckRun.Run(options, Environment.GetEnvironmentVariables(), Console.Out) ? Success : Failure;
             default:

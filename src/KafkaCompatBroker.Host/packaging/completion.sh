@@ -17,7 +17,7 @@ _kafka_choices() {
   local -a cluster=() command=()
   shift 2
   if [ "$tool" = kafka-broker ]; then
-    if [ $# -eq 0 ]; then printf '%s\n' start check; _kafka_tools; return; fi
+    if [ $# -eq 0 ]; then printf '%s\n' start check scrub; _kafka_tools; return; fi
     tool=$1
     shift
   fi

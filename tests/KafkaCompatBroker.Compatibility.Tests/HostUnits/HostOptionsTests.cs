@@ -22,7 +22,7 @@ public sealed class HostOptionsTests
 
     [Fact]
     public void Storage_keeps_its_arguments() =>
-        Assert.Equal(["format", "-t", "id"], HostOptions.Parse(["storage", "format", "-t", "id"]).StorageArguments);
+        Assert.Equal(["format", "-t", "id"], HostOptions.Parse(["storage", "format", "-t", "id"]).Arguments);
 
     [Theory]
     [InlineData("--nonsense")]

@@ -1,0 +1,62 @@
+using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Scrubbing;
+
+namespace KafkaCompatBroker.Host;
+
+/// <summary>kafka-broker scrub: checks every batch in some directories without a broker, and names what is damaged.</summary>
+internal sealed class ScrubRun(TextWriter output)
+{
+    private const string Form = "scrub takes one or more log directories, or directories of single partitions";
+
+    private long _files;
+    private long _bytes;
+    private int _problems;
+
+    /// <returns>Whether everything is intact.</returns>
+    /// <exception cref="UsageException">An argument is no directory, or holds no log.</exception>
+    public bool Run(IReadOnlyList<string> directories)
+    {
+        if (directories.Count == 0) throw new UsageException(Form);
+        string[] partitions = [.. directories.SelectMany(PartitionsIn)];
+        foreach (string partition in partitions)
+        {
+            foreach (CheckedFile file in OfflineCheck.Check(partition)) Report(file);
+            foreach (LostRange lost in OfflineCheck.Lost(partition))
+            {
+                output.WriteLine($"{partition}: offsets {lost.FirstOffset} to {lost.LastOffset} were lost earlier (see {lost.FileName})");
+            }
+        }
+
+        string verdict = _problems == 0 ? "no damage" : _problems == 1 ? "1 problem" : $"{_problems} problems";
+        output.WriteLine($"Checked {_bytes} bytes in {_files} files of {partitions.Length} partitions: {verdict}.");
+        return _problems == 0;
+    }
+
+    private static string[] PartitionsIn(string directory)
+    {
+        if (!Directory.Exists(directory)) throw new UsageException($"'{directory}' is no directory; {Form}");
+        string[] partitions = OfflineCheck.PartitionDirectories(directory);
+        return partitions.Length > 0 || File.Exists(Path.Combine(directory, "meta.properties"))
+            ? partitions : throw new UsageException($"'{directory}' holds no log; {Form}");
+    }
+
+    private void Report(CheckedFile file)
+    {
+        _files++;
+        _bytes += file.SizeBytes;
+        _problems += file.Damage.Count + (file.Error is null ? 0 : 1);
+        if (file.Error is not null) output.WriteLine($"{file.Path}: cannot be checked: {file.Error}");
+        foreach (DamagedRange range in file.Damage)
+        {
+            string offsets = range.NextOffset == long.MaxValue ? $"offsets from {range.FirstOffset} on are damaged"
+                : range.NextOffset == range.FirstOffset ? "bytes that are no batch"
+                : $"offsets {range.FirstOffset} to {range.LastOffset} are damaged";
+            output.WriteLine($"{file.Path}: {offsets} ({range.SizeBytes} bytes at position {range.Position})");
+        }
+
+        if (file.UnfinishedBytes > 0)
+        {
+            output.WriteLine($"{file.Path}: ends with {file.UnfinishedBytes} bytes of an unfinished write, which a start removes");
+        }
+    }
+}
