@@ -18,6 +18,9 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     /// <summary>Most series of one metric.</summary>
     public const string SeriesProperty = "metrics.series.max";
 
+    /// <summary>Whether metrics and MBeans need a log-in.</summary>
+    public const string MetricsLogInProperty = "metrics.login.required";
+
     /// <summary>LOGGER=LEVEL, ...: the levels with which the node starts.</summary>
     public const string LevelsProperty = "log.levels";
 
@@ -28,6 +31,9 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
 
     /// <summary>Whether the executable writes its log as JSON.</summary>
     public bool IsLogJson { get; private init; }
+
+    /// <summary>Null when the operator has not chosen: then metrics need no log-in, and a node with an authorizer warns.</summary>
+    public bool? MetricsNeedLogIn { get; private init; }
 
     /// <summary>Labels that every series gets.</summary>
     public ImmutableArray<(string Name, string Value)> Labels { get; private init; } = [];
@@ -50,7 +56,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     /// <summary>Whether a property is one of these. Those of OpenTelemetry are read by the executable.</summary>
     public static bool Owns(string property) => property.StartsWith("otel.", StringComparison.Ordinal) || ConsoleConfig.Owns(property)
         || property is ListenerProperty or SeriesProperty or LevelsProperty or "log.format" or "log.slow.request.ms"
-            or "metrics.labels" or "metrics.jvm.names"
+            or MetricsLogInProperty or "metrics.labels" or "metrics.jvm.names"
             or "metrics.topics.include" or "metrics.topics.exclude" or "metrics.groups.include" or "metrics.groups.exclude";
 
     /// <summary>Whether Prometheus accepts a text as the name of a label.</summary>
@@ -69,6 +75,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
             SlowRequest = Read<TimeSpan?>("log.slow.request.ms", static text => TimeSpan.FromMilliseconds(Number(text, 0)), null),
             Labels = Read("metrics.labels", ConstantLabels, []),
             HasJvmNames = Read("metrics.jvm.names", static text => IsFirst(text, "true", "false"), true),
+            MetricsNeedLogIn = Read<bool?>(MetricsLogInProperty, static text => IsFirst(text, "true", "false"), null),
             Topics = Filter("metrics.topics"),
             Groups = Filter("metrics.groups"),
             Console = ConsoleConfig.Read(properties),

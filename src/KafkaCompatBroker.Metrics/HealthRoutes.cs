@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -8,7 +9,7 @@ namespace KafkaCompatBroker.Metrics;
 /// The routes that say whether a node is live, ready and safe to stop, also under the paths that Kubernetes and Strimzi use. Liveness and
 /// readiness wait in no queue, so a busy node is not restarted for being slow to respond.
 /// </summary>
-internal sealed class HealthRoutes(NodeHealth health, IQuorumView quorum, StopCheck stop, TimeProvider time)
+internal sealed class HealthRoutes(NodeHealth health, IQuorumView quorum, StopCheck stop, ObservationConfig config, TimeProvider time)
 {
     private const string Json = "application/json";
     private const int PartitionsNamedMax = 10;
@@ -36,6 +37,9 @@ internal sealed class HealthRoutes(NodeHealth health, IQuorumView quorum, StopCh
             ? $"{atRisk.Count} partitions would lose their leader or have fewer replicas in sync than min.insync.replicas"
             : await stop.WhyQuorumNeedsItAsync(acceptsUnavoidable).ConfigureAwait(false);
         if (reason is null) return HttpResponse.Of(200, """{"status":"stoppable"}""", Json);
+
+        // Scripts poll this route without a log-in, so it keeps the names to itself where metrics need one.
+        if (config.MetricsNeedLogIn == true) atRisk = [];
 
         // Topic names contain nothing that JSON would escape.
         IEnumerable<string> named = atRisk.OrderBy(static partition => partition.Topic, StringComparer.Ordinal)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using System.Net;
 using KafkaCompatBroker.Broker.Controller;
@@ -186,7 +187,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _observation.Watch(
             new QuorumMetrics(metadataLog, transport.Traffic, _config.IsController, _time), new DirectoryMetrics(directories.Logs),
             new QuotaMetrics(quotas));
-        _listeners = BindListeners(site, cluster, metadataLog, quotas, brokers, controllers);
+        BindListeners(site, cluster, metadataLog, quotas, brokers, controllers);
 
         transport.OwnEndpoints = OwnAddress.Of(_config, Endpoints, endpoints.Find(NodeId));
         ControllerActivation activation = new(
@@ -296,7 +297,8 @@ public sealed class BrokerServer : IAsyncDisposable
         }
     }
 
-    private NodeListeners BindListeners(
+    [MemberNotNull(nameof(_listeners))]
+    private void BindListeners(
         NodeSite site, ClusterView cluster, IQuorumView quorum, ClientQuotas quotas, HandlerTable brokers, HandlerTable controllers)
     {
         Meter meter = new(ObservationConfig.SourceName);
@@ -315,8 +317,8 @@ public sealed class BrokerServer : IAsyncDisposable
         NodeListeners listeners = new(_config, network, Serve, _logger);
         _stops.Add("listeners", _ => listeners.Stop());
         listeners.Bind();
+        _listeners = listeners;
         _observation.Open(http, network, meter, cluster, quorum, _controller!);
-        return listeners;
 
         ListenerService Serve(ListenerConfig listener)
         {

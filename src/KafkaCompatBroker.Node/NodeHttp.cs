@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Logging;
@@ -16,6 +17,7 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
     private const string Index = "/metrics\n/metrics/confluent\n/metrics/cluster\n/metrics/clients\n"
         + "/health/live\n/health/ready\n/health/stoppable\n/v1/broker-state\n";
 
+    private readonly ConcurrentDictionary<string, ListenerIdentity> _listeners = new();
     private ConsoleRoutes? _console;
     private HttpServer? _server;
 
@@ -30,10 +32,14 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
     public ListenerService Join(ListenerService kafka)
     {
         ListenerIdentity listener = kafka.Identity;
-        if (listener.Kind != ApiListeners.Broker || !IsWanted) return kafka;
+        if (!IsWanted) return kafka;
+        bool isOfBroker = listener.Kind == ApiListeners.Broker;
+
+        // The users of a controller's listener are nodes; they count only where the node has no other listener.
+        if (isOfBroker || !node.Config.IsBroker) _listeners[listener.Name] = listener;
+        if (!isOfBroker) return kafka;
         node.Add(listener);
-        return Config.Console.IsOnKafkaListeners && listener is { Sasl: null, Tls: null }
-            ? kafka with { Handler = new SharedPort(kafka.Handler, this) } : kafka;
+        return IsShared(listener) ? kafka with { Handler = new SharedPort(kafka.Handler, this) } : kafka;
     }
 
     /// <summary>Before listeners accept. A port that is taken is no reason not to serve Kafka's clients.</summary>
@@ -41,9 +47,31 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
     {
         _console = new(node);
         if (node.Config.IsBroker) metrics = [.. metrics, new ClusterMetricsRoute(node).CreateRoute()];
+        if (Config.MetricsNeedLogIn == true)
+        {
+            MetricsGuard guard = new(node, () => OpenListeners().Select(static open => open.Listener.Sasl).OfType<SaslListener>());
+            metrics = Array.ConvertAll(metrics, route => route with { Guard = guard.CheckAsync });
+        }
+
         HttpRoute index = new("GET", "/", static _ => HttpResponse.Of(200, Index));
         _server = new([.. health, .. metrics, .. _console.CreateRoutes(), index], node.Time, node.Logger);
-        if (Config.Port is not { } port) return;
+        if (Config.Port is { } port) Listen(port, _server);
+        IEnumerable<IPEndPoint> shared = OpenListeners().Where(open => IsShared(open.Listener)).Select(static open => open.Endpoint);
+        HttpExposure.Warn(node, Endpoint is null ? shared : shared.Prepend(Endpoint));
+    }
+
+    public void Dispose() => _console?.Dispose();
+
+    private bool IsShared(ListenerIdentity listener) =>
+        Config.Console.IsOnKafkaListeners && listener is { Kind: ApiListeners.Broker, Sasl: null, Tls: null };
+
+    private IEnumerable<(ListenerIdentity Listener, IPEndPoint Endpoint)> OpenListeners() =>
+        from bound in node.Endpoints
+        where _listeners.ContainsKey(bound.Key)
+        select (_listeners[bound.Key], bound.Value);
+
+    private void Listen(int port, HttpServer server)
+    {
         TlsListener? tls = node.Https?.Tls;
         ListenerOptions listener = HttpServer.ListenerOf(ConsoleNode.HttpListenerName, Config.Host, port) with
         {
@@ -51,7 +79,7 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
         };
         try
         {
-            TcpListenerLoop loop = network.Bind(listener, _server);
+            TcpListenerLoop loop = network.Bind(listener, server);
             Endpoint = loop.LocalEndPoint;
             loop.Start();
             if (node.Config.IsBroker && Config.Console.Mode != ConsoleMode.Off)
@@ -62,8 +90,6 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
             NodeLog.NotObservable(node.Logger, ObservationConfig.ListenerProperty, $"{Config.Host}:{port}", cause.Message);
         }
     }
-
-    public void Dispose() => _console?.Dispose();
 
     private sealed class SharedPort(IConnectionHandler kafka, NodeHttp http) : IConnectionHandler
     {

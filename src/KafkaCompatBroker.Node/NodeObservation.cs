@@ -90,7 +90,7 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
 
         JolokiaRoutes jolokia = new(new NodeBeans(metrics, time), time);
         http.Open(
-            new HealthRoutes(Health, quorum, new StopCheck(cluster, quorum, controller.DescribeQuorumAsync), time).CreateRoutes(),
+            new HealthRoutes(Health, quorum, new StopCheck(cluster, quorum, controller.DescribeQuorumAsync), config, time).CreateRoutes(),
             [.. new MetricsRoutes(metrics, Clients, time).CreateRoutes(), jolokia.CreateRoute()]);
     }
 }

@@ -88,6 +88,14 @@ internal sealed class ConsoleRoutes(IConsoleNode node) : IDisposable
         }
 
         ConsoleSession session = _sessions.Find(visit) ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "Log in first.");
+        bool isStranger = !entrance.KnowsVisitors && !RequestOrigin.IsThisMachine(request);
+        if (isStranger && ApiCalls.MessageQueries.Contains(name) && MessageAccess.IsLocalOnly(node))
+        {
+            throw RefusedCallException.Forbidden(
+                "This broker's Kafka listeners are on loopback only, so messages are shown only to a browser that opens localhost on "
+                + $"its machine. To show them to everybody, set {ConsoleConfig.ListenerProperty}={entrance.Listener.Name}.");
+        }
+
         if (ApiCalls.Queries.TryGetValue(name, out ApiCall? query))
         {
             return Json(await query(new(node, session, Arguments.Of(request), cancellation)).ConfigureAwait(false));

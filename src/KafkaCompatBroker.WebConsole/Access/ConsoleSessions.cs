@@ -77,7 +77,9 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
     public async Task<string> LogInAsync(Arguments given, Visit visit)
     {
         Entrance entrance = FindEntrance();
-        foreach (Func<ISaslClient> way in Entrance.WaysOf(given))
+        Func<ISaslClient>[] ways = given.TextOrNull("token") is { Length: > 0 } token
+            ? Credentials.OfToken(token) : Credentials.OfPassword(given.Text("user"), given.Text("password"));
+        foreach (Func<ISaslClient> way in ways)
         {
             if (entrance.Identify(way()) is not { } identity) continue;
             Principal visitor = new(Principal.UserType, identity.Name);

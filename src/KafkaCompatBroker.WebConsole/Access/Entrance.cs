@@ -4,7 +4,6 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
-using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.Tls;
 using KafkaCompatBroker.WebConsole.Cluster;
@@ -80,16 +79,6 @@ internal sealed class Entrance
             + $"{ConsoleConfig.ListenerProperty}: to HTTP for certificates of browsers, or to a listener that every visitor may use.");
     }
 
-    /// <summary>The ways in which what a visitor has typed could be shown to the listener.</summary>
-    public static IEnumerable<Func<ISaslClient>> WaysOf(Arguments given)
-    {
-        if (given.TextOrNull("token") is { Length: > 0 } token) return [() => new OAuthClient(token, [])];
-        (string user, string password) = (given.Text("user"), given.Text("password"));
-        return [() => Scram(ScramHash.Sha512), () => Scram(ScramHash.Sha256), () => new PlainClient(user, password)];
-
-        ScramClient Scram(ScramHash hash) => new(hash, user, password, NodeSecurity.NewNonce());
-    }
-
     /// <summary>Who a visitor is where nobody logs in.</summary>
     /// <exception cref="RefusedCallException">A certificate is needed, and there is none that names a user.</exception>
     public Principal Identify(Visit visit)
@@ -103,28 +92,8 @@ internal sealed class Entrance
             : throw RefusedCallException.Forbidden("This console knows its users by their certificates: import yours into the browser.");
     }
 
-    /// <summary>Plays a log-in through with the listener's own mechanism; null when it is refused.</summary>
-    public SaslIdentity? Identify(ISaslClient client)
-    {
-        if (Listener.Sasl?.Begin(client.Mechanism) is not { } exchange) return null;
-        try
-        {
-            for (byte[]? message = client.First(); message is not null;)
-            {
-                // Not waited for: new keys of an issuer count from the next attempt on.
-                _ = Listener.Sasl.PrepareFor(client.Mechanism, message);
-                SaslStep step = exchange.Take(message);
-                if (step.Identity is not null || step.Refusal is not null) return step.Identity;
-                message = client.Next(step.Answer);
-            }
-        }
-        catch (FormatException)
-        {
-            // That is how a client takes a refusal inside of a message.
-        }
-
-        return null;
-    }
+    /// <summary>Null when the listener refuses the client.</summary>
+    public SaslIdentity? Identify(ISaslClient client) => Credentials.Authenticate(Listener.Sasl, client);
 
     /// <param name="logIn">How the visitor logs in; null where nobody does.</param>
     public ClusterLink Connect(Func<ISaslClient>? logIn) => new(_node, new PeerListener(Listener.Name, NodeSecurity.ForUser(_tls, logIn)));

@@ -27,6 +27,9 @@ internal static class ApiCalls
         ["subscriptions"] = ConfigCalls.ListSubscriptionsAsync,
     };
 
+    /// <summary>The queries whose responses contain keys, values or headers.</summary>
+    public static IReadOnlySet<string> MessageQueries { get; } = new HashSet<string> { "records", "record" };
+
     public static IReadOnlyDictionary<string, ApiCall> Changes { get; } = new Dictionary<string, ApiCall>
     {
         ["topics/create"] = TopicCalls.CreateAsync,

@@ -1,0 +1,36 @@
+using System.Net;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.WebConsole;
+using KafkaCompatBroker.WebConsole.Access;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>Warns the operator of what other machines can read by HTTP without logging in.</summary>
+internal static partial class HttpExposure
+{
+    /// <param name="node">With its listeners bound.</param>
+    /// <param name="endpoints">Where it serves HTTP.</param>
+    public static void Warn(IConsoleNode node, IEnumerable<IPEndPoint> endpoints)
+    {
+        string reachable = string.Join(", ", endpoints.Where(static endpoint => !IPAddress.IsLoopback(endpoint.Address)));
+        if (reachable.Length == 0) return;
+        if (MessageAccess.IsOpenToAll(node)) MessagesExposed(node.Logger, reachable);
+        if (node.Authorizer is not null && node.Config.Observation.MetricsNeedLogIn is null)
+        {
+            NamesExposed(node.Logger, reachable, ObservationConfig.MetricsLogInProperty);
+        }
+    }
+
+    [LoggerMessage(
+        660, LogLevel.Warning,
+        "Anybody who reaches {Endpoints} can read messages in the console without logging in. Set console.mode=off, bind http.listener "
+        + "to 127.0.0.1, or let the console use a listener with SASL")]
+    private static partial void MessagesExposed(ILogger logger, string endpoints);
+
+    [LoggerMessage(
+        661, LogLevel.Warning,
+        "Anybody who reaches {Endpoints} can read the names of topics, groups and users in /metrics and /jolokia, whatever the ACLs say. "
+        + "Set {Property}=true to demand a log-in, or false to accept this")]
+    private static partial void NamesExposed(ILogger logger, string endpoints, string property);
+}

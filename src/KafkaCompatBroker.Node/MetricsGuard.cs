@@ -1,0 +1,95 @@
+using System.Buffers.Text;
+using System.Net;
+using System.Text;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.WebConsole;
+using KafkaCompatBroker.WebConsole.Access;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>
+/// Demands a log-in for metrics: Basic or Bearer credentials that a SASL listener of this node accepts, or a client certificate. The user
+/// needs Describe on the cluster, because metrics name all topics and groups.
+/// </summary>
+internal sealed partial class MetricsGuard
+{
+    // A check of a SCRAM password takes some milliseconds, and a scraper sends it every few seconds.
+    private const double ProcessorShare = 0.1;
+
+    private readonly IConsoleNode _node;
+    private readonly Func<IEnumerable<SaslListener>> _listeners;
+    private readonly RequestQueue _attempts;
+
+    /// <param name="node">Has the ACLs.</param>
+    /// <param name="listeners">Those whose users may log in, as they are now.</param>
+    /// <exception cref="BrokerConfigException">Nobody could log in.</exception>
+    public MetricsGuard(IConsoleNode node, Func<IEnumerable<SaslListener>> listeners)
+    {
+        _node = node;
+        _listeners = listeners;
+        _attempts = new(concurrency: 1, ProcessorShare, node.Time);
+        bool takesCredentials = listeners().SelectMany(static sasl => sasl.Mechanisms).Any(static name => name != SaslMechanisms.Kerberos);
+        if (takesCredentials || node.Https?.Tls is { AsksForCertificates: true }) return;
+        throw new BrokerConfigException(
+            $"{ObservationConfig.MetricsLogInProperty}=true, but nobody could log in: this node needs a listener with PLAIN, SCRAM or "
+            + "OAUTHBEARER, or http.ssl.enable=true with listener.name.http.ssl.client.auth=requested.");
+    }
+
+    private static HttpResponse Unauthorized => HttpResponse.Of(401, "Metrics need the password, token or certificate of a Kafka user.\n")
+        with { Headers = ["WWW-Authenticate: Basic realm=\"Kafka\", charset=\"UTF-8\""] };
+
+    /// <inheritdoc cref="HttpGuard"/>
+    public Task<HttpResponse?> CheckAsync(HttpRequest request, CancellationToken cancellation) =>
+        request.ClientCertificate is null && request.Header("Authorization") is null
+            ? Task.FromResult<HttpResponse?>(Unauthorized)
+            : _attempts.RunAsync(request, (queued, _) => AuthenticateAsync(queued), cancellation);
+
+    private async Task<HttpResponse?> AuthenticateAsync(HttpRequest request)
+    {
+        if (Identify(request) is { } user)
+        {
+            return IsAuthorized(user, request.RemoteAddress) ? null : HttpResponse.Of(403, "Metrics need Describe on the cluster.\n");
+        }
+
+        AuthenticationFailed(_node.Logger, request.RemoteAddress);
+
+        // It keeps its turn and cannot be cancelled, so it slows all guessing.
+        TimeSpan delay = _listeners().Select(static sasl => sasl.FailureDelay).DefaultIfEmpty().Max();
+        await Task.Delay(delay, _node.Time).ConfigureAwait(false);
+        return Unauthorized;
+    }
+
+    private Principal? Identify(HttpRequest request)
+    {
+        if (request.Header("Authorization") is not { } header) return _node.Https?.Tls?.PrincipalOf(request.ClientCertificate);
+        IEnumerable<SaslIdentity?> attempts =
+            from listener in _listeners()
+            from client in ClientsOf(header)
+            select Credentials.Authenticate(listener, client());
+        return attempts.OfType<SaslIdentity>().FirstOrDefault() is { } identity ? new(Principal.UserType, identity.Name) : null;
+    }
+
+    // While the node starts, its ACLs may be those of an old snapshot.
+    private bool IsAuthorized(Principal user, IPAddress host) => _node.Authorizer is not { } rules || rules.IsSuperUser(user.Text)
+        || (_node.IsRunning && rules.Decide(
+            _node.Image.AclIndex, user.Text, ClientAddress.Of(host), AclOperation.Describe, AclResourceType.Cluster, AclNames.Cluster)
+            .IsAllowed);
+
+    private static Func<ISaslClient>[] ClientsOf(string header)
+    {
+        if (header.Split(' ', 2, StringSplitOptions.TrimEntries) is not [var scheme, { Length: > 0 } value]) return [];
+        if (scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)) return Credentials.OfToken(value);
+        return scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) && Base64.IsValid(value)
+            && Encoding.UTF8.GetString(Convert.FromBase64String(value)).Split(':', 2) is [{ Length: > 0 } user, { Length: > 0 } password]
+            ? Credentials.OfPassword(user, password) : [];
+    }
+
+    [LoggerMessage(662, LogLevel.Warning, "Failed authentication with /{Host} for metrics")]
+    private static partial void AuthenticationFailed(ILogger logger, IPAddress host);
+}
