@@ -1,51 +1,80 @@
 #!/bin/bash
-# Asks the nodes that run from this folder for a controlled shutdown (SIGTERM, or $SIGNAL).
+# Asks the nodes on this machine for a controlled shutdown (SIGTERM, or $SIGNAL). Tools go on running.
 #   kafka-server-stop.sh [--process-role broker|controller|broker,controller] [--node-id N]
-# Without options every such node stops; --node-id wins over --process-role.
+# Without options every node stops; --node-id wins over --process-role. As with Apache Kafka's script it does not matter which folder a
+# node was started from: after an upgrade that folder may be gone, or the node may still be Apache Kafka.
+usage() {
+  echo "USAGE: $0 [--process-role broker|controller|broker,controller] [--node-id N]" >&2
+  exit 1
+}
+
 signal=${SIGNAL:-TERM} role='' node=''
 while [ $# -gt 0 ]; do
-  case $1 in
-    --process-role=*) role=${1#*=} ;;
-    --node-id=*) node=${1#*=} ;;
-    --process-role) role=$2; shift ;;
-    --node-id) node=$2; shift ;;
-    *) echo "USAGE: $0 [--process-role broker|controller|broker,controller] [--node-id N]" >&2; exit 1 ;;
-  esac
+  option=${1%%=*}
+  case $1 in *=*) value=${1#*=} ;; *) value=$2; shift ;; esac
   shift
+  # An empty value must not mean all nodes.
+  [ -n "$value" ] || usage
+  case $option in --process-role) role=$value ;; --node-id) node=$value ;; *) usage ;; esac
 done
 [ -n "$role" ] && [ -n "$node" ] && echo "When both node-id and process-role are provided, the value for node-id will take precedence"
 
-broker=$(readlink -f "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../kafka-broker")
+# is_node: whether the process $pid is a node. Leaves the arguments after the command in $arguments.
+is_node() {
+  local i
+  mapfile -d '' arguments 2> /dev/null < "/proc/$pid/cmdline" || return 1
+  program=${arguments[0]##*/}
+  case $program in
+    kafka-broker) arguments=("${arguments[@]:1}") ;;
+    dotnet) [ "${arguments[1]##*/}" = kafka-broker.dll ] || return 1; arguments=("${arguments[@]:2}") ;;
+    java)
+      for i in "${!arguments[@]}"; do
+        [ "${arguments[i]}" = kafka.Kafka ] && arguments=("${arguments[@]:i+1}") && return 0
+        # The main class of another program; its arguments do not count.
+        case ${arguments[i]} in kafka.* | org.apache.kafka.*) return 1 ;; esac
+      done
+      return 1 ;;
+    *) return 1 ;;
+  esac
+  [ "${arguments[0]-start}" = start ] && arguments=("${arguments[@]:1}")
+}
 
-# property PID NAME: the last --override of NAME, else what the properties file of the process says.
+# property NAME DEFAULT: what the node $pid has, by the last --override, its environment or its file; DEFAULT for a node without a file.
 property() {
-  local arguments=() value='' file='' i
-  mapfile -d '' arguments < "/proc/$1/cmdline"
-  for ((i = 2; i < ${#arguments[@]}; i++)); do
+  local value='' file='' variable=KAFKA_${1//./_} i
+  for ((i = 0; i < ${#arguments[@]}; i++)); do
     case ${arguments[i]} in
-      --override) i=$((i + 1)); case ${arguments[i]} in "$2="*) value=${arguments[i]#*=} ;; esac ;;
-      --override="$2"=*) value=${arguments[i]#--override="$2"=} ;;
+      --override) i=$((i + 1)); case ${arguments[i]} in "$1="*) value=${arguments[i]#*=} ;; esac ;;
+      --override="$1"=*) value=${arguments[i]#--override="$1"=} ;;
       -*) ;;
       *) file=${arguments[i]} ;;
     esac
   done
-  if [ -z "$value" ] && [ -n "$file" ]; then
-    case $file in /*) ;; *) file=/proc/$1/cwd/$file ;; esac
-    value=$(sed -n "s/^[[:space:]]*${2//./\\.}[[:space:]]*[=:][[:space:]]*\(.*[^[:space:]]\)[[:space:]]*\$/\1/p" "$file" | tail -n 1)
+  if [ -z "$value" ] && [ "$program" != java ]; then
+    value=$(sed -zn "s/^${variable^^}=//p" "/proc/$pid/environ" 2> /dev/null | tr -d '\0')
   fi
-  printf '%s' "${value// /}"
+  if [ -z "$value" ] && [ -n "$file" ]; then
+    case $file in /*) file=/proc/$pid/root$file ;; *) file=/proc/$pid/cwd/$file ;; esac
+    value=$(sed -n "s/^[[:space:]]*${1//./\\.}[[:space:]=:]\{1,\}//p" "$file" 2> /dev/null | tail -n 1)
+  fi
+  [ -n "$value$file" ] || value=$2
+  printf '%s' "${value//[[:space:]]/}"
 }
 
-found=
+sorted() { tr -d ' ' <<< "$1" | tr , '\n' | sort; }
+
+found='' failed=0
 for process in /proc/[0-9]*; do
   pid=${process#/proc/}
-  [ "$(readlink "$process/exe" 2> /dev/null)" = "$broker" ] || continue
+  is_node || continue
   if [ -n "$node" ]; then
-    [ "$(property "$pid" node.id)" = "$node" ] || continue
+    id=$(property node.id)
+    [ "${id:-$(property broker.id 1)}" = "$node" ] || continue
   elif [ -n "$role" ]; then
-    [ "$(property "$pid" process.roles)" = "$role" ] || continue
+    [ "$(sorted "$(property process.roles broker,controller)")" = "$(sorted "$role")" ] || continue
   fi
   found=yes
-  kill -s "$signal" "$pid"
+  kill -s "$signal" "$pid" || failed=1
 done
 [ -n "$found" ] || { echo "No kafka server to stop"; exit 1; }
+exit $failed
