@@ -4,19 +4,23 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>Tells the records of aborted transactions from the others while the batches of one answer go by.</summary>
+/// <summary>Filters out the records of aborted transactions while the batches of one fetch response are read.</summary>
 internal sealed class AbortedRecords(FetchResponse.AbortedTransaction[] transactions)
 {
     private const short AbortMarker = 0;
 
-    private readonly Queue<FetchResponse.AbortedTransaction> _ahead = new(transactions.OrderBy(static one => one.FirstOffset));
+    private readonly Queue<FetchResponse.AbortedTransaction> _ahead =
+        new(transactions.OrderBy(static transaction => transaction.FirstOffset));
     private readonly HashSet<long> _producers = [];
 
     /// <summary>Whether the batch holds records for readers.</summary>
     public bool Admit(RecordBatchView batch)
     {
         while (_ahead.TryPeek(out FetchResponse.AbortedTransaction? next) && next.FirstOffset <= batch.LastOffset)
+        {
             _producers.Add(_ahead.Dequeue().ProducerId);
+        }
+
         if (!batch.IsControl) return !batch.IsTransactional || !_producers.Contains(batch.ProducerId);
         if (_producers.Count > 0 && IsAbort(batch)) _producers.Remove(batch.ProducerId);
         return false;

@@ -11,30 +11,34 @@ public static class ClassicAssignors
     public const string CooperativeSticky = "cooperative-sticky";
 
     /// <summary>The share of each member, in their order.</summary>
-    public static List<TopicPartition>[] Divide(string assignor, ClassicSubscription[] members, IEnumerable<TopicPartition> partitions)
+    public static List<TopicPartition>[] Assign(string assignor, ClassicSubscription[] members, IEnumerable<TopicPartition> partitions)
     {
         List<TopicPartition>[] shares = [.. members.Select(static _ => new List<TopicPartition>())];
         bool isSticky = assignor is Sticky or CooperativeSticky;
-        foreach (IGrouping<string, TopicPartition> topic in partitions.GroupBy(static one => one.Topic))
+        foreach (IGrouping<string, TopicPartition> topic in partitions.GroupBy(static partition => partition.Topic))
         {
             int[] readers = Readers(members, topic.Key);
             if (assignor == Range)
             {
                 IEnumerable<int> owners = topic.Select((_, i) => readers[i % readers.Length]).Order();
-                foreach ((TopicPartition one, int owner) in topic.Zip(owners)) shares[owner].Add(one);
+                foreach ((TopicPartition partition, int owner) in topic.Zip(owners)) shares[owner].Add(partition);
                 continue;
             }
 
-            foreach (TopicPartition one in topic)
-                shares[readers.MinBy(reader => isSticky && members[reader].Former.Contains(one) ? -1 : shares[reader].Count)].Add(one);
+            foreach (TopicPartition partition in topic)
+            {
+                int chosen = readers.MinBy(reader => isSticky && members[reader].Former.Contains(partition) ? -1 : shares[reader].Count);
+                shares[chosen].Add(partition);
+            }
         }
 
         if (isSticky) Balance(members, shares);
         if (assignor != CooperativeSticky) return shares;
 
-        // Nobody gets what another member still reads.
-        HashSet<TopicPartition> owned = [.. members.SelectMany(static one => one.Owned)];
-        return [.. shares.Select((share, i) => share.FindAll(one => !owned.Contains(one) || members[i].Owned.Contains(one)))];
+        // A partition that another member still owns is not assigned in this rebalance.
+        HashSet<TopicPartition> owned = [.. members.SelectMany(static subscription => subscription.Owned)];
+        return [.. shares.Select(
+            (share, i) => share.FindAll(partition => !owned.Contains(partition) || members[i].Owned.Contains(partition)))];
     }
 
     private static int[] Readers(ClassicSubscription[] members, string topic) =>
@@ -47,12 +51,12 @@ public static class ClassicAssignors
             hasMoved = false;
             foreach ((ClassicSubscription member, List<TopicPartition> share) in members.Zip(shares))
             {
-                foreach (TopicPartition one in share.OrderBy(one => member.Former.Contains(one)).ToList())
+                foreach (TopicPartition partition in share.OrderBy(partition => member.Former.Contains(partition)).ToList())
                 {
-                    List<TopicPartition> smallest = shares[Readers(members, one.Topic).MinBy(reader => shares[reader].Count)];
+                    List<TopicPartition> smallest = shares[Readers(members, partition.Topic).MinBy(reader => shares[reader].Count)];
                     if (share.Count - smallest.Count < 2) continue;
-                    share.Remove(one);
-                    smallest.Add(one);
+                    share.Remove(partition);
+                    smallest.Add(partition);
                     hasMoved = true;
                 }
             }

@@ -17,18 +17,21 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
 
     // Only a leader has these: it starts a new round when the topics of any member get other partitions.
     private string[] _topicsOfAll = [];
-    private List<TopicPartition> _divided = [];
+    private List<TopicPartition> _assignedByLeader = [];
 
-    public override void KeepUp(string[] topics)
+    public override void Maintain(string[] topics)
     {
         if (!_mustJoin && (_wasRefused || Environment.TickCount64 >= _nextHeartbeatMs))
-            _mustJoin = !IsAccepted(Beat()) || !client.Partitions(_topicsOfAll).SequenceEqual(_divided);
+        {
+            _mustJoin = !IsAccepted(SendHeartbeat()) || !client.Partitions(_topicsOfAll).SequenceEqual(_assignedByLeader);
+        }
+
         _wasRefused = false;
         _mustJoin |= !topics.SequenceEqual(_topics);
         _topics = topics;
         while (_mustJoin)
         {
-            if (!_isCooperative) GiveUp(Assigned);
+            if (!_isCooperative) Revoke(Assigned);
             if (Join() is not { } joined || Sync(joined) is not { } assigned) continue;
 
             // What a cooperative member gives up reaches its new owner in a second round.
@@ -38,14 +41,14 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
         }
     }
 
-    public override void StayAlive(string[] topics)
+    public override void HeartbeatIfDue(string[] topics)
     {
-        if (Environment.TickCount64 >= _nextHeartbeatMs) _wasRefused = Beat() != ErrorCode.None;
+        if (Environment.TickCount64 >= _nextHeartbeatMs) _wasRefused = SendHeartbeat() != ErrorCode.None;
     }
 
     public override void Leave()
     {
-        GiveUp(Assigned);
+        Revoke(Assigned);
         if (Id.Length == 0 || settings.InstanceId is not null) return;
         LeaveGroupRequest request = new() { GroupId = settings.Group, Members = [new() { MemberId = Id }] };
         client.CallCoordinator<LeaveGroupRequest, LeaveGroupResponse>("leaveGroup", CoordinatorKind.Group, settings.Group, request);
@@ -55,7 +58,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
         code is ErrorCode.MemberIdRequired or ErrorCode.RebalanceInProgress or ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration
             ? default : (code, null);
 
-    private ErrorCode Beat()
+    private ErrorCode SendHeartbeat()
     {
         HeartbeatRequest request = new()
         {
@@ -65,14 +68,14 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
             GroupInstanceId = settings.InstanceId,
         };
         ErrorCode error = client.CallCoordinator<HeartbeatRequest, HeartbeatResponse>(
-            "heartbeat", CoordinatorKind.Group, settings.Group, request, static answer => UnlessRejoin(answer.ErrorCode)).ErrorCode;
+            "heartbeat", CoordinatorKind.Group, settings.Group, request, static response => UnlessRejoin(response.ErrorCode)).ErrorCode;
         _nextHeartbeatMs = Environment.TickCount64 + settings.HeartbeatMs;
         return error;
     }
 
     private bool IsAccepted(ErrorCode error)
     {
-        if (error is ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration) GiveUp(Assigned);
+        if (error is ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration) Revoke(Assigned);
         if (error == ErrorCode.UnknownMemberId) Id = "";
         return error == ErrorCode.None;
     }
@@ -94,7 +97,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
             })],
         };
         JoinGroupResponse joined = client.CallCoordinator<JoinGroupRequest, JoinGroupResponse>(
-            "joinGroup", CoordinatorKind.Group, settings.Group, request, static answer => UnlessRejoin(answer.ErrorCode));
+            "joinGroup", CoordinatorKind.Group, settings.Group, request, static response => UnlessRejoin(response.ErrorCode));
         if (joined.ErrorCode is ErrorCode.None or ErrorCode.MemberIdRequired) Id = joined.MemberId;
         if (!IsAccepted(joined.ErrorCode)) return null;
         Epoch = joined.GenerationId;
@@ -104,11 +107,13 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
     private List<TopicPartition>? Sync(JoinGroupResponse joined)
     {
         JoinGroupResponse.JoinGroupResponseMember[] members =
-            [.. joined.Members.OrderBy(static one => one.GroupInstanceId ?? one.MemberId, StringComparer.Ordinal)];
-        ClassicSubscription[] wishes = [.. members.Select(one => ClassicMessages.ReadSubscription(joined.ProtocolName!, one.Metadata))];
-        _topicsOfAll = [.. wishes.SelectMany(static one => one.Topics).Distinct()];
-        _divided = client.Partitions(_topicsOfAll);
-        List<TopicPartition>[] shares = joined.SkipAssignment ? [] : ClassicAssignors.Divide(joined.ProtocolName!, wishes, _divided);
+            [.. joined.Members.OrderBy(static member => member.GroupInstanceId ?? member.MemberId, StringComparer.Ordinal)];
+        ClassicSubscription[] subscriptions =
+            [.. members.Select(member => ClassicMessages.ReadSubscription(joined.ProtocolName!, member.Metadata))];
+        _topicsOfAll = [.. subscriptions.SelectMany(static subscription => subscription.Topics).Distinct()];
+        _assignedByLeader = client.Partitions(_topicsOfAll);
+        List<TopicPartition>[] shares = joined.SkipAssignment ? []
+            : ClassicAssignors.Assign(joined.ProtocolName!, subscriptions, _assignedByLeader);
         SyncGroupRequest request = new()
         {
             GroupId = settings.Group,
@@ -124,7 +129,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
             })],
         };
         SyncGroupResponse synced = client.CallCoordinator<SyncGroupRequest, SyncGroupResponse>(
-            "syncGroup", CoordinatorKind.Group, settings.Group, request, static answer => UnlessRejoin(answer.ErrorCode));
+            "syncGroup", CoordinatorKind.Group, settings.Group, request, static response => UnlessRejoin(response.ErrorCode));
         return IsAccepted(synced.ErrorCode) ? ClassicMessages.ReadAssignment(synced.Assignment) : null;
     }
 }

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>What a member of a classic group tells its leader.</summary>
+/// <summary>The subscription that a member of a classic group sends to the group leader.</summary>
 /// <param name="Topics">What it wants.</param>
 /// <param name="Owned">What it goes on reading during the rebalance.</param>
 /// <param name="Former">What it had before.</param>
@@ -27,19 +27,19 @@ public static class ClassicMessages
             new ConsumerProtocolAssignment.TopicPartition { Topic = topic, Partitions = numbers }),
     });
 
-    internal static byte[] WriteSubscription(string assignor, ClassicSubscription wish, int generation)
+    internal static byte[] WriteSubscription(string assignor, ClassicSubscription subscription, int generation)
     {
         ConsumerProtocolSubscription message = new()
         {
-            Topics = wish.Topics,
+            Topics = subscription.Topics,
             GenerationId = generation,
-            OwnedPartitions = wish.Owned.ByTopic(static (topic, numbers) =>
+            OwnedPartitions = subscription.Owned.ByTopic(static (topic, numbers) =>
                 new ConsumerProtocolSubscription.TopicPartition { Topic = topic, Partitions = numbers }),
         };
         if (assignor == ClassicAssignors.Sticky)
         {
             // This assignor's own data is an assignment without a version, with the generation in place of the user data.
-            byte[] former = WriteAssignment(wish.Former)[sizeof(short)..];
+            byte[] former = WriteAssignment(subscription.Former)[sizeof(short)..];
             BinaryPrimitives.WriteInt32BigEndian(former.AsSpan(^sizeof(int)), generation);
             message.UserData = former;
         }
@@ -52,7 +52,8 @@ public static class ClassicMessages
         WireReader reader = new(bytes);
         short version = Math.Min(reader.ReadInt16(), ConsumerProtocolSubscription.HighestVersion);
         ConsumerProtocolSubscription message = ConsumerProtocolSubscription.Read(ref reader, version);
-        List<TopicPartition> owned = [.. message.OwnedPartitions.SelectMany(static one => PartitionLists.Of(one.Topic, one.Partitions))];
+        List<TopicPartition> owned =
+            [.. message.OwnedPartitions.SelectMany(static topic => PartitionLists.Of(topic.Topic, topic.Partitions))];
         bool hasOwnData = assignor == ClassicAssignors.Sticky && message.UserData is { IsEmpty: false };
         return new ClassicSubscription(message.Topics, owned, hasOwnData ? ReadPartitions(message.UserData!.Value) : owned);
     }

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>Asks the leaders of partitions for records, all at the same time, round after round.</summary>
+/// <summary>Sends fetch requests to the leaders of partitions, to all of them in parallel, round after round.</summary>
 internal sealed class FetchRounds(ClusterClient client, FetcherSettings settings)
 {
     // A round takes as long as its slowest leader, so an idle one must not be waited for long.
@@ -36,52 +36,54 @@ internal sealed class FetchRounds(ClusterClient client, FetcherSettings settings
     }
 
     /// <summary>One round; its records are good until the next. Partitions whose leader is not there are left out.</summary>
-    public List<(ServerConnection Leader, TResponse Answer)> Ask<TRequest, TResponse>(
+    public List<(ServerConnection Leader, TResponse Answer)> Send<TRequest, TResponse>(
         IReadOnlyCollection<TopicPartition> partitions, int waitMs, short highest,
-        Func<ServerConnection, IEnumerable<TopicPartition>, int, TRequest> question)
+        Func<ServerConnection, IEnumerable<TopicPartition>, int, TRequest> createRequest)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
     {
         if (_wasRefused && !HadRecords) Thread.Sleep(client.Settings.RetryBackoffMs);
-        if (_wasRefused || partitions.Any(one => _leaders.GetValueOrDefault(one, -1) < 0))
-            _leaders = client.Leaders("fetch", partitions.Select(static one => one.Topic));
+        if (_wasRefused || partitions.Any(partition => _leaders.GetValueOrDefault(partition, -1) < 0))
+        {
+            _leaders = client.Leaders("fetch", partitions.Select(static partition => partition.Topic));
+        }
 
         // Stays so when a connection fails on the way: the leaders are then looked for again.
         _wasRefused = true;
         bool isAnyLost = false;
-        List<(ServerConnection Leader, IGrouping<int, TopicPartition> Partitions)> asked = [];
-        foreach (IGrouping<int, TopicPartition> own in partitions.GroupBy(one => _leaders.GetValueOrDefault(one, -1)))
+        List<(ServerConnection Leader, IGrouping<int, TopicPartition> Partitions)> requested = [];
+        foreach (IGrouping<int, TopicPartition> own in partitions.GroupBy(partition => _leaders.GetValueOrDefault(partition, -1)))
         {
             if (own.Key < 0) continue;
-            if (client.BrokerIfReachable(own.Key) is { } leader) asked.Add((leader, own));
+            if (client.BrokerIfReachable(own.Key) is { } leader) requested.Add((leader, own));
             else isAnyLost = true;
         }
 
-        if (asked.Count == 0) Thread.Sleep(Math.Min(waitMs, partitions.Count == 0 ? IdleMs : SharedWaitMs));
-        if (asked.Count > 1) waitMs = HadRecords ? 0 : Math.Min(waitMs, SharedWaitMs);
+        if (requested.Count == 0) Thread.Sleep(Math.Min(waitMs, partitions.Count == 0 ? IdleMs : SharedWaitMs));
+        if (requested.Count > 1) waitMs = HadRecords ? 0 : Math.Min(waitMs, SharedWaitMs);
         waitMs = Math.Min(waitMs, Math.Min(settings.WaitMsMax, client.Settings.RequestTimeoutMs / 2));
         long sentAt = Stopwatch.GetTimestamp();
-        foreach ((ServerConnection leader, IGrouping<int, TopicPartition> own) in asked)
+        foreach ((ServerConnection leader, IGrouping<int, TopicPartition> own) in requested)
         {
-            leader.Send(question(leader, own, waitMs), Version(leader));
+            leader.Send(createRequest(leader, own, waitMs), Version(leader));
         }
 
-        List<(ServerConnection, TResponse)> answers = [];
-        foreach ((ServerConnection leader, _) in asked)
+        List<(ServerConnection, TResponse)> responses = [];
+        foreach ((ServerConnection leader, _) in requested)
         {
-            answers.Add((leader, leader.Receive<TRequest, TResponse>(Version(leader), isBorrowed: true)));
+            responses.Add((leader, leader.Receive<TRequest, TResponse>(Version(leader), isBorrowed: true)));
             Statistics.LatencyMs.Add(Stopwatch.GetElapsedTime(sentAt).TotalMilliseconds);
         }
 
         _wasRefused = isAnyLost;
-        return answers;
+        return responses;
 
         short Version(ServerConnection leader) => leader.VersionOf(TRequest.ApiKey, highest);
     }
 
     /// <summary>False for an error that the next round may be without.</summary>
     /// <exception cref="ServerErrorException">The error lasts.</exception>
-    public bool Passes(ErrorCode error, string? text = null)
+    public bool IsSuccess(ErrorCode error, string? text = null)
     {
         if (error == ErrorCode.None) return true;
         if (!error.IsRetriable() || error == ErrorCode.CorruptMessage) throw new ServerErrorException(error, text);

@@ -24,14 +24,14 @@ public sealed record MemberSettings(string Group)
     public string? ServerAssignor { get; init; }
 }
 
-/// <summary>A member of a group. The caller asks <see cref="KeepUp"/> again and again. For one thread.</summary>
+/// <summary>A member of a group. The caller calls <see cref="Maintain"/> in its poll loop. For one thread.</summary>
 public abstract class GroupMember
 {
     /// <summary>Raised while partitions are still this member's: the last moment to commit.</summary>
     public event Action<IReadOnlyList<TopicPartition>>? Revoking;
 
     /// <summary>Raised after each new assignment, with the partitions that it added.</summary>
-    public event Action<IReadOnlyList<TopicPartition>>? Gained;
+    public event Action<IReadOnlyList<TopicPartition>>? PartitionsAssigned;
 
     public string Id { get; protected set; } = "";
 
@@ -41,16 +41,16 @@ public abstract class GroupMember
     /// <summary>What is this member's to read.</summary>
     public IReadOnlyList<TopicPartition> Assigned { get; private set; } = [];
 
-    /// <summary>Joins when it must and says that this member lives when that is due.</summary>
+    /// <summary>Joins the group when necessary, sends a heartbeat when one is due, and applies a new assignment.</summary>
     /// <param name="topics">What it subscribes to.</param>
-    public abstract void KeepUp(string[] topics);
+    public abstract void Maintain(string[] topics);
 
-    /// <summary>Only says that it lives, when that is due: its partitions stay until the next <see cref="KeepUp"/>.</summary>
-    public abstract void StayAlive(string[] topics);
+    /// <summary>Sends a heartbeat when one is due. The assignment stays until the next <see cref="Maintain"/>.</summary>
+    public abstract void HeartbeatIfDue(string[] topics);
 
     public abstract void Leave();
 
-    protected void GiveUp(IReadOnlyList<TopicPartition> partitions)
+    protected void Revoke(IReadOnlyList<TopicPartition> partitions)
     {
         if (partitions.Count == 0) return;
         Revoking?.Invoke(partitions);
@@ -59,9 +59,9 @@ public abstract class GroupMember
 
     protected void Take(IReadOnlyList<TopicPartition> partitions)
     {
-        GiveUp([.. Assigned.Except(partitions)]);
+        Revoke([.. Assigned.Except(partitions)]);
         TopicPartition[] added = [.. partitions.Except(Assigned)];
         Assigned = partitions;
-        Gained?.Invoke(added);
+        PartitionsAssigned?.Invoke(added);
     }
 }

@@ -11,20 +11,23 @@ public static class GroupOffsets
 {
     private const short NamesHighest = 9;
 
-    /// <summary>All of them, in the order of the answer.</summary>
+    /// <summary>All committed offsets, in the order of the response.</summary>
     public static Dictionary<TopicPartition, CommittedOffset> Committed(ClusterClient client, string group)
     {
         OffsetFetchRequest request = new() { Groups = [new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = group, Topics = null }] };
-        OffsetFetchResponse answer = client.CallCoordinator<OffsetFetchRequest, OffsetFetchResponse>(
+        OffsetFetchResponse response = client.CallCoordinator<OffsetFetchRequest, OffsetFetchResponse>(
             "listConsumerGroupOffsets", CoordinatorKind.Group, group, request,
-            static answer => (answer.Groups.Length > 0 ? answer.Groups[0].ErrorCode : answer.ErrorCode, null), NamesHighest);
+            static response => (response.Groups.Length > 0 ? response.Groups[0].ErrorCode : response.ErrorCode, null), NamesHighest);
         Dictionary<TopicPartition, CommittedOffset> found = [];
-        foreach (OffsetFetchResponse.OffsetFetchResponseTopics topic in answer.Groups[0].Topics)
+        foreach (OffsetFetchResponse.OffsetFetchResponseTopics topic in response.Groups[0].Topics)
         {
-            foreach (OffsetFetchResponse.OffsetFetchResponsePartitions one in topic.Partitions)
+            foreach (OffsetFetchResponse.OffsetFetchResponsePartitions partition in topic.Partitions)
             {
-                if (one.ErrorCode == ErrorCode.None && one.CommittedOffset >= 0)
-                    found[new TopicPartition(topic.Name, one.PartitionIndex)] = new(one.CommittedOffset, one.CommittedLeaderEpoch);
+                if (partition.ErrorCode == ErrorCode.None && partition.CommittedOffset >= 0)
+                {
+                    found[new TopicPartition(topic.Name, partition.PartitionIndex)] =
+                        new(partition.CommittedOffset, partition.CommittedLeaderEpoch);
+                }
             }
         }
 
@@ -33,11 +36,11 @@ public static class GroupOffsets
 
     /// <summary>All of them without their epochs.</summary>
     public static Dictionary<TopicPartition, long> Of(ClusterClient client, string group) =>
-        Committed(client, group).ToDictionary(static one => one.Key, static one => one.Value.Offset);
+        Committed(client, group).ToDictionary(static offset => offset.Key, static offset => offset.Value.Offset);
 
     /// <summary>Commits offsets for a group that has no members.</summary>
     public static void Alter(ClusterClient client, string group, IReadOnlyDictionary<TopicPartition, long> offsets) =>
-        Commit(client, group, offsets.ToDictionary(static one => one.Key, static one => new CommittedOffset(one.Value)), null, null);
+        Commit(client, group, offsets.ToDictionary(offset => offset.Key, offset => new CommittedOffset(offset.Value)), null, null);
 
     /// <summary>Commits offsets as a member.</summary>
     public static void Commit(
@@ -52,16 +55,17 @@ public static class GroupOffsets
             GroupInstanceId = instanceId,
             Topics =
             [
-                .. offsets.GroupBy(static one => one.Key.Topic).Select(static topic => new OffsetCommitRequest.OffsetCommitRequestTopic
+                .. offsets.GroupBy(static offset => offset.Key.Topic)
+                .Select(static topic => new OffsetCommitRequest.OffsetCommitRequestTopic
                 {
                     Name = topic.Key,
                     Partitions =
                     [
-                        .. topic.Select(static one => new OffsetCommitRequest.OffsetCommitRequestPartition
+                        .. topic.Select(static offset => new OffsetCommitRequest.OffsetCommitRequestPartition
                         {
-                            PartitionIndex = one.Key.Partition,
-                            CommittedOffset = one.Value.Offset,
-                            CommittedLeaderEpoch = one.Value.LeaderEpoch,
+                            PartitionIndex = offset.Key.Partition,
+                            CommittedOffset = offset.Value.Offset,
+                            CommittedLeaderEpoch = offset.Value.LeaderEpoch,
                             CommittedMetadata = "",
                         }),
                     ],
@@ -70,7 +74,8 @@ public static class GroupOffsets
         };
         client.CallCoordinator<OffsetCommitRequest, OffsetCommitResponse>(
             "alterConsumerGroupOffsets", CoordinatorKind.Group, group, request,
-            static answer => (answer.Topics.SelectMany(static topic => topic.Partitions)
-                .FirstOrDefault(static one => one.ErrorCode != ErrorCode.None)?.ErrorCode ?? ErrorCode.None, null), NamesHighest);
+            static response => (response.Topics.SelectMany(static topic => topic.Partitions)
+                .FirstOrDefault(static partition => partition.ErrorCode != ErrorCode.None)?.ErrorCode ?? ErrorCode.None, null),
+                    NamesHighest);
     }
 }

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>A member that is told its partitions in the answers to its heartbeats: of a consumer group or a share group.</summary>
+/// <summary>A member that gets its assignment in heartbeat responses: of a consumer group or a share group.</summary>
 public abstract class HeartbeatMember : GroupMember
 {
     protected const int LeavingEpoch = -1;
@@ -28,25 +28,25 @@ public abstract class HeartbeatMember : GroupMember
     /// <summary>The id of a topic that is or was assigned.</summary>
     public Uuid IdOf(string topic) => _topicIds[topic];
 
-    public override void KeepUp(string[] topics)
+    public override void Maintain(string[] topics)
     {
-        StayAlive(topics);
+        HeartbeatIfDue(topics);
         if (_isFenced)
         {
-            GiveUp(Assigned);
+            Revoke(Assigned);
             (Epoch, _target, _isFenced) = (0, null, false);
         }
 
         if (_target is not null) Reconcile(topics, _target);
     }
 
-    public override void StayAlive(string[] topics)
+    public override void HeartbeatIfDue(string[] topics)
     {
         if (_isFenced || Environment.TickCount64 < _nextHeartbeatMs) return;
-        Answer answer;
+        HeartbeatResult response;
         try
         {
-            answer = Beat(topics);
+            response = SendHeartbeat(topics);
         }
         catch (ServerErrorException refusal) when (refusal.Code is ErrorCode.FencedMemberEpoch or ErrorCode.UnknownMemberId)
         {
@@ -54,21 +54,21 @@ public abstract class HeartbeatMember : GroupMember
             return;
         }
 
-        // A new member asks more often than it must, so that it does not wait a whole interval for its first partitions.
-        _pauseMs = Math.Min(answer.IntervalMs, _pauseMs * 3 / 2);
+        // A new member sends heartbeats early, so that it does not wait a whole interval for its first assignment.
+        _pauseMs = Math.Min(response.IntervalMs, _pauseMs * 3 / 2);
         _nextHeartbeatMs = Environment.TickCount64 + _pauseMs;
-        Epoch = answer.Epoch;
-        _target = answer.Assignment?.ToArray() ?? _target;
+        Epoch = response.Epoch;
+        _target = response.Assignment?.ToArray() ?? _target;
     }
 
     public override void Leave()
     {
-        GiveUp(Assigned);
+        Revoke(Assigned);
         if (Epoch <= 0) return;
         Epoch = LastEpoch;
         try
         {
-            Beat(null);
+            SendHeartbeat(null);
         }
         catch (ServerErrorException refusal) when (refusal.Code is ErrorCode.UnknownMemberId or ErrorCode.GroupIdNotFound)
         {
@@ -76,11 +76,11 @@ public abstract class HeartbeatMember : GroupMember
         }
     }
 
-    protected abstract Answer Beat(string[]? topics);
+    protected abstract HeartbeatResult SendHeartbeat(string[]? topics);
 
     private void Reconcile(string[] topics, (Uuid Topic, int[] Partitions)[] target)
     {
-        if (target.Any(one => !_topicIds.ContainsValue(one.Topic)))
+        if (target.Any(assigned => !_topicIds.ContainsValue(assigned.Topic)))
         {
             foreach (MetadataResponse.MetadataResponseTopic topic in Cluster.Metadata("metadata", topics).Topics)
             {
@@ -90,12 +90,12 @@ public abstract class HeartbeatMember : GroupMember
 
         TopicPartition[] named =
         [
-            .. from one in target
-               join topic in _topicIds on one.Topic equals topic.Value
-               from partition in PartitionLists.Of(topic.Key, one.Partitions)
+            .. from assigned in target
+               join topic in _topicIds on assigned.Topic equals topic.Value
+               from partition in PartitionLists.Of(topic.Key, assigned.Partitions)
                select partition,
         ];
-        if (target.All(one => _topicIds.ContainsValue(one.Topic))) _target = null;
+        if (target.All(assigned => _topicIds.ContainsValue(assigned.Topic))) _target = null;
         if (named.ToHashSet().SetEquals(Assigned)) return;
         Take(named);
 
@@ -104,7 +104,7 @@ public abstract class HeartbeatMember : GroupMember
     }
 
     /// <summary>The assignment is null when it has not changed.</summary>
-    protected readonly record struct Answer(int Epoch, int IntervalMs, IEnumerable<(Uuid Topic, int[] Partitions)>? Assignment);
+    protected readonly record struct HeartbeatResult(int Epoch, int IntervalMs, IEnumerable<(Uuid Topic, int[] Partitions)>? Assignment);
 }
 
 /// <summary>A member of a group of the consumer protocol.</summary>
@@ -114,7 +114,7 @@ public sealed class ConsumerMember(ClusterClient client, MemberSettings settings
 
     protected override int LastEpoch => settings.InstanceId is null ? LeavingEpoch : ComingBackEpoch;
 
-    protected override Answer Beat(string[]? topics)
+    protected override HeartbeatResult SendHeartbeat(string[]? topics)
     {
         ConsumerGroupHeartbeatRequest request = new()
         {
@@ -128,22 +128,24 @@ public sealed class ConsumerMember(ClusterClient client, MemberSettings settings
             TopicPartitions = Assigned.ByTopic((topic, numbers) =>
                 new ConsumerGroupHeartbeatRequest.TopicPartitionsData { TopicId = IdOf(topic), Partitions = numbers }),
         };
-        ConsumerGroupHeartbeatResponse said = Cluster.CallCoordinator<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(
-            "heartbeat", CoordinatorKind.Group, settings.Group, request, static answer => (answer.ErrorCode, answer.ErrorMessage));
-        return new Answer(
-            said.MemberEpoch, said.HeartbeatIntervalMs, said.Assignment?.TopicPartitions.Select(one => (one.TopicId, one.Partitions)));
+        ConsumerGroupHeartbeatResponse response = Cluster.CallCoordinator<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(
+            "heartbeat", CoordinatorKind.Group, settings.Group, request, static response => (response.ErrorCode, response.ErrorMessage));
+        return new HeartbeatResult(
+            response.MemberEpoch, response.HeartbeatIntervalMs,
+                response.Assignment?.TopicPartitions.Select(topic => (topic.TopicId, topic.Partitions)));
     }
 }
 
 /// <summary>A member of a share group.</summary>
 internal sealed class ShareMember(ClusterClient client, string group) : HeartbeatMember(client)
 {
-    protected override Answer Beat(string[]? topics)
+    protected override HeartbeatResult SendHeartbeat(string[]? topics)
     {
         ShareGroupHeartbeatRequest request = new() { GroupId = group, MemberId = Id, MemberEpoch = Epoch, SubscribedTopicNames = topics };
-        ShareGroupHeartbeatResponse said = Cluster.CallCoordinator<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
-            "heartbeat", CoordinatorKind.Group, group, request, static answer => (answer.ErrorCode, answer.ErrorMessage));
-        return new Answer(
-            said.MemberEpoch, said.HeartbeatIntervalMs, said.Assignment?.TopicPartitions.Select(one => (one.TopicId, one.Partitions)));
+        ShareGroupHeartbeatResponse response = Cluster.CallCoordinator<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
+            "heartbeat", CoordinatorKind.Group, group, request, static response => (response.ErrorCode, response.ErrorMessage));
+        return new HeartbeatResult(
+            response.MemberEpoch, response.HeartbeatIntervalMs,
+                response.Assignment?.TopicPartitions.Select(topic => (topic.TopicId, topic.Partitions)));
     }
 }

@@ -62,7 +62,7 @@ internal sealed class PartitionBatch(int partition, SenderSettings settings, (lo
         return [first, second];
     }
 
-    /// <summary>Tells the bytes of each record's key and value, -1 for null.</summary>
+    /// <summary>Reports the sizes of each record's key and value, -1 for null.</summary>
     public void VisitSizes(Action<int, int> visit)
     {
         _ = RecordBatchView.TryRead(Built.Span, out RecordBatchView batch);

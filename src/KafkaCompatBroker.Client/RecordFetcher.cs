@@ -29,14 +29,14 @@ public sealed record FetcherSettings
     /// <summary>Whether a share consumer acquires no more than <see cref="AcquiredRecordsMax"/>, even if that splits a batch.</summary>
     public bool IsRecordLimitStrict { get; init; }
 
-    /// <summary>How many records a share consumer asks for at once.</summary>
+    /// <summary>The most records that a share consumer requests in one fetch.</summary>
     public int AcquiredRecordsMax { get; init; } = 500;
 
     /// <summary>The time to go on at without an offset, or with one that is not in the log; null to fail.</summary>
     public long? ResetTo { get; init; } = PartitionOffsets.Latest;
 }
 
-/// <summary>Reads partitions from where it is told, each from its leader. For one thread.</summary>
+/// <summary>Fetches partitions from their leaders, each from its current position. For one thread.</summary>
 public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings)
 {
     /// <summary>The last version of Fetch that has the names of topics.</summary>
@@ -46,12 +46,12 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
     private readonly HashSet<TopicPartition> _outOfRange = [];
     private readonly FetchRounds _rounds = new(client, settings);
 
-    /// <summary>The offset after the last record that was given out, by partition.</summary>
+    /// <summary>The offset after the last record that was delivered, by partition.</summary>
     public IReadOnlyDictionary<TopicPartition, CommittedOffset> Positions => _positions;
 
     public FetchStatistics Statistics => _rounds.Statistics;
 
-    /// <summary>What a request says of partitions that are wanted from these offsets on.</summary>
+    /// <summary>The topics of a fetch request for these partitions and offsets.</summary>
     public static FetchRequest.FetchTopic[] Wanted(IEnumerable<TopicPartition> partitions, Func<TopicPartition, long> offset, int bytes) =>
         partitions.ByTopic((topic, numbers) => new FetchRequest.FetchTopic
         {
@@ -71,25 +71,29 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
     public void Seek(IEnumerable<TopicPartition> partitions, long time)
     {
         Dictionary<TopicPartition, long> offsets =
-            PartitionOffsets.Find(client, partitions.ToDictionary(static one => one, _ => time), settings.CommittedOnly);
-        foreach ((TopicPartition one, long offset) in offsets.Where(static one => one.Value >= 0)) Seek(one, new CommittedOffset(offset));
-        if (time >= 0) Seek(offsets.Keys.Where(one => offsets[one] < 0), PartitionOffsets.Latest);
+            PartitionOffsets.Find(client, partitions.ToDictionary(static partition => partition, _ => time), settings.CommittedOnly);
+        foreach ((TopicPartition partition, long offset) in offsets.Where(static offset => offset.Value >= 0))
+        {
+            Seek(partition, new CommittedOffset(offset));
+        }
+
+        if (time >= 0) Seek(offsets.Keys.Where(partition => offsets[partition] < 0), PartitionOffsets.Latest);
     }
 
-    /// <summary>Those that a leader can be asked about now. The others must not keep them waiting.</summary>
+    /// <summary>The partitions whose leader is reachable now. The others must not delay them.</summary>
     public List<TopicPartition> Available(IReadOnlyCollection<TopicPartition> partitions)
     {
-        Dictionary<TopicPartition, int> leaders = client.Leaders("fetch", partitions.Select(static one => one.Topic));
+        Dictionary<TopicPartition, int> leaders = client.Leaders("fetch", partitions.Select(static partition => partition.Topic));
         return
         [
-            .. partitions.GroupBy(one => leaders.GetValueOrDefault(one, -1))
+            .. partitions.GroupBy(partition => leaders.GetValueOrDefault(partition, -1))
                 .Where(own => own.Key >= 0 && client.BrokerIfReachable(own.Key) is not null).SelectMany(static own => own),
         ];
     }
 
     public void Drop(TopicPartition partition) => _positions.Remove(partition);
 
-    /// <summary>Gives out what is there, or waits for the first; the number of records.</summary>
+    /// <summary>Delivers the available records, or waits for the first. Returns the number of records.</summary>
     /// <exception cref="ServerErrorException">A partition cannot be read.</exception>
     public int Poll(int waitMs, RecordVisitor visit, IReadOnlyCollection<TopicPartition>? only = null) => client.Repeat("fetch", () =>
     {
@@ -103,18 +107,18 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
     private int Fetch(IReadOnlyCollection<TopicPartition> partitions, int waitMs, RecordVisitor visit)
     {
         int count = 0;
-        foreach ((_, FetchResponse answer) in _rounds.Ask<FetchRequest, FetchResponse>(partitions, waitMs, NamesHighest, Question))
+        foreach ((_, FetchResponse response) in _rounds.Send<FetchRequest, FetchResponse>(partitions, waitMs, NamesHighest, CreateRequest))
         {
-            if (!_rounds.Passes(answer.ErrorCode)) continue;
-            Statistics.ThrottleMs.Add(answer.ThrottleTimeMs);
-            Statistics.Bytes.Add(answer.Responses.Sum(static topic => topic.Partitions.Sum(static data => data.Records?.Length ?? 0L)));
-            foreach (FetchResponse.FetchableTopicResponse topic in answer.Responses)
+            if (!_rounds.IsSuccess(response.ErrorCode)) continue;
+            Statistics.ThrottleMs.Add(response.ThrottleTimeMs);
+            Statistics.Bytes.Add(response.Responses.Sum(static topic => topic.Partitions.Sum(static data => data.Records?.Length ?? 0L)));
+            foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
             {
                 foreach (FetchResponse.PartitionData data in topic.Partitions)
                 {
                     TopicPartition partition = new(topic.Topic, data.PartitionIndex);
                     if (data.ErrorCode == ErrorCode.OffsetOutOfRange && settings.ResetTo is not null) _outOfRange.Add(partition);
-                    if (_outOfRange.Contains(partition) || !_rounds.Passes(data.ErrorCode)) continue;
+                    if (_outOfRange.Contains(partition) || !_rounds.IsSuccess(data.ErrorCode)) continue;
                     bool wantsMore = Visit(partition, data, visit, ref count);
                     Statistics.LagRecords.Add(Math.Max(0, data.HighWatermark - _positions[partition].Offset));
                     if (!wantsMore) return count;
@@ -125,13 +129,13 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
         return count;
     }
 
-    private FetchRequest Question(ServerConnection leader, IEnumerable<TopicPartition> partitions, int waitMs) => new()
+    private FetchRequest CreateRequest(ServerConnection leader, IEnumerable<TopicPartition> partitions, int waitMs) => new()
     {
         MaxWaitMs = waitMs,
         MinBytes = settings.BytesMin,
         MaxBytes = settings.BytesMax,
         IsolationLevel = settings.CommittedOnly ? (sbyte)1 : (sbyte)0,
-        Topics = Wanted(partitions, one => _positions[one].Offset, settings.PartitionBytesMax),
+        Topics = Wanted(partitions, partition => _positions[partition].Offset, settings.PartitionBytesMax),
     };
 
     private bool Visit(TopicPartition partition, FetchResponse.PartitionData data, RecordVisitor visit, ref int count)

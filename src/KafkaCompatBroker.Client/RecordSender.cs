@@ -4,11 +4,11 @@ using KafkaCompatBroker.Protocol.Records;
 namespace KafkaCompatBroker.Client;
 
 /// <summary>A record that did not arrive: where it was to go, the bytes of its key and value (-1 for null), and why.</summary>
-public readonly record struct RefusedRecord(int Partition, int KeyBytes, int ValueBytes, ServerErrorException Error);
+public readonly record struct FailedRecord(int Partition, int KeyBytes, int ValueBytes, ServerErrorException Error);
 
 /// <summary>
-/// Produces to one topic: a batch for each partition, one request for each leader, and the next only after its answer. Records arrive in
-/// order and, with all replicas asked, once. For one thread.
+/// Produces to one topic, with one batch for each partition and one request in flight for each leader. Records are written in
+/// order and, with acks=all and idempotence, once. For one thread.
 /// </summary>
 public sealed class RecordSender(ClusterClient client, string topic, SenderSettings settings)
 {
@@ -27,15 +27,15 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         settings.TransactionalId is { } id ? new(client, id, topic, settings.TransactionTimeoutMs) : null;
     private (long Id, short Epoch) _producer = (-1, -1);
     private int[] _leaders = [];
-    private long _nextLookMs;
+    private long _nextRefreshMs;
     private long _waitingBytes;
-    private bool _hasGivenUp;
+    private bool _hasFailedBatch;
 
-    /// <summary>Told of each record that did not arrive, in the order of its partition.</summary>
-    public required Action<RefusedRecord> Refused { get; init; }
+    /// <summary>Called for each record that failed, in the order of its partition.</summary>
+    public required Action<FailedRecord> Failed { get; init; }
 
-    /// <summary>Told how many records of a batch arrived and where: partition, first offset, count.</summary>
-    public Action<int, long, int>? Arrived { get; init; }
+    /// <summary>Called for each batch that was acknowledged, with its partition, base offset and record count.</summary>
+    public Action<int, long, int>? Acknowledged { get; init; }
 
     /// <summary>Whether <see cref="Start"/> has succeeded.</summary>
     public bool HasStarted { get; private set; }
@@ -51,7 +51,9 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             for (long deadline = Environment.TickCount64 + settings.TopicTimeoutMs; !client.Attempt(FindLeaders);)
             {
                 if (Environment.TickCount64 >= deadline)
+                {
                     return new(ErrorCode.RequestTimedOut, $"Topic {topic} not present in metadata after {settings.TopicTimeoutMs} ms.");
+                }
             }
         }
         catch (ServerErrorException refusal)
@@ -60,7 +62,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         }
 
         if (_transaction is not null) _producer = _transaction.Begin();
-        else if (settings is { Acks: SenderSettings.AllReplicas, IsIdempotent: true }) _producer = BecomeProducer();
+        else if (settings is { Acks: SenderSettings.AllReplicas, IsIdempotent: true }) _producer = InitProducerId();
         HasStarted = true;
         return null;
     }
@@ -78,7 +80,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         if (error is not null)
         {
             Flush();
-            Refuse(new RefusedRecord(partition, key?.Length ?? -1, value?.Length ?? -1, error));
+            Refuse(new FailedRecord(partition, key?.Length ?? -1, value?.Length ?? -1, error));
             return;
         }
 
@@ -105,14 +107,14 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         _partitioner.BatchSent(_batches.GetValueOrDefault(_partitioner.Current)?.Bytes ?? 0);
         _waitingBytes = 0;
         Deliver([.. _batches.Values.Where(static batch => batch.Count > 0)]);
-        if (Environment.TickCount64 >= _nextLookMs) client.Attempt(FindLeaders);
+        if (Environment.TickCount64 >= _nextRefreshMs) client.Attempt(FindLeaders);
 
-        if (!_hasGivenUp || _producer.Id < 0) return;
+        if (!_hasFailedBatch || _producer.Id < 0) return;
 
         // A batch that was given up may have arrived: the next one with its numbers would be dropped as a repetition.
         TakeNextEpoch();
         _batches.Clear();
-        _hasGivenUp = false;
+        _hasFailedBatch = false;
     }
 
     /// <summary>Sends all that is there and ends the transaction, if there is one.</summary>
@@ -127,17 +129,17 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         $"The message is {bytes} bytes when serialized which is larger than {settings.RequestBytesMax}, which is the value of the "
         + "max.request.size configuration.");
 
-    private void Refuse(RefusedRecord record)
+    private void Refuse(FailedRecord record)
     {
         Statistics.FailedRecords++;
 
         // A transaction that lacks a record must not be committed.
         if (_transaction is not null) throw record.Error;
-        Refused(record);
+        Failed(record);
     }
 
     private void TakeNextEpoch() =>
-        _producer = _producer.Epoch < short.MaxValue - 1 ? (_producer.Id, (short)(_producer.Epoch + 1)) : BecomeProducer();
+        _producer = _producer.Epoch < short.MaxValue - 1 ? (_producer.Id, (short)(_producer.Epoch + 1)) : InitProducerId();
 
     private PartitionBatch BatchOf(int partition) => _batches.TryGetValue(partition, out PartitionBatch? batch) ? batch
         : _batches[partition] = new PartitionBatch(partition, settings, _producer);
@@ -153,12 +155,12 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             bool isLate = Environment.TickCount64 >= deadline;
             foreach (IGrouping<int, PartitionBatch> group in due.ToLookup(batch => _leaders[batch.Partition]))
             {
-                Dictionary<int, ProduceResponse.PartitionProduceResponse>? answers = Exchange(group.Key, group);
+                Dictionary<int, ProduceResponse.PartitionProduceResponse>? results = Exchange(group.Key, group);
                 foreach (PartitionBatch batch in group)
                 {
-                    ProduceResponse.PartitionProduceResponse? answer = answers?.GetValueOrDefault(batch.Partition);
-                    bool counts = answers is not null && answer?.ErrorCode != ErrorCode.NotLeaderOrFollower;
-                    if (Settle(batch, answer, isLate || (counts && retries >= settings.Retries))) batch.Clear();
+                    ProduceResponse.PartitionProduceResponse? result = results?.GetValueOrDefault(batch.Partition);
+                    bool counts = results is not null && result?.ErrorCode != ErrorCode.NotLeaderOrFollower;
+                    if (Complete(batch, result, isLate || (counts && retries >= settings.Retries))) batch.Clear();
                     else wasSent |= counts;
                 }
             }
@@ -172,7 +174,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         }
     }
 
-    /// <summary>The answers by partition; none when they were lost, null when nothing could be sent.</summary>
+    /// <summary>The results by partition; empty when the response was lost, null when the request could not be sent.</summary>
     private Dictionary<int, ProduceResponse.PartitionProduceResponse>? Exchange(int leader, IEnumerable<PartitionBatch> batches)
     {
         if (leader < 0) return null;
@@ -185,31 +187,31 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             TimeoutMs = settings.AckTimeoutMs,
             TopicData = [new() { Name = topic, PartitionData = data }],
         };
-        Dictionary<int, ProduceResponse.PartitionProduceResponse>? answers = null;
+        Dictionary<int, ProduceResponse.PartitionProduceResponse>? results = null;
         client.Attempt(() =>
         {
             ServerConnection server = client.Broker(leader);
             if (server.HasEnded)
             {
-                // A write would still succeed, and without acknowledgements nobody would miss the records.
+                // A write to the socket would still succeed, and with acks=0 the loss would go unnoticed.
                 client.Forget();
                 return;
             }
 
             short version = server.VersionOf(ApiKey.Produce, _transaction is null ? NamesHighest : TransactionsHighest);
-            answers = [];
+            results = [];
             long sentAt = Stopwatch.GetTimestamp();
             Count(batches, sentAt);
             server.Send(request, version);
             ProduceResponse? response = request.Acks == 0 ? null : server.Receive<ProduceRequest, ProduceResponse>(version);
-            answers = response is null
+            results = response is null
                 ? data.ToDictionary(static sent => sent.Index, static _ => new ProduceResponse.PartitionProduceResponse { BaseOffset = -1 })
-                : response.Responses.SelectMany(static result => result.PartitionResponses).ToDictionary(static result => result.Index);
+                : response.Responses.SelectMany(static read => read.PartitionResponses).ToDictionary(static part => part.Index);
             if (response is null) return;
             Statistics.RequestLatencyMs.Add(Stopwatch.GetElapsedTime(sentAt).TotalMilliseconds);
             Statistics.ThrottleMs.Add(response.ThrottleTimeMs);
         });
-        return answers;
+        return results;
     }
 
     private void Count(IEnumerable<PartitionBatch> batches, long sentAt)
@@ -228,12 +230,12 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
     }
 
     /// <summary>Whether the batch is done with: arrived, or refused for good.</summary>
-    private bool Settle(PartitionBatch batch, ProduceResponse.PartitionProduceResponse? answer, bool isLast)
+    private bool Complete(PartitionBatch batch, ProduceResponse.PartitionProduceResponse? result, bool isLast)
     {
-        ErrorCode error = answer?.ErrorCode ?? ErrorCode.NetworkException;
+        ErrorCode error = result?.ErrorCode ?? ErrorCode.NetworkException;
         if (error is ErrorCode.None or ErrorCode.DuplicateSequenceNumber)
         {
-            Arrived?.Invoke(batch.Partition, answer!.BaseOffset, batch.Count);
+            Acknowledged?.Invoke(batch.Partition, result!.BaseOffset, batch.Count);
             batch.Advance();
             return true;
         }
@@ -264,10 +266,10 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
 
         // The other half of a split batch must not take the numbers of one that may have arrived.
         if (error.IsRetriable()) batch.Advance();
-        _hasGivenUp = true;
-        _nextLookMs = 0;
-        ServerErrorException refusal = new(error, answer?.ErrorMessage);
-        batch.VisitSizes((key, value) => Refuse(new RefusedRecord(batch.Partition, key, value, refusal)));
+        _hasFailedBatch = true;
+        _nextRefreshMs = 0;
+        ServerErrorException refusal = new(error, result?.ErrorMessage);
+        batch.VisitSizes((key, value) => Refuse(new FailedRecord(batch.Partition, key, value, refusal)));
         return true;
     }
 
@@ -277,23 +279,24 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         MetadataResponse.MetadataResponseTopic found = metadata.Topics[0];
         if (found.ErrorCode != ErrorCode.None && !found.ErrorCode.IsRetriable()) throw KafkaErrors.OfTopic(found);
         if (found.Partitions.Length < Math.Max(1, _leaders.Length)) throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
-        _leaders = [.. found.Partitions.OrderBy(static one => one.PartitionIndex).Select(static one => one.LeaderId)];
+        _leaders =
+            [.. found.Partitions.OrderBy(static partition => partition.PartitionIndex).Select(static partition => partition.LeaderId)];
         _partitioner.Update(_leaders, metadata.Brokers);
-        _nextLookMs = Environment.TickCount64 + settings.MetadataAgeMs;
+        _nextRefreshMs = Environment.TickCount64 + settings.MetadataAgeMs;
     }
 
-    private (long Id, short Epoch) BecomeProducer()
+    private (long Id, short Epoch) InitProducerId()
     {
         try
         {
             InitProducerIdResponse made = client.Call<InitProducerIdRequest, InitProducerIdResponse>(
                 "initProducerId", new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = int.MaxValue },
-                static answer => (answer.ErrorCode, null));
+                static result => (result.ErrorCode, null));
             return (made.ProducerId, made.ProducerEpoch);
         }
         catch (ServerErrorException refusal) when (refusal.Code is ErrorCode.ClusterAuthorizationFailed or ErrorCode.UnsupportedVersion)
         {
-            // Who may only write to the topic writes without a number: then a record may arrive twice after a lost answer.
+            // Without a producer id the producer is not idempotent: a retry after a lost response may write a record twice.
             return (-1, -1);
         }
     }

@@ -13,13 +13,13 @@ internal sealed class SenderTransaction(ClusterClient client, string id, string 
     private readonly HashSet<int> _partitions = [];
     private (long Id, short Epoch) _producer;
 
-    /// <summary>Takes the id over from whoever had it.</summary>
+    /// <summary>Gets a producer id and epoch, which fences earlier producers with this transactional id.</summary>
     public (long Id, short Epoch) Begin()
     {
         InitProducerIdResponse made = client.CallCoordinator<InitProducerIdRequest, InitProducerIdResponse>(
             "initTransactions", CoordinatorKind.Transaction, id,
                 new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = timeoutMs },
-            static answer => (answer.ErrorCode, null));
+            static response => (response.ErrorCode, null));
         return _producer = (made.ProducerId, made.ProducerEpoch);
     }
 
@@ -37,8 +37,9 @@ internal sealed class SenderTransaction(ClusterClient client, string id, string 
         };
         client.CallCoordinator<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
             "addPartitionsToTxn", CoordinatorKind.Transaction, id, request,
-            static answer => (answer.ResultsByTopicV3AndBelow.SelectMany(static one => one.ResultsByPartition)
-                .FirstOrDefault(static one => one.PartitionErrorCode != ErrorCode.None)?.PartitionErrorCode ?? ErrorCode.None, null),
+            static response => (response.ResultsByTopicV3AndBelow.SelectMany(static result => result.ResultsByPartition)
+                .FirstOrDefault(static partition => partition.PartitionErrorCode != ErrorCode.None)?.PartitionErrorCode
+                    ?? ErrorCode.None, null),
             AddPartitionsHighest);
     }
 
@@ -48,7 +49,7 @@ internal sealed class SenderTransaction(ClusterClient client, string id, string 
         client.CallCoordinator<EndTxnRequest, EndTxnResponse>(
             "commitTransaction", CoordinatorKind.Transaction, id,
             new EndTxnRequest { TransactionalId = id, ProducerId = _producer.Id, ProducerEpoch = _producer.Epoch, Committed = true },
-            static answer => (answer.ErrorCode, null), EndHighest);
+            static response => (response.ErrorCode, null), EndHighest);
         _partitions.Clear();
     }
 }

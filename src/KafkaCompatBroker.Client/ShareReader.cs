@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>What a share consumer says of a record.</summary>
+/// <summary>How a share consumer acknowledges a record.</summary>
 public enum AcknowledgeType : sbyte
 {
     /// <summary>There is no record at that offset.</summary>
@@ -13,7 +13,7 @@ public enum AcknowledgeType : sbyte
     Release = 2,
     Reject = 3,
 
-    /// <summary>It stays with this member, whose next poll gives it out again.</summary>
+    /// <summary>The acquisition lock is renewed, and this member's next poll delivers the record again.</summary>
     Renew = 4,
 }
 
@@ -31,42 +31,48 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
     private readonly Dictionary<ServerConnection, Session> _sessions = [];
     private readonly FetchRounds _rounds = new(client, settings);
 
-    /// <summary>How often the record that is being given out was delivered, this time included.</summary>
+    /// <summary>The delivery count of the record that is being delivered, this delivery included.</summary>
     public short DeliveryCount { get; private set; }
 
-    /// <summary>What becomes of records that are given out; a visitor may set it for each.</summary>
-    public AcknowledgeType Verdict { get; set; } = AcknowledgeType.Accept;
+    /// <summary>How delivered records are acknowledged; a visitor may set it for each record.</summary>
+    public AcknowledgeType Acknowledgement { get; set; } = AcknowledgeType.Accept;
 
     public FetchStatistics Statistics => _rounds.Statistics;
 
-    /// <summary>Gives out what this member could acquire, or waits for it; the number of records.</summary>
+    /// <summary>Delivers the records that this member could acquire, or waits for some. Returns the number of records.</summary>
     public int Poll(int waitMs, RecordVisitor visit)
     {
         int count = 0;
         client.Attempt(() =>
         {
-            // As with any consumer, asking for a topic may create it.
+            // As with any consumer, a metadata request may create the topic.
             if (_member.Epoch == 0) client.Metadata("metadata", [topic], settings.MayCreateTopic);
-            _member.KeepUp([topic]);
-            foreach (ServerConnection closed in _sessions.Keys.Where(static one => one.IsClosed).ToList()) _sessions.Remove(closed);
+            _member.Maintain([topic]);
+            foreach (ServerConnection closed in _sessions.Keys.Where(static connection => connection.IsClosed).ToList())
+            {
+                _sessions.Remove(closed);
+            }
+
             bool wantsMore = true;
             foreach (Session session in _sessions.Values)
             {
                 for (int left = session.Renewed.Count; left > 0; left--)
+                {
                     count += Visit(session, session.Renewed.Dequeue(), visit, ref wantsMore);
+                }
             }
 
             // A fetch would overwrite the bytes of what was renewed once more.
             if (count > 0) return;
-            foreach ((ServerConnection leader, ShareFetchResponse answer) in
-                _rounds.Ask<ShareFetchRequest, ShareFetchResponse>(_member.Assigned, waitMs, short.MaxValue, Question))
+            foreach ((ServerConnection leader, ShareFetchResponse response) in
+                _rounds.Send<ShareFetchRequest, ShareFetchResponse>(_member.Assigned, waitMs, short.MaxValue, CreateRequest))
             {
-                if (!_rounds.Passes(answer.ErrorCode, answer.ErrorMessage)) _sessions.Remove(leader);
-                Statistics.ThrottleMs.Add(answer.ThrottleTimeMs);
-                Statistics.Bytes.Add(answer.Responses.Sum(static read => read.Partitions.Sum(static data => (long)data.Records.Length)));
-                foreach (ShareFetchResponse.PartitionData data in answer.Responses.SelectMany(static one => one.Partitions))
+                if (!_rounds.IsSuccess(response.ErrorCode, response.ErrorMessage)) _sessions.Remove(leader);
+                Statistics.ThrottleMs.Add(response.ThrottleTimeMs);
+                Statistics.Bytes.Add(response.Responses.Sum(static read => read.Partitions.Sum(static data => (long)data.Records.Length)));
+                foreach (ShareFetchResponse.PartitionData data in response.Responses.SelectMany(static topic => topic.Partitions))
                 {
-                    if (_rounds.Passes(data.ErrorCode, data.ErrorMessage)) count += Visit(_sessions[leader], data, visit, ref wantsMore);
+                    if (_rounds.IsSuccess(data.ErrorCode, data.ErrorMessage)) count += Visit(_sessions[leader], data, visit, ref wantsMore);
                 }
             }
         });
@@ -74,7 +80,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
         return count;
     }
 
-    /// <summary>Tells the leaders the verdicts so far; the partitions for which that succeeded are missing in the result.</summary>
+    /// <summary>Sends the pending acknowledgements to the leaders. Returns the errors by partition.</summary>
     public Dictionary<int, ErrorCode> Acknowledge() => Acknowledge(isLast: false);
 
     /// <summary>Ends sessions and membership. What has not been acknowledged goes to other members.</summary>
@@ -88,7 +94,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
     private Dictionary<int, ErrorCode> Acknowledge(bool isLast)
     {
         Dictionary<int, ErrorCode> errors = [];
-        foreach ((ServerConnection leader, Session session) in _sessions.Where(one => isLast || one.Value.Acquired.Count > 0))
+        foreach ((ServerConnection leader, Session session) in _sessions.Where(open => isLast || open.Value.Acquired.Count > 0))
         {
             ShareAcknowledgeRequest request = new()
             {
@@ -98,12 +104,12 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
                 IsRenewAck = !isLast && session.Renewed.Count > 0,
                 Topics = isLast ? [] : [new() { TopicId = _member.IdOf(topic), Partitions = [.. session.Acquired] }],
             };
-            ShareAcknowledgeResponse answer = new() { ErrorCode = ErrorCode.NetworkException };
-            if (!leader.IsClosed) client.Attempt(() => answer = leader.Call<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(request));
-            foreach (int partition in session.Acquired.Select(static one => one.PartitionIndex))
+            ShareAcknowledgeResponse response = new() { ErrorCode = ErrorCode.NetworkException };
+            if (!leader.IsClosed) client.Attempt(() => response = leader.Call<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(request));
+            foreach (int partition in session.Acquired.Select(static partition => partition.PartitionIndex))
             {
-                ErrorCode error = answer.Responses.SelectMany(static one => one.Partitions)
-                    .FirstOrDefault(one => one.PartitionIndex == partition)?.ErrorCode ?? answer.ErrorCode;
+                ErrorCode error = response.Responses.SelectMany(static topic => topic.Partitions)
+                    .FirstOrDefault(data => data.PartitionIndex == partition)?.ErrorCode ?? response.ErrorCode;
                 if (error != ErrorCode.None) errors[partition] = error;
             }
 
@@ -113,7 +119,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
         return errors;
     }
 
-    private ShareFetchRequest Question(ServerConnection leader, IEnumerable<TopicPartition> partitions, int waitMs)
+    private ShareFetchRequest CreateRequest(ServerConnection leader, IEnumerable<TopicPartition> partitions, int waitMs)
     {
         if (settings.IsRecordLimitStrict && leader.VersionOf(ApiKey.ShareFetch) < RecordLimitLowestVersion)
         {
@@ -121,11 +127,12 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
         }
 
         if (!_sessions.TryGetValue(leader, out Session? session)) _sessions[leader] = session = new Session();
-        int[] wanted = [.. partitions.Select(static one => one.Partition)];
+        int[] wanted = [.. partitions.Select(static partition => partition.Partition)];
         int[] forgotten = [.. session.Partitions.Except(wanted)];
         session.Partitions = wanted;
         Uuid id = _member.IdOf(topic);
-        ShareFetchRequest.FetchPartition[] asked = [.. wanted.Select(one => new ShareFetchRequest.FetchPartition { PartitionIndex = one })];
+        ShareFetchRequest.FetchPartition[] requested =
+            [.. wanted.Select(number => new ShareFetchRequest.FetchPartition { PartitionIndex = number })];
         return new ShareFetchRequest
         {
             GroupId = group,
@@ -137,7 +144,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
             MaxRecords = settings.AcquiredRecordsMax,
             BatchSize = settings.AcquiredRecordsMax,
             ShareAcquireMode = settings.IsRecordLimitStrict ? RecordLimit : BatchOptimized,
-            Topics = [new() { TopicId = id, Partitions = asked }],
+            Topics = [new() { TopicId = id, Partitions = requested }],
             ForgottenTopicsData = forgotten.Length == 0 ? [] : [new() { TopicId = id, Partitions = forgotten }],
         };
     }
@@ -147,7 +154,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
         ShareFetchResponse.AcquiredRecordsData[] ranges = data.AcquiredRecords;
         if (ranges.Length == 0 || !wantsMore) return 0;
         TopicPartition partition = new(topic, data.PartitionIndex);
-        ShareVerdicts verdicts = new(ranges);
+        ShareAcknowledgements acknowledgements = new(ranges);
         List<ShareFetchResponse.AcquiredRecordsData> renewed = [];
         int count = 0;
         for (ReadOnlySpan<byte> rest = data.Records.Span; _rounds.TryTake(ref rest, partition, out RecordBatchView batch);)
@@ -157,21 +164,27 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
             while (wantsMore && records.MoveNext())
             {
                 long offset = records.Current.Offset;
-                if (verdicts.SkipTo(offset) is not { } range) continue;
+                if (acknowledgements.SkipTo(offset) is not { } range) continue;
                 DeliveryCount = range.DeliveryCount;
                 wantsMore = visit(partition, batch, records.Current);
-                verdicts.Add(Verdict);
-                if (Verdict == AcknowledgeType.Renew)
+                acknowledgements.Add(Acknowledgement);
+                if (Acknowledgement == AcknowledgeType.Renew)
+                {
                     renewed.Add(new() { FirstOffset = offset, LastOffset = offset, DeliveryCount = DeliveryCount });
+                }
+
                 count++;
             }
         }
 
-        // What was not wanted gets no verdict: it is released when the session ends.
-        if (wantsMore) verdicts.SkipTo(long.MaxValue);
-        session.Acquired.Add(new() { PartitionIndex = data.PartitionIndex, AcknowledgementBatches = verdicts.ToArray() });
+        // Records that were not delivered are not acknowledged: the broker releases them when the session ends.
+        if (wantsMore) acknowledgements.SkipTo(long.MaxValue);
+        session.Acquired.Add(new() { PartitionIndex = data.PartitionIndex, AcknowledgementBatches = acknowledgements.ToArray() });
         if (renewed.Count > 0)
+        {
             session.Renewed.Enqueue(new() { PartitionIndex = data.PartitionIndex, Records = data.Records, AcquiredRecords = [.. renewed] });
+        }
+
         return count;
     }
 

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools;
 
-/// <summary>Makes a client from what a command line says: servers and a properties file with the names of Apache Kafka's clients.</summary>
+/// <summary>Creates a client from bootstrap servers and the properties of Apache Kafka's clients.</summary>
 internal static class ClientProperties
 {
     private const string CanonicalLookup = "resolve_canonical_bootstrap_servers_only";
@@ -16,7 +16,10 @@ internal static class ClientProperties
     {
         string? controllers = given.Value("bootstrap-controller");
         if (controllers is not null && given.Has("bootstrap-server"))
+        {
             throw given.Refuse("Only one of --bootstrap-server or --bootstrap-controller can be specified");
+        }
+
         string servers = controllers ?? given.Required("bootstrap-server");
         return new ClusterClient(
             Settings(context, servers, Read(context, given.Value("command-config")), controllers is not null, timeoutMs));

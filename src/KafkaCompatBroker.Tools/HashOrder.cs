@@ -13,20 +13,20 @@ internal static class HashOrder
 
     /// <summary>As in a table that was made with <paramref name="slots"/> and filled in the given order.</summary>
     public static List<T> InHashOrder<T>(this IEnumerable<T> items, Func<T, string> key, int slots = UsualSlots) =>
-        Arrange([.. items], one => JavaHash.Of(key(one)), slots);
+        Arrange([.. items], item => JavaHash.Of(key(item)), slots);
 
     public static List<T> InHashOrder<T>(this IEnumerable<T> items, Func<T, TopicPartition> key) =>
-        Arrange([.. items], one => unchecked((31 * (31 + key(one).Partition)) + JavaHash.Of(key(one).Topic)), UsualSlots);
+        Arrange([.. items], item => unchecked((31 * (31 + key(item).Partition)) + JavaHash.Of(key(item).Topic)), UsualSlots);
 
-    public static List<string> InHashOrder(this IEnumerable<string> names) => names.InHashOrder(static one => one);
+    public static List<string> InHashOrder(this IEnumerable<string> names) => names.InHashOrder(static name => name);
 
-    public static List<TopicPartition> InHashOrder(this IEnumerable<TopicPartition> all) => all.InHashOrder(static one => one);
+    public static List<TopicPartition> InHashOrder(this IEnumerable<TopicPartition> all) => all.InHashOrder(static partition => partition);
 
     private static List<T> Arrange<T>(List<T> items, Func<T, int> hash, int slots)
     {
         // A table doubles when it is more than three quarters full.
         uint mask = BitOperations.RoundUpToPowerOf2((uint)Math.Max(slots, ((items.Count * 4) + 2) / 3)) - 1;
-        return [.. items.OrderBy(one => Spread(hash(one)) & mask)];
+        return [.. items.OrderBy(item => Spread(hash(item)) & mask)];
 
         static int Spread(int code) => code ^ (code >>> 16);
     }

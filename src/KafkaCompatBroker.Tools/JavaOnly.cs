@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Tools;
 
-/// <summary>What people are told who ask for code that only a Java machine can run.</summary>
+/// <summary>The error message for a class that only a JVM can load.</summary>
 internal static class JavaOnly
 {
     public static string Class(string name) =>

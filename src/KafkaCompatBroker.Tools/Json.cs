@@ -32,7 +32,10 @@ internal static class Json
         JsonElement root = ReadFile(file);
         if (root.ValueKind != JsonValueKind.Object) throw new ToolFailure($"Expected JSON object, received {root.GetRawText()}");
         if (root.TryGetProperty("version", out JsonElement version) && version.Int() != 1)
+        {
             throw new ToolFailure($"Not supported version field value {version.Int()}");
+        }
+
         return root.TryGetProperty(name, out JsonElement list) ? list.Items() : null;
     }
 

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Tools;
 
-/// <summary>One line on a terminal that says how far long work is, and is wiped when the work ends. Short work never shows it.</summary>
+/// <summary>A progress line on a terminal, erased when the work ends. Short work never shows it.</summary>
 /// <param name="context">Its standard error has the line.</param>
 /// <param name="isWanted">False where the terminal is busy with the tool's own input or output.</param>
 internal sealed class ProgressLine(ToolContext context, bool isWanted) : IDisposable

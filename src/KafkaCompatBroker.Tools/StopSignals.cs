@@ -26,7 +26,7 @@ internal sealed class StopSignals : IDisposable
 
     public void Dispose()
     {
-        foreach (PosixSignalRegistration one in _registrations) one.Dispose();
+        foreach (PosixSignalRegistration registration in _registrations) registration.Dispose();
     }
 
     private PosixSignalRegistration Watch(PosixSignal signal, int number) => PosixSignalRegistration.Create(signal, context =>

@@ -14,7 +14,9 @@ internal static class Times
     public static long Read(ToolContext context, string text)
     {
         if (!text.Contains('T', StringComparison.Ordinal))
+        {
             throw new ToolFailure($"{Refusal}Error parsing timestamp. It does not contain a 'T' according to ISO8601 format");
+        }
 
         // The year stands first: 01/02/2026 could be either of two days.
         if (text is [_, _, _, _, '-', ..] && text.Contains('.', StringComparison.Ordinal)

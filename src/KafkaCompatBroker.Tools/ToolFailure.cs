@@ -7,7 +7,7 @@ using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Tools;
 
-/// <summary>A tool cannot do what it was asked for; the message is for the user.</summary>
+/// <summary>A command has failed; the message is for the user.</summary>
 internal sealed class ToolFailure(string message) : Exception(message)
 {
     /// <summary>Whether tools that begin such lines with "Error:" leave that out.</summary>

@@ -18,7 +18,7 @@ public static class Toolbox
 {
     internal const string KafkaVersion = "4.4.0";
 
-    // What Apache Kafka says when it does not know the commit that it was built from.
+    // What Apache Kafka prints when it does not know the commit that it was built from.
     internal const string KafkaCommit = "unknown";
 
     /// <summary>Runs one tool; null when there is none of this name, else its exit code.</summary>

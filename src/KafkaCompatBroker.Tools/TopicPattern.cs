@@ -13,8 +13,8 @@ internal sealed class TopicPattern
     {
         string pattern = text.Trim().Trim('"', '\'').Replace(" ", "", StringComparison.Ordinal);
         _names = pattern.Split(',');
-        // Plain names need no machine: it costs more than the whole rest of a call.
-        if (pattern.All(static one => char.IsAsciiLetterOrDigit(one) || one is '.' or '_' or '-' or ',')) return;
+        // Plain names need no Regex, which takes longer to construct than the rest of the command takes to run.
+        if (pattern.All(static character => char.IsAsciiLetterOrDigit(character) || character is '.' or '_' or '-' or ',')) return;
         try
         {
             // On its own first: within the anchors, a)|(b would be valid and match every topic that begins with a.

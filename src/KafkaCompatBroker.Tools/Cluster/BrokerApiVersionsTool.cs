@@ -4,7 +4,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Cluster;
 
-/// <summary>kafka-broker-api-versions.sh: what every broker serves; much used to ask whether a cluster is up.</summary>
+/// <summary>kafka-broker-api-versions.sh: the API versions of every broker; often used as a health check.</summary>
 internal static class BrokerApiVersionsTool
 {
     private static readonly OptionTable Options = new(
@@ -40,8 +40,8 @@ internal static class BrokerApiVersionsTool
 
     private static IEnumerable<string> Lines(ServerConnection connection, ApiListeners listener)
     {
-        Dictionary<short, ApiVersionsResponse.ApiVersion> served = connection.Served.ApiKeys.ToDictionary(static one => one.ApiKey);
-        foreach (ApiInfo api in ApiTable.All.Where(one => one.Listeners.HasFlag(listener)))
+        Dictionary<short, ApiVersionsResponse.ApiVersion> served = connection.Served.ApiKeys.ToDictionary(static api => api.ApiKey);
+        foreach (ApiInfo api in ApiTable.All.Where(api => api.Listeners.HasFlag(listener)))
         {
             if (!served.Remove((short)api.Key, out ApiVersionsResponse.ApiVersion? range))
             {
@@ -54,8 +54,10 @@ internal static class BrokerApiVersionsTool
             yield return $"\t{api.Name}({(short)api.Key}): {Range(range)} [usable: {use}]";
         }
 
-        foreach (ApiVersionsResponse.ApiVersion one in served.Values.OrderBy(static one => one.ApiKey))
-            yield return $"\tUNKNOWN({one.ApiKey}): {Range(one)}";
+        foreach (ApiVersionsResponse.ApiVersion apiVersion in served.Values.OrderBy(static api => api.ApiKey))
+        {
+            yield return $"\tUNKNOWN({apiVersion.ApiKey}): {Range(apiVersion)}";
+        }
     }
 
     private static string Range(ApiVersionsResponse.ApiVersion range) =>

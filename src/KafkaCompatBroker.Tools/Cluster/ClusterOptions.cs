@@ -3,7 +3,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Cluster;
 
-/// <summary>How tools with commands say which cluster they mean.</summary>
+/// <summary>The connection options of tools with subcommands.</summary>
 internal static class ClusterOptions
 {
     public static readonly CommandOption Server = new("bootstrap-server", '\0', "The servers to connect to, as host:port,host:port.");

@@ -64,7 +64,8 @@ internal static class ClusterTool
         using ClusterClient client = ClusterOptions.Connect(context, given);
         int id = given.Int("id")!.Value;
         client.Call<UnregisterBrokerRequest, UnregisterBrokerResponse>(
-            "unregisterBroker", new UnregisterBrokerRequest { BrokerId = id }, static answer => (answer.ErrorCode, answer.ErrorMessage));
+            "unregisterBroker", new UnregisterBrokerRequest { BrokerId = id },
+            static response => (response.ErrorCode, response.ErrorMessage));
         context.Out.WriteLine($"Broker {id} is no longer registered.");
         return 0;
     }
@@ -74,13 +75,16 @@ internal static class ClusterTool
         using ClusterClient client = ClusterOptions.Connect(context, given);
         bool isController = client.Settings.AreControllers;
         if (isController && given.Has("include-fenced-brokers"))
+        {
             throw new ToolFailure("The option --include-fenced-brokers is only supported with --bootstrap-server option");
+        }
+
         DescribeClusterResponse.DescribeClusterBroker[] nodes = client.Describe(given.Has("include-fenced-brokers")).Brokers;
         TextTable table = new(
             new("ID", 10), new("HOST", 0, Grows: true), new("PORT", 10),
             new("RACK", nodes.Max(static node => node.Rack?.Length) ?? 10), new("STATE", 10, IsShown: !isController),
             new("ENDPOINT_TYPE", 15));
-        foreach (DescribeClusterResponse.DescribeClusterBroker node in nodes.OrderBy(static one => one.BrokerId))
+        foreach (DescribeClusterResponse.DescribeClusterBroker node in nodes.OrderBy(static broker => broker.BrokerId))
         {
             table.Add(
                 $"{node.BrokerId}", node.Host, $"{node.Port}", node.Rack ?? "null", node.IsFenced ? "fenced" : "unfenced",

@@ -50,9 +50,9 @@ internal static class FeaturesTool
             "describeFeatures", () => (given.Int("node-id") is { } node ? client.Broker(node) : client.Any()).AskFeatures());
         string epoch = served.FinalizedFeaturesEpoch < 0 ? "-" : $"{served.FinalizedFeaturesEpoch}";
         foreach (ApiVersionsResponse.SupportedFeatureKey feature in served.SupportedFeatures
-            .OrderBy(static one => one.Name, StringComparer.Ordinal))
+            .OrderBy(static feature => feature.Name, StringComparer.Ordinal))
         {
-            short level = served.FinalizedFeatures.FirstOrDefault(one => one.Name == feature.Name)?.MaxVersionLevel ?? 0;
+            short level = served.FinalizedFeatures.FirstOrDefault(finalized => finalized.Name == feature.Name)?.MaxVersionLevel ?? 0;
             context.Out.WriteLine(
                 $"Feature: {feature.Name,-40}  SupportedMinVersion: {Level(feature.Name, feature.MinVersion),-15}  "
                 + $"SupportedMaxVersion: {Level(feature.Name, feature.MaxVersion),-15}  "
@@ -76,16 +76,17 @@ internal static class FeaturesTool
         {
             ValidateOnly = isDry,
             TimeoutMs = client.Settings.RequestTimeoutMs,
-            FeatureUpdates = [.. levels.Select(one =>
-                new UpdateFeaturesRequest.FeatureUpdateKey { Feature = one.Key, MaxVersionLevel = one.Value, UpgradeType = type })],
+            FeatureUpdates = [.. levels.Select(feature =>
+                new UpdateFeaturesRequest.FeatureUpdateKey { Feature = feature.Key, MaxVersionLevel = feature.Value, UpgradeType = type })],
         };
-        UpdateFeaturesResponse answer = client.Call<UpdateFeaturesRequest, UpdateFeaturesResponse>(
-            "updateFeatures", request, static answer => answer.ErrorCode == ErrorCode.NotController ? (answer.ErrorCode, null) : default);
+        UpdateFeaturesResponse response = client.Call<UpdateFeaturesRequest, UpdateFeaturesResponse>(
+            "updateFeatures", request, static response => response.ErrorCode == ErrorCode.NotController ? (response.ErrorCode, null)
+                : default);
         int failed = 0;
         foreach ((string feature, short level) in levels)
         {
-            UpdateFeaturesResponse.UpdatableFeatureResult? own = answer.Results.FirstOrDefault(one => one.Feature == feature);
-            ErrorCode error = own?.ErrorCode ?? answer.ErrorCode;
+            UpdateFeaturesResponse.UpdatableFeatureResult? own = response.Results.FirstOrDefault(result => result.Feature == feature);
+            ErrorCode error = own?.ErrorCode ?? response.ErrorCode;
             string target = action == "disable" ? "" : $" to {level}";
             if (error == ErrorCode.None)
             {
@@ -94,7 +95,7 @@ internal static class FeaturesTool
             }
 
             failed++;
-            string reason = new ServerErrorException(error, own is null ? answer.ErrorMessage : own.ErrorMessage).Message;
+            string reason = new ServerErrorException(error, own is null ? response.ErrorMessage : own.ErrorMessage).Message;
             context.Out.WriteLine($"{(isDry ? "Can not" : "Could not")} {action} {feature}{target}. {reason}");
         }
 
@@ -107,7 +108,10 @@ internal static class FeaturesTool
         if (given.Value("release-version") is { } release)
         {
             if (given.Has("feature") || given.Has("metadata"))
+            {
                 throw new ToolFailure("Can not specify `release-version` with other feature flags.");
+            }
+
             short version = levels[FeatureNames.MetadataVersion] = ReleaseFeatures.Parse(release, allowUnstable: true);
             foreach (string feature in ReleaseFeatures.Known)
             {
@@ -124,11 +128,19 @@ internal static class FeaturesTool
             short level = 0;
             if (action == "disable" && equals >= 0) throw new ToolFailure($"disable takes the name of a feature without a level: {text}");
             if (action != "disable" && equals < 0)
+            {
                 throw new ToolFailure($"Can't parse feature=level string {text}: equals sign not found.");
+            }
+
             if (equals >= 0 && !ReleaseFeatures.TryParseLevel(text[(equals + 1)..].Trim(), out level))
+            {
                 throw new ToolFailure($"Can't parse feature=level string {text}: unable to parse {text[(equals + 1)..]} as a short.");
+            }
+
             if (!levels.TryAdd((equals < 0 ? text : text[..equals]).Trim(), level))
+            {
                 throw new ToolFailure($"Feature {text.Split('=')[0]} was specified more than once.");
+            }
         }
 
         return levels;

@@ -27,11 +27,20 @@ internal static class LeaderElectionTool
         string servers = given.Required("bootstrap-server");
         string type = given.Required("election-type").ToUpperInvariant();
         if (type is not ("PREFERRED" or "UNCLEAN"))
+        {
             throw given.Unreadable("election-type");
+        }
+
         if (Scopes.Count(given.Has) != 1)
+        {
             throw given.Refuse("One and only one of the following options is required: topic, all-topic-partitions, path-to-json-file");
+        }
+
         if (given.Has("topic") != given.Has("partition"))
+        {
             throw given.Refuse($"Missing required option(s): {(given.Has("topic") ? "partition" : "topic")}");
+        }
+
         string? file = given.Value(new RenamedOptions(context, given, RenamedOptions.Usual).Name("command-config", "admin.config"));
         List<TopicPartition>? wanted = given.Value("path-to-json-file") is { } path ? Read(path)
             : given.Value("topic") is { } topic ? [new TopicPartition(topic, given.Int("partition")!.Value)] : null;
@@ -41,15 +50,15 @@ internal static class LeaderElectionTool
             ElectionType = type == "UNCLEAN" ? (sbyte)1 : (sbyte)0,
             TimeoutMs = client.Settings.RequestTimeoutMs,
             TopicPartitions = wanted is null ? null
-                : [.. wanted.GroupBy(static one => one.Topic).Select(static one => new ElectLeadersRequest.TopicPartitionsData
+                : [.. wanted.GroupBy(static partition => partition.Topic).Select(static topic => new ElectLeadersRequest.TopicPartitionsData
                 {
-                    Topic = one.Key, Partitions = [.. one.Select(static partition => partition.Partition)],
+                    Topic = topic.Key, Partitions = [.. topic.Select(static partition => partition.Partition)],
                 })],
         };
         try
         {
             return Print(context, type, client.Call<ElectLeadersRequest, ElectLeadersResponse>(
-                "electLeaders", request, static answer => (answer.ErrorCode, null)));
+                "electLeaders", request, static response => (response.ErrorCode, null)));
         }
         catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.ClusterAuthorizationFailed)
         {
@@ -63,20 +72,24 @@ internal static class LeaderElectionTool
         }
     }
 
-    private static int Print(ToolContext context, string type, ElectLeadersResponse answer)
+    private static int Print(ToolContext context, string type, ElectLeadersResponse response)
     {
         List<(TopicPartition Partition, ElectLeadersResponse.PartitionResultData Result)> results =
         [
-            .. answer.ReplicaElectionResults.SelectMany(static topic =>
-                topic.PartitionResult.Select(one => (new TopicPartition(topic.Topic, one.PartitionId), one))),
+            .. response.ReplicaElectionResults.SelectMany(static topic =>
+                topic.PartitionResult.Select(partition => (new TopicPartition(topic.Topic, partition.PartitionId), partition))),
         ];
         string[] elected = Names(ErrorCode.None);
         string[] notNeeded = Names(ErrorCode.ElectionNotNeeded);
         if (elected.Length > 0)
+        {
             context.Out.WriteLine($"Successfully completed leader election ({type}) for partitions {string.Join(", ", elected)}");
+        }
+
         if (notNeeded.Length > 0) context.Out.WriteLine($"Valid replica already elected for partitions {string.Join(", ", notNeeded)}");
         int failed = 0;
-        foreach ((TopicPartition partition, ElectLeadersResponse.PartitionResultData result) in results.InHashOrder(one => one.Partition))
+        foreach ((TopicPartition partition, ElectLeadersResponse.PartitionResultData result) in results.InHashOrder(
+            election => election.Partition))
         {
             if (result.ErrorCode is ErrorCode.None or ErrorCode.ElectionNotNeeded) continue;
             failed++;
@@ -87,17 +100,18 @@ internal static class LeaderElectionTool
         return failed == 0 ? 0 : throw new ToolFailure($"{failed} replica(s) could not be elected");
 
         string[] Names(ErrorCode code) =>
-            [.. results.Where(one => one.Result.ErrorCode == code).Select(static one => one.Partition).InHashOrder()
-                .Select(static one => one.ToString())];
+            [.. results.Where(election => election.Result.ErrorCode == code).Select(static election => election.Partition).InHashOrder()
+                .Select(static partition => partition.ToString())];
     }
 
     private static List<TopicPartition> Read(string file)
     {
         List<TopicPartition> partitions =
             [.. Json.ReadFile(file).Field("partitions").Items()
-                .Select(static one => new TopicPartition(one.Field("topic").Text(), one.Field("partition").Int()))];
+                .Select(static element => new TopicPartition(element.Field("topic").Text(), element.Field("partition").Int()))];
         string[] repeated =
-            [.. partitions.GroupBy(static one => one).Where(static one => one.Count() > 1).Select(static one => one.Key.ToString())];
+            [.. partitions.GroupBy(static partition => partition).Where(static same => same.Count() > 1)
+                .Select(static same => same.Key.ToString())];
         return repeated.Length == 0 ? partitions
             : throw new ToolFailure($"Replica election data contains duplicate partitions: {string.Join(',', repeated)}");
     }

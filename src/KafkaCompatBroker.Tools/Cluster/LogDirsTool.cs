@@ -5,7 +5,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Cluster;
 
-/// <summary>kafka-log-dirs.sh: what lies in the directories of brokers: two lines of text, then one of JSON.</summary>
+/// <summary>kafka-log-dirs.sh: the replicas in the log directories of brokers, as two lines of text and one of JSON.</summary>
 internal static class LogDirsTool
 {
     private static readonly OptionTable Options = new(
@@ -22,11 +22,11 @@ internal static class LogDirsTool
         given.Required("bootstrap-server");
         if (!given.Has("describe")) throw given.Missing("describe");
         using ClusterClient client = ClientProperties.Connect(context, given);
-        int[] existing = [.. client.Metadata("listNodes", []).Brokers.Select(static one => one.NodeId).Order()];
-        int[] asked = given.Value("broker-list") is not { Length: > 0 } list ? existing
-            : [.. list.Split(',', StringSplitOptions.TrimEntries).Select(one => int.TryParse(one, out int id) ? id
-                : throw given.Refuse($"Cannot parse argument '{one}' of option broker-list")).Distinct().Order()];
-        int[] missing = [.. asked.Except(existing)];
+        int[] existing = [.. client.Metadata("listNodes", []).Brokers.Select(static broker => broker.NodeId).Order()];
+        int[] requested = given.Value("broker-list") is not { Length: > 0 } list ? existing
+            : [.. list.Split(',', StringSplitOptions.TrimEntries).Select(text => int.TryParse(text, out int id) ? id
+                : throw given.Refuse($"Cannot parse argument '{text}' of option broker-list")).Distinct().Order()];
+        int[] missing = [.. requested.Except(existing)];
         if (missing.Length > 0)
         {
             throw new ToolFailure(
@@ -38,14 +38,15 @@ internal static class LogDirsTool
         context.Out.WriteLine("Querying brokers for log directories information");
         context.Out.Flush();
         List<string> brokers = [];
-        foreach (int broker in asked)
+        foreach (int broker in requested)
         {
-            DescribeLogDirsResponse answer = client.CallBroker<DescribeLogDirsRequest, DescribeLogDirsResponse>(
-                "describeLogDirs", broker, new DescribeLogDirsRequest { Topics = null }, static answer => (answer.ErrorCode, null));
-            brokers.Add($"{{\"broker\":{broker},\"logDirs\":[{string.Join(',', answer.Results.Select(one => Directory(one, topics)))}]}}");
+            DescribeLogDirsResponse response = client.CallBroker<DescribeLogDirsRequest, DescribeLogDirsResponse>(
+                "describeLogDirs", broker, new DescribeLogDirsRequest { Topics = null }, static response => (response.ErrorCode, null));
+            string directories = string.Join(',', response.Results.Select(directory => Directory(directory, topics)));
+            brokers.Add($"{{\"broker\":{broker},\"logDirs\":[{directories}]}}");
         }
 
-        context.Out.WriteLine($"Received log directory information from brokers {string.Join(',', asked)}");
+        context.Out.WriteLine($"Received log directory information from brokers {string.Join(',', requested)}");
         context.Out.WriteLine($"{{\"brokers\":[{string.Join(',', brokers)}],\"version\":1}}");
         return 0;
     }
@@ -53,10 +54,11 @@ internal static class LogDirsTool
     private static string Directory(DescribeLogDirsResponse.DescribeLogDirsResult directory, HashSet<string>? topics)
     {
         IEnumerable<string> partitions = directory.Topics.Where(topic => topics?.Contains(topic.Name) ?? true)
-            .SelectMany(topic => topic.Partitions.Select(one => (Name: new TopicPartition(topic.Name, one.PartitionIndex), Log: one)))
-            .InHashOrder(static one => one.Name)
-            .Select(static one => $"{{\"partition\":{Json.Quote($"{one.Name}")},\"size\":{one.Log.PartitionSize},"
-                + $"\"offsetLag\":{one.Log.OffsetLag},\"isFuture\":{JavaText.Of(one.Log.IsFutureKey)}}}");
+            .SelectMany(topic =>
+                topic.Partitions.Select(partition => (Name: new TopicPartition(topic.Name, partition.PartitionIndex), Log: partition)))
+            .InHashOrder(static replica => replica.Name)
+            .Select(static replica => $"{{\"partition\":{Json.Quote($"{replica.Name}")},\"size\":{replica.Log.PartitionSize},"
+                + $"\"offsetLag\":{replica.Log.OffsetLag},\"isFuture\":{JavaText.Of(replica.Log.IsFutureKey)}}}");
         string error = directory.ErrorCode == ErrorCode.None ? "null" : Json.Quote(KafkaErrors.ExceptionName(directory.ErrorCode));
         return $"{{\"partitions\":[{string.Join(',', partitions)}],\"error\":{error},\"logDir\":{Json.Quote(directory.LogDir)}}}";
     }

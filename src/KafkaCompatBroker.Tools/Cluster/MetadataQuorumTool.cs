@@ -33,11 +33,20 @@ internal static class MetadataQuorumTool
     private static int Describe(ToolContext context, CommandArguments given)
     {
         if (given.Has("status") && given.Has("replication"))
+        {
             throw new ToolFailure("Only one of --status or --replication should be specified with describe sub-command");
+        }
+
         if (!given.Has("status") && !given.Has("replication"))
+        {
             throw new ToolFailure("One of --status or --replication must be specified with describe sub-command");
+        }
+
         if (given.Has("status") && given.Has("human-readable"))
+        {
             throw new ToolFailure("The option --human-readable is only supported along with --replication");
+        }
+
         using ClusterClient client = ClusterOptions.Connect(context, given);
         DescribeQuorumRequest request = new()
         {
@@ -45,11 +54,11 @@ internal static class MetadataQuorumTool
                 [new DescribeQuorumRequest.TopicData { TopicName = LogTopic, Partitions = [new DescribeQuorumRequest.PartitionData()] }],
         };
         Quorum quorum = client.Call<DescribeQuorumRequest, Quorum>(
-            "describeMetadataQuorum", request, static answer => answer.ErrorCode != ErrorCode.None
-                ? (answer.ErrorCode, answer.ErrorMessage)
-                : (answer.Topics[0].Partitions[0].ErrorCode, answer.Topics[0].Partitions[0].ErrorMessage));
+            "describeMetadataQuorum", request, static response => response.ErrorCode != ErrorCode.None
+                ? (response.ErrorCode, response.ErrorMessage)
+                : (response.Topics[0].Partitions[0].ErrorCode, response.Topics[0].Partitions[0].ErrorMessage));
         Quorum.PartitionData log = quorum.Topics[0].Partitions[0];
-        Quorum.ReplicaState leader = log.CurrentVoters.FirstOrDefault(one => one.ReplicaId == log.LeaderId)
+        Quorum.ReplicaState leader = log.CurrentVoters.FirstOrDefault(replica => replica.ReplicaId == log.LeaderId)
             ?? throw new ToolFailure($"The leader {log.LeaderId} is not among the voters.");
         if (given.Has("replication")) PrintReplication(context, log, leader, given.Has("human-readable"));
         else PrintStatus(context, client, quorum, log, leader);
@@ -60,7 +69,7 @@ internal static class MetadataQuorumTool
         ToolContext context, ClusterClient client, Quorum quorum, Quorum.PartitionData log, Quorum.ReplicaState leader)
     {
         string id = client.Describe().ClusterId;
-        Quorum.ReplicaState last = log.CurrentVoters.MinBy(static one => one.LogEndOffset)!;
+        Quorum.ReplicaState last = log.CurrentVoters.MinBy(static replica => replica.LogEndOffset)!;
         long lagMs = ReferenceEquals(last, leader) ? 0
             : leader.LastCaughtUpTimestamp < 0 || last.LastCaughtUpTimestamp < 0 ? -1
             : leader.LastCaughtUpTimestamp - last.LastCaughtUpTimestamp;
@@ -71,13 +80,13 @@ internal static class MetadataQuorumTool
             + $"CurrentObservers:       {Nodes(quorum, log.Observers)}");
     }
 
-    private static string Nodes(Quorum quorum, Quorum.ReplicaState[] replicas) => $"[{string.Join(", ", replicas.Select(one =>
+    private static string Nodes(Quorum quorum, Quorum.ReplicaState[] replicas) => $"[{string.Join(", ", replicas.Select(replica =>
     {
-        Quorum.Listener[] listeners = quorum.Nodes.FirstOrDefault(node => node.NodeId == one.ReplicaId)?.Listeners ?? [];
-        string directory = one.ReplicaDirectoryId == Uuid.Zero ? "" : $", \"directoryId\": \"{one.ReplicaDirectoryId}\"";
+        Quorum.Listener[] listeners = quorum.Nodes.FirstOrDefault(node => node.NodeId == replica.ReplicaId)?.Listeners ?? [];
+        string directory = replica.ReplicaDirectoryId == Uuid.Zero ? "" : $", \"directoryId\": \"{replica.ReplicaDirectoryId}\"";
         string endpoints = listeners.Length == 0 ? ""
             : $", \"endpoints\": [{string.Join(", ", listeners.Select(static at => $"\"{at.Name}://{at.Host}:{at.Port}\""))}]";
-        return $"{{\"id\": {one.ReplicaId}{directory}{endpoints}}}";
+        return $"{{\"id\": {replica.ReplicaId}{directory}{endpoints}}}";
     }))}]";
 
     private static void PrintReplication(ToolContext context, Quorum.PartitionData log, Quorum.ReplicaState leader, bool isForPeople)
@@ -87,7 +96,7 @@ internal static class MetadataQuorumTool
             new("NodeId", 0), new("DirectoryId", 0), new("LogEndOffset", 0), new("Lag", 0), new("LastFetchTimestamp", 0),
             new("LastCaughtUpTimestamp", 0), new("Status", 0));
         Add([leader], "Leader");
-        Add(log.CurrentVoters.Where(one => one.ReplicaId != log.LeaderId), "Follower");
+        Add(log.CurrentVoters.Where(replica => replica.ReplicaId != log.LeaderId), "Follower");
         Add(log.Observers, "Observer");
         table.WriteWithTabs(context);
 
@@ -109,7 +118,8 @@ internal static class MetadataQuorumTool
         string file = given.Value(ClusterOptions.Config.Name) ?? throw new ToolFailure(
             "You must supply the configuration file of the controller you are adding when using add-controller.");
         JoiningController joining = JoiningController.Read(context.ReadProperties(file));
-        string places = string.Join(", ", joining.Listeners.Select(static one => $"{one.Name}://{one.Host}:{one.Port}"));
+        string places =
+            string.Join(", ", joining.Listeners.Select(static listener => $"{listener.Name}://{listener.Host}:{listener.Port}"));
         string text = $"controller {joining.Id} with directory id {joining.DirectoryId} and endpoints: {places}";
         using ClusterClient client = ClusterOptions.Connect(context, given);
         if (!given.Has("dry-run"))
@@ -123,7 +133,7 @@ internal static class MetadataQuorumTool
                 Listeners = joining.Listeners,
             };
             client.Call<AddRaftVoterRequest, AddRaftVoterResponse>(
-                "addRaftVoter", request, static answer => (answer.ErrorCode, answer.ErrorMessage));
+                "addRaftVoter", request, static response => (response.ErrorCode, response.ErrorMessage));
         }
 
         context.Out.WriteLine(given.Has("dry-run") ? $"DRY RUN of adding {text}" : $"Added {text}");
@@ -136,7 +146,10 @@ internal static class MetadataQuorumTool
         if (id < 0) throw new ToolFailure($"Invalid negative --controller-id: {id}");
         string directory = given.Value("controller-directory-id")!;
         if (!Uuid.TryParse(directory, out Uuid directoryId))
+        {
             throw new ToolFailure($"Failed to parse --controller-directory-id: {directory}");
+        }
+
         using ClusterClient client = ClusterOptions.Connect(context, given);
         if (given.Has("dry-run"))
         {
@@ -147,7 +160,7 @@ internal static class MetadataQuorumTool
 
         client.Call<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(
             "removeRaftVoter", new RemoveRaftVoterRequest { ClusterId = null, VoterId = id, VoterDirectoryId = directoryId },
-            static answer => (answer.ErrorCode, answer.ErrorMessage));
+            static response => (response.ErrorCode, response.ErrorMessage));
         context.Out.WriteLine($"Removed  KRaft controller {id} with directory id {directoryId}");
         if (!given.Has("unregister")) return 0;
         ClusterTool.UnregisterController(client, id);

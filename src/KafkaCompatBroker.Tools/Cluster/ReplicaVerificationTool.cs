@@ -8,10 +8,10 @@ using KafkaCompatBroker.Tools.Topics;
 
 namespace KafkaCompatBroker.Tools.Cluster;
 
-/// <summary>kafka-replica-verification.sh: reads all replicas of partitions and says where they differ and how far they lag.</summary>
+/// <summary>kafka-replica-verification.sh: fetches from all replicas of partitions and reports differences and lag.</summary>
 internal static class ReplicaVerificationTool
 {
-    // With this id any replica answers, not only the leader.
+    // With this replica id followers serve a fetch, too.
     private const int AnyReplica = -2;
     private const int PauseMsMax = 250;
 
@@ -23,7 +23,7 @@ internal static class ReplicaVerificationTool
         new("time", "TIME", "Where to begin: -1, the default, is the end, -2 the start; otherwise ms since 1970."),
         new("fetch-size", "BYTES", "How much of a partition is asked for at once."),
         new("max-wait-ms", "MS", "The longest pause when there is nothing new."),
-        new("report-interval-ms", "MS", "How often the lag is told; 30000 unless given."));
+        new("report-interval-ms", "MS", "How often the lag is reported; 30000 unless given."));
 
     public static int Run(ToolContext context, string[] arguments)
     {
@@ -35,7 +35,8 @@ internal static class ReplicaVerificationTool
         if (replicas.Count == 0) throw new ToolFailure("No topics found: --topics-include matches none, or there is none.");
         RecordFetcher start = new(client, new FetcherSettings());
         start.Seek(replicas.Keys, given.Long("time") ?? PartitionOffsets.Latest);
-        Dictionary<TopicPartition, long> offsets = start.Positions.ToDictionary(static one => one.Key, static one => one.Value.Offset);
+        Dictionary<TopicPartition, long> offsets =
+            start.Positions.ToDictionary(static offset => offset.Key, static offset => offset.Value.Offset);
         long everyMs = given.Long("report-interval-ms") ?? 30_000;
         using StopSignals signals = new(context.Stop);
         Say(context, "verification process is started");
@@ -52,8 +53,8 @@ internal static class ReplicaVerificationTool
             if (context.NowMs - reportedMs >= everyMs)
             {
                 (TopicPartition last, long lag) = copies
-                    .Select(static all => (all.Key, Lag: all.Max(one => one.HighWatermark) - all.Min(one => one.HighWatermark)))
-                    .MaxBy(static one => one.Lag);
+                    .Select(static all => (all.Key, Lag: all.Max(copy => copy.HighWatermark) - all.Min(copy => copy.HighWatermark)))
+                    .MaxBy(static partitionLag => partitionLag.Lag);
                 Say(context, $"max lag is {lag} for partition {last} at offset {offsets[last]} among {offsets.Count} partitions");
                 reportedMs = context.NowMs;
             }
@@ -66,18 +67,21 @@ internal static class ReplicaVerificationTool
 
     private static void Say(ToolContext context, string text) => context.Say($"{context.LocalTime(context.NowMs)}: {text}");
 
-    /// <summary>A replica that does not answer counts as one that has nothing.</summary>
+    /// <summary>A replica that does not respond counts as empty.</summary>
     private static ILookup<TopicPartition, Copy> Fetch(
         ClusterClient client, Dictionary<TopicPartition, int[]> replicas, Dictionary<TopicPartition, long> offsets, int bytes)
     {
-        Dictionary<ReplicaPlace, Copy> copies = replicas.SelectMany(static one => one.Value.Select(id => new ReplicaPlace(one.Key, id)))
+        Dictionary<ReplicaPlace, Copy> copies =
+            replicas.SelectMany(static assignment => assignment.Value.Select(id => new ReplicaPlace(assignment.Key, id)))
             .ToDictionary(static place => place, static place => new Copy(place.Broker, 0, default));
-        foreach (IGrouping<int, TopicPartition> broker in copies.Keys.ToLookup(static one => one.Broker, static one => one.Partition))
+        foreach (IGrouping<int, TopicPartition> broker in copies.Keys.ToLookup(replica => replica.Broker, replica => replica.Partition))
         {
-            FetchRequest request = new() { ReplicaId = AnyReplica, Topics = RecordFetcher.Wanted(broker, one => offsets[one], bytes) };
-            FetchResponse answer = new();
-            client.Attempt(() => answer = client.Broker(broker.Key).Call<FetchRequest, FetchResponse>(request, RecordFetcher.NamesHighest));
-            foreach (FetchResponse.FetchableTopicResponse topic in answer.Responses)
+            FetchRequest request =
+                new() { ReplicaId = AnyReplica, Topics = RecordFetcher.Wanted(broker, partition => offsets[partition], bytes) };
+            FetchResponse response = new();
+            client.Attempt(
+                () => response = client.Broker(broker.Key).Call<FetchRequest, FetchResponse>(request, RecordFetcher.NamesHighest));
+            foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
             {
                 foreach (FetchResponse.PartitionData data in topic.Partitions)
                 {
@@ -88,14 +92,14 @@ internal static class ReplicaVerificationTool
             }
         }
 
-        return copies.ToLookup(static one => one.Key.Partition, static one => one.Value);
+        return copies.ToLookup(static copy => copy.Key.Partition, static copy => copy.Value);
     }
 
     /// <summary>The offset up to which all copies are compared; null when they do not even have the same offsets.</summary>
     private static long? Compare(ToolContext context, TopicPartition partition, Copy[] copies, long next)
     {
-        List<(long Last, long Checksum)>[] batches = [.. copies.Select(static one => one.Batches())];
-        int count = batches.Min(static one => one.Count);
+        List<(long Last, long Checksum)>[] batches = [.. copies.Select(static copy => copy.Batches())];
+        int count = batches.Min(static replicaBatches => replicaBatches.Count);
         for (int at = 0; at < count; at++)
         {
             (long last, long checksum) = batches[0][at];

@@ -9,14 +9,14 @@ internal sealed class ArgumentTable(string program, string about, params Command
     /// <summary>Options after which several values may stand.</summary>
     public IReadOnlyList<string> Lists { get; init; } = [];
 
-    /// <summary>Whether no words at all ask for help, which then ends with 0.</summary>
+    /// <summary>Whether an empty command line prints the help, with exit code 0.</summary>
     public bool HelpsWithoutWords { get; init; } = true;
 
     public int HelpExitCode { get; init; } = 1;
 
     public int Run(ToolContext context, string[] words, Func<ToolContext, CommandArguments, int> run)
     {
-        string usage = $"usage: {program} [-h] {string.Join(' ', options.Select(static one => one.Synopsis))}";
+        string usage = $"usage: {program} [-h] {string.Join(' ', options.Select(static option => option.Synopsis))}";
         try
         {
             CommandArguments given = CommandArguments.Parse(words is [] && HelpsWithoutWords ? ["--help"] : Repeated(words), options);
@@ -28,7 +28,8 @@ internal sealed class ArgumentTable(string program, string about, params Command
         catch (UsageFailure failure)
         {
             string? near = words.Where(word => failure.Message == $"unrecognized arguments: '{word}'")
-                .Select(word => Spelling.Nearest(word.TrimStart('-').Split('=')[0], options.Select(one => one.Name))).FirstOrDefault();
+                .Select(word => Spelling.Nearest(word.TrimStart('-').Split('=')[0], options.Select(option => option.Name)))
+                .FirstOrDefault();
             string hint = near is null ? "" : $"; did you mean --{near}?";
             context.Out.Flush();
             context.Error.WriteLine(usage);
@@ -46,7 +47,7 @@ internal sealed class ArgumentTable(string program, string about, params Command
         {
             if (word.StartsWith('-'))
             {
-                list = Lists.FirstOrDefault(one => word == "--" + one);
+                list = Lists.FirstOrDefault(name => word == "--" + name);
                 if (list is null) result.Add(word);
                 continue;
             }

@@ -56,7 +56,10 @@ internal sealed class CommandArguments
             arguments.Add(option, attached ?? words[++i], options);
         }
         if (options.FirstOrDefault(option => option.IsRequired && !arguments.Has(option.Name)) is { } missing)
+        {
             throw new UsageFailure($"argument {missing.Label} is required");
+        }
+
         return arguments;
     }
 

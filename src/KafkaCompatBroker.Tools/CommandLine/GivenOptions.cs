@@ -8,19 +8,19 @@ internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, 
     /// <summary>All of them; a null value was left out.</summary>
     public IReadOnlyList<KeyValuePair<string, string?>> All => given;
 
-    public bool Has(string name) => given.Exists(one => one.Key == name);
+    public bool Has(string name) => given.Exists(option => option.Key == name);
 
     /// <summary>The value of an option that was given once; null when it was not given.</summary>
     /// <exception cref="UsageException">It was given more than once.</exception>
     public string? Value(string name)
     {
-        List<KeyValuePair<string, string?>> found = given.FindAll(one => one.Key == name);
+        List<KeyValuePair<string, string?>> found = given.FindAll(option => option.Key == name);
         return found.Count > 1 ? throw Refuse($"Found multiple arguments for option {name}, but you asked for only one")
             : found.Count == 1 ? found[0].Value : null;
     }
 
     public IReadOnlyList<string> Values(string name) =>
-        [.. given.Where(one => one.Key == name && one.Value is not null).Select(static one => one.Value!)];
+        [.. given.Where(pair => pair.Key == name && pair.Value is not null).Select(static pair => pair.Value!)];
 
     /// <exception cref="UsageException">It was not given.</exception>
     public string Required(string name) => Value(name) ?? throw Missing(name);

@@ -17,7 +17,7 @@ internal sealed class OptionTable(string about, params Option[] options)
     private const int Width = 120;
 
     // As with Apache Kafka, --name=false switches an option on. For these that would destroy what was meant to be kept.
-    private static readonly string[] Drastic = ["execute", "force", "delete", "remove", "reject", "delete-all-internal-topics"];
+    private static readonly string[] Destructive = ["execute", "force", "delete", "remove", "reject", "delete-all-internal-topics"];
 
     // Without one of these a command changes more than was meant, so they are refused where they would not count as options.
     private static readonly string[] Limiting =
@@ -30,7 +30,7 @@ internal sealed class OptionTable(string about, params Option[] options)
     private readonly Option[] _options =
         [.. options, new(HelpName, null, "Print usage information."), new(VersionName, null, "Display Kafka version.")];
 
-    /// <exception cref="UsageException">The words make no sense, or ask for help.</exception>
+    /// <exception cref="UsageException">The arguments are invalid, or --help is among them.</exception>
     /// <exception cref="VersionWantedException">--version was among them.</exception>
     public GivenOptions Parse(IReadOnlyList<string> words)
     {
@@ -47,8 +47,8 @@ internal sealed class OptionTable(string about, params Option[] options)
             throw new UsageException(this, $"Option {NameOf(lost)} must come before {EndOfOptions}, which ends the options");
         }
 
-        if (words.Count == 0 || given.Exists(static one => one.Key == HelpName)) throw new UsageException(this, about);
-        if (given.Exists(static one => one.Key == VersionName)) throw new VersionWantedException();
+        if (words.Count == 0 || given.Exists(static option => option.Key == HelpName)) throw new UsageException(this, about);
+        if (given.Exists(static option => option.Key == VersionName)) throw new VersionWantedException();
         return new GivenOptions(this, given);
     }
 
@@ -56,7 +56,7 @@ internal sealed class OptionTable(string about, params Option[] options)
     {
         StringBuilder text = new();
         text.Append("Option".PadRight(HelpColumn)).Append("Description\n").Append("------".PadRight(HelpColumn)).Append("-----------\n");
-        foreach (Option option in _options.OrderBy(static one => one.Name, StringComparer.Ordinal))
+        foreach (Option option in _options.OrderBy(static option => option.Name, StringComparer.Ordinal))
         {
             string start = option.Value is null ? $"--{option.Name}"
                 : option.MayLackValue ? $"--{option.Name} {option.Value}" : $"--{option.Name} <{option.Value}>";
@@ -102,7 +102,7 @@ internal sealed class OptionTable(string about, params Option[] options)
         }
 
         if (value is null && !option.MayLackValue) throw new UsageException(this, $"Option {name} requires an argument");
-        if (option.Value is null && Drastic.Contains(name) && (value is not (null or "true") || following == "false"))
+        if (option.Value is null && Destructive.Contains(name) && (value is not (null or "true") || following == "false"))
         {
             throw new UsageException(this, $"Option {name} takes no argument");
         }
@@ -112,7 +112,7 @@ internal sealed class OptionTable(string about, params Option[] options)
 
     private UsageException Unknown(string name)
     {
-        string? near = Spelling.Nearest(name, _options.Select(static one => one.Name));
+        string? near = Spelling.Nearest(name, _options.Select(static option => option.Name));
         return new UsageException(this, $"{name} is not a recognized option{(near is null ? "" : $"; did you mean --{near}?")}");
     }
 }

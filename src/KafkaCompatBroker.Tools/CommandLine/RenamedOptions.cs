@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Tools.CommandLine;
 
-/// <summary>Options that have another name by now: the old one works and says so, on standard output as Apache Kafka's tools do.</summary>
+/// <summary>Deprecated option names. They still work and print a warning, on standard output as in Apache Kafka's tools.</summary>
 /// <param name="context">Where that is said.</param>
 /// <param name="given">The command line.</param>
 /// <param name="wording">Makes the line of the old and the new name. Scripts filter it out, and it differs between tools.</param>
@@ -34,4 +34,5 @@ internal sealed class RenamedOptions(ToolContext context, GivenOptions given, Fu
         if (given.Has(name)) throw given.Refuse($"Options --{old} and --{name} cannot be specified together.");
         context.Out.WriteLine(wording(old, name));
         return old;
-    }}
+    }
+}

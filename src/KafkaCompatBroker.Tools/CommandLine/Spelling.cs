@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Tools.CommandLine;
 
-/// <summary>Finds what somebody meant who mistyped a name.</summary>
+/// <summary>Suggests a correction for a mistyped name.</summary>
 internal static class Spelling
 {
     private const int MistakesMax = 3;

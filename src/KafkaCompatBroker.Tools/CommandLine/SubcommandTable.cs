@@ -18,14 +18,16 @@ internal sealed class SubcommandTable(string program, CommandOption[] shared, pa
     {
         int at = FindCommand(words);
         if (at < 0)
-            return words.Any(static word => word is "-h" or "--help") ? PrintHelp(context) : Refuse(context, "too few arguments");
-        if (Array.Find(commands, one => one.Name == words[at]) is not { } command)
         {
-            string? near = Spelling.Nearest(words[at], commands.Select(static one => one.Name));
-            return Refuse(
-                context,
-                    $"invalid choice: '{words[at]}' (choose from {string.Join(", ", commands.Select(static one => $"'{one.Name}'"))})"
-                + (near is null ? "" : $"; did you mean {near}?"));
+            return words.Any(static word => word is "-h" or "--help") ? PrintHelp(context) : Refuse(context, "too few arguments");
+        }
+
+        if (Array.Find(commands, subcommand => subcommand.Name == words[at]) is not { } command)
+        {
+            string? near = Spelling.Nearest(words[at], commands.Select(static subcommand => subcommand.Name));
+            string choices = string.Join(", ", commands.Select(static subcommand => $"'{subcommand.Name}'"));
+            string hint = near is null ? "" : $"; did you mean {near}?";
+            return Refuse(context, $"invalid choice: '{words[at]}' (choose from {choices}){hint}");
         }
 
         ArgumentTable table = new($"{program} {command.Name}", command.Help, [.. command.Options, .. shared])
@@ -43,8 +45,8 @@ internal sealed class SubcommandTable(string program, CommandOption[] shared, pa
         {
             string word = words[i];
             if (!word.StartsWith('-')) return i;
-            // Any option here is taken to have a value: so a mistyped one is told as such.
-            bool isBeforeCommand = i + 1 < words.Length && Array.Exists(commands, one => one.Name == words[i + 1]);
+            // Every option is assumed to take a value here, so that a mistyped one is reported as an unknown option.
+            bool isBeforeCommand = i + 1 < words.Length && Array.Exists(commands, subcommand => subcommand.Name == words[i + 1]);
             if (!word.Contains('=', StringComparison.Ordinal) && !isBeforeCommand && word is not ("-h" or "--help")) i++;
         }
 
@@ -58,7 +60,7 @@ internal sealed class SubcommandTable(string program, CommandOption[] shared, pa
         return 1;
     }
 
-    private string Usage() => $"usage: {program} [-h] {string.Join(' ', shared.Select(static one => one.Synopsis))} COMMAND ...";
+    private string Usage() => $"usage: {program} [-h] {string.Join(' ', shared.Select(static option => option.Synopsis))} COMMAND ...";
 
     private int PrintHelp(ToolContext context)
     {

@@ -1,13 +1,13 @@
 namespace KafkaCompatBroker.Tools.CommandLine;
 
-/// <summary>A command line that makes no sense, or asks for help: the message, then the options, on standard error.</summary>
+/// <summary>An invalid command line, or a request for help. The message and the options are printed on standard error.</summary>
 internal sealed class UsageException(OptionTable options, string message) : Exception(message)
 {
     public OptionTable Options { get; } = options;
 
-    /// <summary>Whether only a value cannot be read. Some tools tell that as a failure of their work.</summary>
+    /// <summary>Whether only a value cannot be parsed. Some tools report that as a failed command, without the usage.</summary>
     public bool IsAboutValue { get; init; }
 }
 
-/// <summary>--version was asked for.</summary>
+/// <summary>--version was given.</summary>
 internal sealed class VersionWantedException : Exception;

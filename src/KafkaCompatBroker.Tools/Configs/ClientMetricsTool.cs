@@ -28,17 +28,33 @@ internal static class ClientMetricsTool
         GivenOptions given = Options.Parse(arguments);
         string[] actions = ["alter", "delete", "describe", "list"];
         if (actions.Count(given.Has) != 1)
+        {
             throw given.Refuse("Command must include exactly one action: --alter, --delete, --describe or --list.");
+        }
+
         string action = Array.Find(actions, given.Has)!;
         if (!given.Has("bootstrap-server")) throw new ToolFailure("--bootstrap-server must be specified.");
-        foreach (string one in new[] { "delete", "describe", "list" }) given.Exclude(one, "generate-name", "interval", "match", "metrics");
+        foreach (string other in new[] { "delete", "describe", "list" })
+        {
+            given.Exclude(other, "generate-name", "interval", "match", "metrics");
+        }
+
         given.Exclude("list", "name");
         if (action == "alter" && given.Has("name") == given.Has("generate-name"))
+        {
             throw new ToolFailure("One of --name or --generate-name must be specified with --alter.");
+        }
+
         if (action == "delete" && !given.Has("name"))
+        {
             throw new ToolFailure("A client metrics resource name must be specified with --delete.");
+        }
+
         if (given.Value("interval") is { Length: > 0 } interval && !int.TryParse(interval, out _))
+        {
             throw new ToolFailure("Invalid interval value. Enter an integer, or leave empty to reset.");
+        }
+
         using ClusterClient client = ClientProperties.Connect(context, given);
         try
         {
@@ -73,17 +89,19 @@ internal static class ClientMetricsTool
             return;
         }
 
-        foreach (string one in name is null ? all : [name])
+        foreach (string subscription in name is null ? all : [name])
         {
-            context.Out.WriteLine($"Client metrics configs for {one} are:");
-            foreach ((string key, string? value) in ResourceConfigs.Values(client, ConfigEntities.Metrics, one))
+            context.Out.WriteLine($"Client metrics configs for {subscription} are:");
+            foreach ((string key, string? value) in ResourceConfigs.Values(client, ConfigEntities.Metrics, subscription))
+            {
                 context.Out.WriteLine($"  {key}={value ?? "null"}");
+            }
         }
     }
 
     private static void Delete(ToolContext context, ClusterClient client, string name)
     {
-        string[] keys = [.. ResourceConfigs.Values(client, ConfigEntities.Metrics, name).Select(static one => one.Key)];
+        string[] keys = [.. ResourceConfigs.Values(client, ConfigEntities.Metrics, name).Select(static pair => pair.Key)];
         ResourceConfigs.Change(client, Entity(name), new ConfigChange(new Dictionary<string, string>(), keys));
         context.Out.WriteLine($"Deleted client metrics config for {name}.");
     }

@@ -55,16 +55,18 @@ internal static class ClientQuotas
         foreach (DescribeClientQuotasResponse.EntryData entry in Read(client, entities))
         {
             string who = string.Join(", ", new[] { ("user", "user-principal"), ("client-id", "client-id"), ("ip", "ip") }.SelectMany(kind =>
-                entry.Entity.Where(one => one.EntityType == kind.Item1)
-                    .Select(one => one.EntityName is null ? $"the default {kind.Item2}" : $"{kind.Item2} '{one.EntityName}'")));
-            string values = string.Join(", ", entry.Values.OrderBy(static one => Array.IndexOf(Quotas, one.Key))
-                .InHashOrder(static one => one.Key, entry.Values.Length)
-                .Select(static one => $"{one.Key}={JavaNumber.Text(one.Value)}"));
+                entry.Entity.Where(entity => entity.EntityType == kind.Item1)
+                    .Select(entity => entity.EntityName is null ? $"the default {kind.Item2}" : $"{kind.Item2} '{entity.EntityName}'")));
+            string values = string.Join(", ", entry.Values.OrderBy(static quota => Array.IndexOf(Quotas, quota.Key))
+                .InHashOrder(static quota => quota.Key, entry.Values.Length)
+                .Select(static quota => $"{quota.Key}={JavaNumber.Text(quota.Value)}"));
             context.Out.WriteLine($"Quota configs for {who} are {values}");
         }
 
         if (entities.Type == ConfigEntities.Users && entities.Types.Count == 1 && !entities.Names.Contains(""))
+        {
             UserCredentials.Print(context, client, entities.Names);
+        }
     }
 
     public static void Change(ClusterClient client, ConfigEntities entities, ConfigChange change)
@@ -76,7 +78,7 @@ internal static class ClientQuotas
         }
 
         string[] unset = change.Removed.Count == 0 ? []
-            : [.. change.Removed.Except(Read(client, entities).SelectMany(static entry => entry.Values).Select(static one => one.Key))];
+            : [.. change.Removed.Except(Read(client, entities).SelectMany(static entry => entry.Values).Select(static quota => quota.Key))];
         if (unset.Length > 0) throw new ToolFailure($"Invalid config(s): {string.Join(',', unset)}");
         AlterClientQuotasRequest request = new()
         {
@@ -91,15 +93,15 @@ internal static class ClientQuotas
                     Ops =
                     [
                         .. change.Added
-                            .Select(static one =>
-                                new AlterClientQuotasRequest.OpData { Key = one.Key, Value = ReadValue(one.Key, one.Value) }),
+                            .Select(static pair =>
+                                new AlterClientQuotasRequest.OpData { Key = pair.Key, Value = ReadValue(pair.Key, pair.Value) }),
                         .. change.Removed.Select(static name => new AlterClientQuotasRequest.OpData { Key = name, Remove = true }),
                     ],
                 },
             ],
         };
         client.Call<AlterClientQuotasRequest, AlterClientQuotasResponse>(
-            "alterClientQuotas", request, static answer => (answer.Entries[0].ErrorCode, answer.Entries[0].ErrorMessage));
+            "alterClientQuotas", request, static response => (response.Entries[0].ErrorCode, response.Entries[0].ErrorMessage));
     }
 
     private static DescribeClientQuotasResponse.EntryData[] Read(ClusterClient client, ConfigEntities entities)
@@ -109,9 +111,9 @@ internal static class ClientQuotas
             Strict = true,
             Components = [.. entities.Types.Select((type, i) => Component(type, i < entities.Names.Count ? entities.Names[i] : null))],
         };
-        DescribeClientQuotasResponse answer = client.Call<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(
-            "describeClientQuotas", request, static answer => (answer.ErrorCode, answer.ErrorMessage));
-        return answer.Entries ?? [];
+        DescribeClientQuotasResponse response = client.Call<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(
+            "describeClientQuotas", request, static response => (response.ErrorCode, response.ErrorMessage));
+        return response.Entries ?? [];
     }
 
     private static double ReadValue(string name, string text) =>

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Configs;
 
-/// <summary>Whose configuration a command line of kafka-configs is about.</summary>
+/// <summary>The entities that a kafka-configs command describes or alters.</summary>
 /// <param name="Types">topics, users and so on; two for the clients of a user.</param>
 /// <param name="Names">Their names in that order; empty is the default for all, and one may be missing.</param>
 internal sealed record ConfigEntities(IReadOnlyList<string> Types, IReadOnlyList<string> Names)
@@ -42,24 +42,27 @@ internal sealed record ConfigEntities(IReadOnlyList<string> Types, IReadOnlyList
         List<string> types = [.. given.Values("entity-type")];
         List<string> names =
         [
-            .. given.All.Where(static one => one.Key is "entity-name" or "entity-default")
-                .Select(static one => one.Key == "entity-name" ? one.Value! : ""),
+            .. given.All.Where(static pair => pair.Key is "entity-name" or "entity-default")
+                .Select(static pair => pair.Key == "entity-name" ? pair.Value! : ""),
         ];
         bool isLong = types.Count + names.Count > 0;
-        foreach ((string option, string type) in Short.Where(one => given.Has(one.Option)))
+        foreach ((string option, string type) in Short.Where(flag => given.Has(flag.Option)))
         {
             types.Add(type);
             names.Add(given.Value(option)!);
         }
 
-        foreach ((string option, string type) in Defaults.Where(one => given.Has(one.Option)))
+        foreach ((string option, string type) in Defaults.Where(flag => given.Has(flag.Option)))
         {
             types.Add(type);
             names.Add("");
         }
 
-        if (isLong && (Short.Any(one => given.Has(one.Option)) || Defaults.Any(one => given.Has(one.Option))))
+        if (isLong && (Short.Any(flag => given.Has(flag.Option)) || Defaults.Any(flag => given.Has(flag.Option))))
+        {
             throw new ToolFailure("--entity-{type,name,default} should not be used in conjunction with specific entity flags");
+        }
+
         ConfigEntities entities = new(types, names);
         entities.Check(given.Has("alter"));
         return entities;
@@ -79,9 +82,12 @@ internal sealed record ConfigEntities(IReadOnlyList<string> Types, IReadOnlyList
 
     private void Check(bool isChange)
     {
-        if (Types.GroupBy(static one => one).FirstOrDefault(static one => one.Count() > 1) is { } twice)
+        if (Types.GroupBy(static type => type).FirstOrDefault(static same => same.Count() > 1) is { } twice)
+        {
             throw new ToolFailure($"Duplicate entity type(s) specified: {twice.Key}");
-        if (Types.FirstOrDefault(static one => !AllTypes.Contains(one)) is { } unknown)
+        }
+
+        if (Types.FirstOrDefault(static type => !AllTypes.Contains(type)) is { } unknown)
         {
             throw new ToolFailure(
                 $"Invalid entity type {unknown}, the entity type must be one of {string.Join(", ", AllTypes)} with a --bootstrap-server or "
@@ -90,23 +96,40 @@ internal sealed record ConfigEntities(IReadOnlyList<string> Types, IReadOnlyList
 
         if (Types.Count == 0) throw new ToolFailure("At least one entity type must be specified");
         if (Types.Count > 1 && !(Types.Count == 2 && Types.Contains(Users) && Types.Contains(Clients)))
+        {
             throw new ToolFailure("Only 'users' and 'clients' entity types may be specified together");
+        }
+
         if (Names.Count > Types.Count) throw new ToolFailure("More entity names specified than entity types");
         if (Type is Brokers or Loggers && Name is { Length: > 0 } && !int.TryParse(Name, out _))
+        {
             throw new ToolFailure($"The entity name for {Type} must be a valid integer broker id, but it is: {Name}");
+        }
+
         if (Type == Ips && Name is { Length: > 0 } && !IsAddress(Name))
         {
             throw new ToolFailure($"The entity name for {Type} must be a valid IP or resolvable host, but it is: {Name}");
         }
 
         if (!isChange && Type == Loggers && string.IsNullOrEmpty(Name))
+        {
             throw new ToolFailure($"An entity name must be specified with --describe of {Type}");
+        }
+
         if (!isChange && Type is Topics or Groups or Metrics && Name is "")
+        {
             throw new ToolFailure($"--entity-default must not be specified with --describe of {Type}");
+        }
+
         if (!isChange) return;
         if (Type is Users or Clients or Brokers or Ips && Names.Count < Types.Count)
+        {
             throw new ToolFailure("An entity-name or default entity must be specified with --alter of users, clients, brokers or ips");
+        }
+
         if (Type is not (Users or Clients or Brokers or Ips) && string.IsNullOrEmpty(Name))
+        {
             throw new ToolFailure($"An entity name must be specified with --alter of {Type}");
+        }
     }
 }

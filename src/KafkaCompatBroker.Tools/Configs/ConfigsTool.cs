@@ -40,11 +40,17 @@ internal static class ConfigsTool
     {
         GivenOptions given = Options.Parse(arguments);
         if (given.Has("alter") == given.Has("describe"))
+        {
             throw given.Refuse("Command must include exactly one action: --describe, --alter");
+        }
+
         given.Exclude("describe", "add-config", "add-config-file", "delete-config");
         ConfigEntities entities = ConfigEntities.Read(given);
         if (!given.Has("bootstrap-server") && !given.Has("bootstrap-controller"))
+        {
             throw new ToolFailure("One of the required --bootstrap-server or --bootstrap-controller arguments must be specified");
+        }
+
         ConfigChange? change = given.Has("alter") ? ReadChange(context, given) : null;
         bool isQuota = entities.Type is ConfigEntities.Users or ConfigEntities.Clients or ConfigEntities.Ips;
         if (isQuota && change is not null) ClientQuotas.Check(entities, change);
@@ -60,7 +66,10 @@ internal static class ConfigsTool
         {
             context.Out.Flush();
             if (problem is not ToolFailure)
+            {
                 context.Error.WriteLine($"Error while executing config command with args '{string.Join(' ', arguments)}'");
+            }
+
             context.Error.WriteLine(KafkaErrors.WithName(problem));
             return 1;
         }
@@ -75,9 +84,15 @@ internal static class ConfigsTool
     private static ConfigChange ReadChange(ToolContext context, GivenOptions given)
     {
         if (given.Has("add-config") && given.Has("add-config-file"))
+        {
             throw new ToolFailure("Only one of --add-config or --add-config-file must be specified");
+        }
+
         if (!given.Has("add-config") && !given.Has("add-config-file") && !given.Has("delete-config"))
+        {
             throw new ToolFailure("At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter");
+        }
+
         Dictionary<string, string> added = PropertyArguments.Read(context, given.Value("add-config-file"));
         foreach (string pair in Split(given.Value("add-config")?.TrimEnd(',') ?? "", ','))
         {

@@ -18,7 +18,10 @@ internal static class ResourceConfigs
     public static void Print(ToolContext context, ClusterClient client, ConfigEntities entities, bool isAll)
     {
         if (entities is { Type: ConfigEntities.Topics, Name: { } topic } && TopicName.FindProblem(topic) is { } problem)
+        {
             throw new ToolFailure(problem);
+        }
+
         if (!string.IsNullOrEmpty(entities.Name) && !isAll && !Names(client, entities.Type).Contains(entities.Name))
         {
             context.Out.WriteLine($"The {entities.Singular} '{entities.Name}' doesn't exist and doesn't have dynamic config.");
@@ -29,11 +32,12 @@ internal static class ResourceConfigs
         {
             context.Out.WriteLine(name.Length == 0 ? $"Default configs for {entities.Type} in the cluster are:"
                 : $"{(isAll ? "All" : "Dynamic")} configs for {entities.Singular} {name} are:");
-            foreach (Entry entry in Read(client, entities.Type, name).OrderBy(static one => one.Name, StringComparer.Ordinal))
+            foreach (Entry entry in Read(client, entities.Type, name).OrderBy(static config => config.Name, StringComparer.Ordinal))
             {
                 if (!isAll && !IsOwn(entities.Type, name, entry)) continue;
                 string synonyms =
-                    string.Join(", ", entry.Synonyms.Select(static one => $"{SourceName(one.Source)}:{one.Name}={one.Value ?? "null"}"));
+                    string.Join(", ",
+                        entry.Synonyms.Select(static synonym => $"{SourceName(synonym.Source)}:{synonym.Name}={synonym.Value ?? "null"}"));
                 context.Out.WriteLine(
                     $"  {entry.Name}={entry.Value ?? "null"} sensitive={JavaText.Of(entry.IsSensitive)} synonyms={{{synonyms}}}");
             }
@@ -44,13 +48,13 @@ internal static class ResourceConfigs
     {
         if (entities.Type == ConfigEntities.Loggers)
         {
-            HashSet<string> known = [.. Read(client, entities.Type, entities.Name!).Select(static one => one.Name)];
+            HashSet<string> known = [.. Read(client, entities.Type, entities.Name!).Select(static config => config.Name)];
             string[] unknown = [.. change.Removed.Concat(change.Added.Keys).Where(name => !known.Contains(name))];
             if (unknown.Length > 0) throw new ToolFailure($"Invalid broker logger(s): {string.Join(',', unknown)}");
         }
 
         IEnumerable<(string, string?)> removed = change.Removed.Select(static name => (name, (string?)null));
-        Change(client, entities.Type, entities.Name!, [.. change.Added.Select(static one => (one.Key, (string?)one.Value)), .. removed]);
+        Change(client, entities.Type, entities.Name!, [.. change.Added.Select(static pair => (pair.Key, (string?)pair.Value)), .. removed]);
     }
 
     /// <summary>Sets properties of one resource; a null value removes one.</summary>
@@ -60,21 +64,21 @@ internal static class ResourceConfigs
         {
             ResourceType = (sbyte)TypeOf(type),
             ResourceName = name,
-            Configs = [.. configs.Select(static one => new IncrementalAlterConfigsRequest.AlterableConfig
+            Configs = [.. configs.Select(static config => new IncrementalAlterConfigsRequest.AlterableConfig
             {
-                Name = one.Name,
-                ConfigOperation = one.Value is null ? Remove : Set,
-                Value = one.Value ?? "",
+                Name = config.Name,
+                ConfigOperation = config.Value is null ? Remove : Set,
+                Value = config.Value ?? "",
             })],
         };
-        Ask<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+        Send<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
             client, "incrementalAlterConfigs", type, name, new() { Resources = [resource] },
-            static answer => (answer.Responses[0].ErrorCode, answer.Responses[0].ErrorMessage));
+            static response => (response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage));
     }
 
     /// <summary>All properties of one resource.</summary>
     public static IEnumerable<KeyValuePair<string, string?>> Values(ClusterClient client, string type, string name) =>
-        Read(client, type, name).Select(static one => new KeyValuePair<string, string?>(one.Name, one.Value));
+        Read(client, type, name).Select(static config => new KeyValuePair<string, string?>(config.Name, config.Value));
 
     private static Entry[] Read(ClusterClient client, string type, string name)
     {
@@ -89,13 +93,13 @@ internal static class ResourceConfigs
                 },
             ],
         };
-        return Ask<DescribeConfigsRequest, DescribeConfigsResponse>(
+        return Send<DescribeConfigsRequest, DescribeConfigsResponse>(
             client, "describeConfigs", type, name, request,
-            static answer => (answer.Results[0].ErrorCode, answer.Results[0].ErrorMessage)).Results[0].Configs;
+            static response => (response.Results[0].ErrorCode, response.Results[0].ErrorMessage)).Results[0].Configs;
     }
 
-    /// <summary>What is about one broker is that broker's to answer.</summary>
-    private static TResponse Ask<TRequest, TResponse>(
+    /// <summary>A request about one broker's configs or loggers goes to that broker.</summary>
+    private static TResponse Send<TRequest, TResponse>(
         ClusterClient client, string call, string type, string name, TRequest request,
             Func<TResponse, (ErrorCode Code, string? Text)> error)
         where TRequest : Protocol.Wire.IRequest<TRequest>
@@ -107,10 +111,10 @@ internal static class ResourceConfigs
     private static List<string> Names(ClusterClient client, string type) => type switch
     {
         ConfigEntities.Topics => TopicsTool.Find(client, null, withoutInternal: false).InHashOrder(),
-        ConfigEntities.Brokers => [.. client.Describe().Brokers.Select(static one => $"{one.BrokerId}").Order(), ""],
-        ConfigEntities.Loggers => [.. client.Describe().Brokers.Select(static one => $"{one.BrokerId}").Order()],
+        ConfigEntities.Brokers => [.. client.Describe().Brokers.Select(static broker => $"{broker.BrokerId}").Order(), ""],
+        ConfigEntities.Loggers => [.. client.Describe().Brokers.Select(static broker => $"{broker.BrokerId}").Order()],
         ConfigEntities.Groups =>
-            [.. GroupListing.All(client).Select(static one => one.GroupId).Union(Listed(client, ConfigResourceType.Group))
+            [.. GroupListing.All(client).Select(static group => group.GroupId).Union(Listed(client, ConfigResourceType.Group))
                 .Order(StringComparer.Ordinal)],
         _ => Listed(client, ConfigResourceType.ClientMetrics),
     };
@@ -120,8 +124,8 @@ internal static class ResourceConfigs
     [
         .. client.Call<ListConfigResourcesRequest, ListConfigResourcesResponse>(
             "listConfigResources", new ListConfigResourcesRequest { ResourceTypes = [(sbyte)type] },
-                static answer => (answer.ErrorCode, null))
-            .ConfigResources.Where(one => one.ResourceType == (sbyte)type).Select(static one => one.ResourceName),
+                static response => (response.ErrorCode, null))
+            .ConfigResources.Where(resource => resource.ResourceType == (sbyte)type).Select(static resource => resource.ResourceName),
     ];
 
     private static bool IsOwn(string type, string name, Entry entry) => (ConfigSource)entry.ConfigSource == type switch

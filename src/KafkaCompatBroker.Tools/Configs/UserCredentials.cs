@@ -24,15 +24,15 @@ internal static class UserCredentials
             Users = users.Count == 0 ? null
                 : [.. users.Select(static name => new DescribeUserScramCredentialsRequest.UserName { Name = name })],
         };
-        DescribeUserScramCredentialsResponse answer =
+        DescribeUserScramCredentialsResponse response =
             client.Call<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
-                "describeUserScramCredentials", request, static answer => (answer.ErrorCode, answer.ErrorMessage));
-        foreach (DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult user in answer.Results)
+                "describeUserScramCredentials", request, static response => (response.ErrorCode, response.ErrorMessage));
+        foreach (DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult user in response.Results)
         {
             if (user.ErrorCode == ErrorCode.ResourceNotFound) continue;
             if (user.ErrorCode != ErrorCode.None) throw new ServerErrorException(user.ErrorCode, user.ErrorMessage);
             string all = string.Join(", ", user.CredentialInfos.Select(
-                static one => $"{ScramHash.Of(one.Mechanism)?.Mechanism}=iterations={one.Iterations}"));
+                static credential => $"{ScramHash.Of(credential.Mechanism)?.Mechanism}=iterations={credential.Iterations}"));
             context.Out.WriteLine($"SCRAM credential configs for user-principal '{user.User}' are {all}");
         }
     }
@@ -45,11 +45,11 @@ internal static class UserCredentials
             {
                 Name = user, Mechanism = ScramHash.Of(name)!.Number,
             })],
-            Upsertions = [.. change.Added.Select(one => Hash(user, one.Key, one.Value))],
+            Upsertions = [.. change.Added.Select(pair => Hash(user, pair.Key, pair.Value))],
         };
         client.Call<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(
             "alterUserScramCredentials", request,
-            static answer => answer.Results.FirstOrDefault(static one => one.ErrorCode != ErrorCode.None) is { } refusal
+            static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
                 ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
     }
 

@@ -31,7 +31,10 @@ internal sealed class DirectoryFormatter(TextWriter output, TimeProvider time)
         }
 
         foreach (var broken in states.Where(static state => state.Problem is not null))
+        {
             output.WriteLine($"I/O error trying to read log directory {broken.Path}. Ignoring...");
+        }
+
         var empty = states.Where(static state => state is { Meta: null, Problem: null }).ToList();
         if (empty.Count == 0)
         {
@@ -87,7 +90,10 @@ internal sealed class DirectoryFormatter(TextWriter output, TimeProvider time)
             if (state.Meta is not { } meta) continue;
             var file = Path.Combine(state.Path, MetaProperties.FileName);
             if (meta.ClusterId != plan.ClusterId)
+            {
                 throw new FormatFailure($"Invalid cluster.id in: {file}. Expected {plan.ClusterId}, but read {meta.ClusterId}");
+            }
+
             if (meta.NodeId != plan.Node.NodeId)
             {
                 throw new FormatFailure(

@@ -10,7 +10,9 @@ internal static class FeatureCommands
         var metadataVersion = release is null ? ReleaseFeatures.Highest : ReleaseFeatures.Parse(release, allowUnstable: true);
         output.WriteLine($"{FeatureNames.MetadataVersion}={metadataVersion} ({release ?? ReleaseFeatures.HighestName})");
         foreach (var feature in ReleaseFeatures.Known)
+        {
             output.WriteLine($"{feature}={ReleaseFeatures.DefaultLevel(feature, metadataVersion)}");
+        }
     }
 
     public static void PrintDependencies(IReadOnlyList<string> features, TextWriter output)
@@ -19,10 +21,16 @@ internal static class FeatureCommands
         {
             var parts = argument.Split('=');
             if (parts.Length != 2)
+            {
                 throw new FormatFailure($"Invalid feature format: {argument}. Expected format: 'feature=version' (e.g. 'group.version=1')");
+            }
+
             var name = parts[0];
             if (!ReleaseFeatures.TryParseLevel(parts[1], out var level))
+            {
                 throw new FormatFailure($"Invalid version format: {parts[1]} for feature {name}");
+            }
+
             output.WriteLine(name == FeatureNames.MetadataVersion ? OfMetadataVersion(level) : OfFeature(name, level));
         }
     }

@@ -58,10 +58,10 @@ internal sealed class InfoCommand(TextWriter output)
         }
     }
 
-    private void Print(List<string> lines, string one, string several)
+    private void Print(List<string> lines, string directory, string several)
     {
         if (lines.Count == 0) return;
-        output.WriteLine(lines.Count == 1 ? one : several);
+        output.WriteLine(lines.Count == 1 ? directory : several);
         foreach (var line in lines) output.WriteLine($"  {line}");
         output.WriteLine();
     }

@@ -20,7 +20,10 @@ internal static class InitialControllers
         {
             var voter = ParseOne(part, listener);
             if (voters.Any(other => other.Key.Id == voter.Key.Id))
+            {
                 throw new FormatFailure($"Node id {voter.Key.Id} was specified more than once.");
+            }
+
             voters.Add(voter);
         }
         return voters.Count > 0 ? new VoterSet(voters) : throw new FormatFailure("No voters given.");
@@ -37,18 +40,30 @@ internal static class InitialControllers
         var at = text.IndexOf('@', StringComparison.Ordinal);
         if (at < 0) throw new FormatFailure("No @ found in dynamic voter string.");
         if (!int.TryParse(text.AsSpan(0, at), NumberStyles.None, CultureInfo.InvariantCulture, out var id))
+        {
             throw new FormatFailure("Failed to parse node id in dynamic voter string.");
+        }
+
         var rest = text[(at + 1)..];
         var hostEnd = rest.StartsWith('[') ? rest.IndexOf(']', StringComparison.Ordinal) + 1 : rest.IndexOf(':', StringComparison.Ordinal);
         if (hostEnd <= 0 || hostEnd >= rest.Length || rest[hostEnd] != ':')
+        {
             throw new FormatFailure("No colon following hostname could be found.");
+        }
+
         var (host, afterHost) = (rest[..hostEnd].Trim('[', ']'), rest[(hostEnd + 1)..]);
         var colon = afterHost.IndexOf(':', StringComparison.Ordinal);
         if (colon < 0) throw new FormatFailure("No colon following port could be found.");
         if (!ushort.TryParse(afterHost.AsSpan(0, colon), NumberStyles.None, CultureInfo.InvariantCulture, out var port))
+        {
             throw new FormatFailure("Failed to parse port in dynamic voter string.");
+        }
+
         if (!Uuid.TryParse(afterHost[(colon + 1)..], out var directory))
+        {
             throw new FormatFailure("Failed to parse directory ID in dynamic voter string.");
+        }
+
         return Make(id, host, port, directory, listener);
     }
 

@@ -43,7 +43,10 @@ internal sealed record InitialFeatures(short MetadataVersion, short KRaftVersion
             if (equals < 0) throw new FormatFailure($"Can't parse feature=level string {argument}: equals sign not found.");
             var text = argument[(equals + 1)..].Trim();
             if (!ReleaseFeatures.TryParseLevel(text, out var level))
+            {
                 throw new FormatFailure($"Can't parse feature=level string {argument}: unable to parse {text} as a short.");
+            }
+
             levels[argument[..equals].Trim()] = level;
         }
         return levels;
@@ -55,7 +58,10 @@ internal sealed record InitialFeatures(short MetadataVersion, short KRaftVersion
         if (asked.TryGetValue(FeatureNames.MetadataVersion, out var level))
         {
             if (named is not null)
+            {
                 throw new FormatFailure("Use --release-version instead of --feature metadata.version=X to avoid ambiguity.");
+            }
+
             if (!ReleaseFeatures.IsMetadataVersion(level))
             {
                 throw new FormatFailure(
@@ -64,7 +70,10 @@ internal sealed record InitialFeatures(short MetadataVersion, short KRaftVersion
             }
 
             if (level > ReleaseFeatures.Highest && !allowUnstable)
+            {
                 throw new FormatFailure($"metadata.version {ReleaseFeatures.NameOf(level)} is not yet stable.");
+            }
+
             return level;
         }
         return named ?? (allowUnstable ? ReleaseFeatures.HighestUnstable : ReleaseFeatures.Highest);
@@ -96,6 +105,8 @@ internal sealed record InitialFeatures(short MetadataVersion, short KRaftVersion
     {
         if (!ReleaseFeatures.Supports(name, level)) throw new FormatFailure($"No feature:{name} with feature level {level}");
         if (ReleaseFeatures.Needs(name, level) is { } needed && metadataVersion < needed)
+        {
             throw new FormatFailure($"{name} could not be set to {level} because it depends on metadata.version level {needed}");
+        }
     }
 }

@@ -27,7 +27,7 @@ internal sealed record NodeSettings(
     {
         BrokerConfig config = BrokerConfig.From(properties);
         ListenerConfig? listener = config.Listeners.FirstOrDefault(
-            one => one.Name.Equals(config.ControllerListener, StringComparison.OrdinalIgnoreCase));
+            listener => listener.Name.Equals(config.ControllerListener, StringComparison.OrdinalIgnoreCase));
         return new NodeSettings(
             config.NodeId,
             config.IsController,

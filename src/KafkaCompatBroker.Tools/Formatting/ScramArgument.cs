@@ -28,10 +28,16 @@ internal static class ScramArgument
         var iterations = Iterations(Take(parts, "iterations"));
         var (password, salted) = (Take(parts, "password"), Take(parts, "saltedpassword"));
         if (password is null && salted is null)
+        {
             throw new FormatFailure("You must supply one of 'password' or 'saltedpassword' to add-scram");
+        }
+
         if (password is null && salt is null) throw new FormatFailure("You must supply 'salt' with 'saltedpassword' to add-scram");
         if (parts.Count > 0)
+        {
             throw new FormatFailure($"Unknown SCRAM configurations: {string.Join(", ", parts.Keys.Order(StringComparer.Ordinal))}");
+        }
+
         CheckIterations(iterations, text[..equals].Replace('-', '_'));
         salt ??= RandomNumberGenerator.GetBytes(SaltBytes);
         var saltedPassword = password is null ? Decode(salted!, "saltedPassword") : hash.Salt(password, salt, iterations);
@@ -66,9 +72,14 @@ internal static class ScramArgument
     private static void CheckIterations(int iterations, string mechanism)
     {
         if (iterations < IterationsMin)
+        {
             throw new FormatFailure($"The 'iterations' value must be >= {IterationsMin} for add-scram using {mechanism}");
+        }
+
         if (iterations > IterationsMax)
+        {
             throw new FormatFailure($"The 'iterations' value must be <= {IterationsMax} for add-scram using {mechanism}");
+        }
     }
 
     private static byte[] Decode(string text, string what)

@@ -66,7 +66,10 @@ internal static class ConsumerGroupsTool
         (ToolContext context, ClusterClient client, GivenOptions given, _) = command;
         string[] types = [.. given.Items("type").Select(static word => word.ToLowerInvariant())];
         if (types.Any(static type => type is not ("classic" or "consumer")))
+        {
             throw given.Refuse($"Invalid types list '{given.Value("type")}'. Valid types are: Consumer, Classic");
+        }
+
         List<ListGroupsResponse.ListedGroup> groups = GroupListing.OfConsumers(client, command.States(States), types);
         if (!given.Has("state") && !given.Has("type"))
         {
@@ -77,7 +80,11 @@ internal static class ConsumerGroupsTool
         TextTable table = new(
             new("GROUP", groups.Aggregate(15, static (widest, group) => Math.Max(widest, group.GroupId.Length)) + 10),
             new("TYPE", 20, IsShown: given.Has("type")), new("STATE", 20, IsShown: given.Has("state")));
-        foreach (ListGroupsResponse.ListedGroup one in groups) table.Add(one.GroupId, GroupListing.NameOf(one.GroupType), one.GroupState);
+        foreach (ListGroupsResponse.ListedGroup listed in groups)
+        {
+            table.Add(listed.GroupId, GroupListing.NameOf(listed.GroupType), listed.GroupState);
+        }
+
         table.Write(context);
     }
 

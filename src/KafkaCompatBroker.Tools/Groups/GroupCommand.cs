@@ -44,7 +44,7 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
 
     public bool IsVerbose => Given.Has("verbose");
 
-    /// <summary>False when it failed; scripts look for the line that says so.</summary>
+    /// <summary>False when the command failed; scripts look for the error line.</summary>
     public static bool TryRun(ToolContext context, GivenOptions given, string kind, Action<GroupCommand> run)
     {
         try

@@ -9,12 +9,12 @@ internal static class GroupDeletion
 {
     private const short TextsHighest = 2;
 
-    /// <summary>Deletes the chosen groups and says how it went; those that are gone.</summary>
+    /// <summary>Deletes the selected groups and prints the outcome. Returns the groups that were deleted.</summary>
     public static List<string> DeleteGroups(GroupCommand command)
     {
         string kind = command.Kind;
         Dictionary<string, string>? states = kind == GroupCommand.Consumer ? null
-            : command.Listed().ToDictionary(static one => one.GroupId, static one => one.GroupState);
+            : command.Listed().ToDictionary(static group => group.GroupId, static group => group.GroupState);
         List<string> deleted = [];
         List<string> failed = [];
         foreach (string group in command.Chosen().InHashOrder())
@@ -29,7 +29,10 @@ internal static class GroupDeletion
         if (failed.Count == 0) output.WriteLine($"Deletion of requested {kind} groups ({names}) was successful.");
         else command.PrintError($"Deletion of some {kind} groups failed:\n{string.Join('\n', failed)}");
         if (failed.Count > 0 && deleted.Count > 0)
+        {
             output.WriteLine($"\nThese {kind} groups were deleted successfully: {names}{(kind == GroupCommand.Streams ? "." : "")}");
+        }
+
         return deleted;
     }
 
@@ -40,20 +43,21 @@ internal static class GroupDeletion
         OffsetDeleteRequest request = new()
         {
             GroupId = group,
-            Topics = partitions.Where(static one => one.Partition >= 0).ByTopic(static (topic, numbers) =>
+            Topics = partitions.Where(static partition => partition.Partition >= 0).ByTopic(static (topic, numbers) =>
                 new OffsetDeleteRequest.OffsetDeleteRequestTopic
                 {
                     Name = topic,
-                    Partitions = [.. numbers.Select(one => new OffsetDeleteRequest.OffsetDeleteRequestPartition { PartitionIndex = one })],
+                    Partitions =
+                        [.. numbers.Select(number => new OffsetDeleteRequest.OffsetDeleteRequestPartition { PartitionIndex = number })],
                 }),
         };
         Dictionary<TopicPartition, ErrorCode> results;
         try
         {
             results = command.Client.CallCoordinator<OffsetDeleteRequest, OffsetDeleteResponse>(
-                    "deleteConsumerGroupOffsets", CoordinatorKind.Group, group, request, static answer => (answer.ErrorCode, null))
+                    "deleteConsumerGroupOffsets", CoordinatorKind.Group, group, request, static response => (response.ErrorCode, null))
                 .Topics.SelectMany(static topic => topic.Partitions
-                    .Select(one => (new TopicPartition(topic.Name, one.PartitionIndex), one.ErrorCode))).ToDictionary();
+                    .Select(partition => (new TopicPartition(topic.Name, partition.PartitionIndex), partition.ErrorCode))).ToDictionary();
             command.Context.Out.WriteLine(results.Values.All(static error => error == ErrorCode.None)
                 ? $"Request succeeded for deleting offsets from group {group}."
                 : "\nError: Encountered some partition-level error, see the follow-up details.");
@@ -61,15 +65,17 @@ internal static class GroupDeletion
         catch (ServerErrorException refusal)
         {
             command.PrintError(refusal.Message);
-            results = partitions.Where(static one => one.Partition >= 0).ToDictionary(static one => one, _ => refusal.Code);
+            results = partitions.Where(static partition => partition.Partition >= 0)
+                .ToDictionary(static partition => partition, _ => refusal.Code);
         }
 
         TextTable table = new(Column.Names("TOPIC"), new("PARTITION", 10), new("STATUS", 15));
-        foreach (TopicPartition one in partitions.OrderBy(static one => $"{one.Topic}{one.Partition}", StringComparer.Ordinal))
+        foreach (TopicPartition partition in partitions.OrderBy(
+            static partition => $"{partition.Topic}{partition.Partition}", StringComparer.Ordinal))
         {
-            ErrorCode error = results.GetValueOrDefault(one, ErrorCode.UnknownTopicOrPartition);
+            ErrorCode error = results.GetValueOrDefault(partition, ErrorCode.UnknownTopicOrPartition);
             string status = error == ErrorCode.None ? "Successful" : $"Error: {new ServerErrorException(error).WithName}";
-            table.Add(one.Topic, TextTable.CellUnlessNegative(one.Partition), status);
+            table.Add(partition.Topic, TextTable.CellUnlessNegative(partition.Partition), status);
         }
 
         table.WriteAfterEmptyLine(command.Context);
@@ -90,7 +96,7 @@ internal static class GroupDeletion
         {
             command.Client.CallCoordinator<DeleteGroupsRequest, DeleteGroupsResponse>(
                 "deleteConsumerGroups", CoordinatorKind.Group, group, new DeleteGroupsRequest { GroupsNames = [group] },
-                static answer => (answer.Results[0].ErrorCode, null), TextsHighest);
+                static response => (response.Results[0].ErrorCode, null), TextsHighest);
             return null;
         }
         catch (Exception problem) when (problem is ServerErrorException or TimeoutException)

@@ -22,7 +22,7 @@ internal sealed record GroupDescription(string Id, string State, string Assignor
 
     public int? TargetEpoch { get; init; }
 
-    /// <summary>Asks for the consumer protocol's form first and, where the group is not of it, for the classic one.</summary>
+    /// <summary>Tries ConsumerGroupDescribe first, and DescribeGroups if the group is not a consumer group.</summary>
     /// <exception cref="ServerErrorException">There is no such group, or it may not be seen.</exception>
     public static GroupDescription Read(ClusterClient client, string group)
     {
@@ -43,7 +43,7 @@ internal sealed record GroupDescription(string Id, string State, string Assignor
         ConsumerGroupDescribeResponse.DescribedGroup found = client
             .CallCoordinator<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
                 "describeConsumerGroups", CoordinatorKind.Group, group, new ConsumerGroupDescribeRequest { GroupIds = [group] },
-                static answer => (answer.Groups[0].ErrorCode, answer.Groups[0].ErrorMessage)).Groups[0];
+                static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)).Groups[0];
         return new GroupDescription(group, found.GroupState, found.AssignorName, [.. found.Members.Select(static member =>
             new DescribedMember(member.MemberId, member.InstanceId ?? "", member.ClientHost, member.ClientId, Partitions(member.Assignment))
             {
@@ -61,7 +61,7 @@ internal sealed record GroupDescription(string Id, string State, string Assignor
     {
         DescribeGroupsResponse.DescribedGroup found = client.CallCoordinator<DescribeGroupsRequest, DescribeGroupsResponse>(
             "describeConsumerGroups", CoordinatorKind.Group, group, new DescribeGroupsRequest { Groups = [group] },
-            static answer => (answer.Groups[0].ErrorCode, answer.Groups[0].ErrorMessage)).Groups[0];
+            static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)).Groups[0];
         if (found.ProtocolType is not ("" or "consumer"))
         {
             throw new ToolFailure(
@@ -76,5 +76,5 @@ internal sealed record GroupDescription(string Id, string State, string Assignor
 
     private static List<TopicPartition> Partitions(ConsumerGroupDescribeResponse.AssignmentData assignment) =>
         [.. assignment.TopicPartitions
-            .SelectMany(static topic => topic.Partitions.Select(one => new TopicPartition(topic.TopicName, one)))];
+            .SelectMany(static topic => topic.Partitions.Select(number => new TopicPartition(topic.TopicName, number)))];
 }

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Tools.Groups;
 
-/// <summary>The groups of a cluster: every broker tells those that it coordinates.</summary>
+/// <summary>The groups of a cluster: every broker lists the groups that it coordinates.</summary>
 internal static class GroupListing
 {
     private const string ConsumerProtocol = "consumer";
@@ -13,8 +13,9 @@ internal static class GroupListing
     {
         ListGroupsRequest request = new() { StatesFilter = [.. states ?? []], TypesFilter = [.. types ?? []] };
         RequireBroker(client);
-        return client.CallAll<ListGroupsRequest, ListGroupsResponse>("listGroups", request, static answer => (answer.ErrorCode, null))
-            .SelectMany(static one => one.Answer.Groups).DistinctBy(static one => one.GroupId).InHashOrder(static one => one.GroupId);
+        return client.CallAll<ListGroupsRequest, ListGroupsResponse>("listGroups", request, static response => (response.ErrorCode, null))
+            .SelectMany(static reply => reply.Answer.Groups).DistinctBy(static group => group.GroupId)
+            .InHashOrder(static group => group.GroupId);
     }
 
     /// <summary>Those of consumers: of the consumer protocol, of the classic one, and those that only have offsets.</summary>

@@ -33,9 +33,9 @@ internal static class GroupReports
         List<(TopicPartition Partition, DescribedMember? Member)> rows =
         [
             .. group.Members.OrderByDescending(static member => member.Assigned.Count)
-                .SelectMany(static member => member.Assigned.InOrder().Select(one => (one, (DescribedMember?)member))),
+                .SelectMany(static member => member.Assigned.InOrder().Select(partition => (partition, (DescribedMember?)member))),
             .. committed.Keys.Except(group.Members.SelectMany(static member => member.Assigned)).InOrder()
-                .Select(static one => (one, (DescribedMember?)null)),
+                .Select(static partition => (partition, (DescribedMember?)null)),
         ];
         if (rows.Count == 0) return;
         Dictionary<TopicPartition, long> ends = PartitionOffsets.Find(

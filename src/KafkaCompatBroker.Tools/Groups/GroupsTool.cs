@@ -29,7 +29,10 @@ internal static class GroupsTool
         if (!given.Has("list")) throw given.Refuse("Command must include exactly one action: --list.");
         string? type = given.Value("group-type")?.ToLowerInvariant();
         if (type is not (null or "classic" or "consumer" or "share" or "streams"))
+        {
             throw new ToolFailure("--group-type must be a valid group type.");
+        }
+
         given.Exclude("consumer", "group-type", "protocol", "share", "streams");
         given.Exclude("share", "group-type", "protocol", "streams");
         given.Exclude("streams", "group-type", "protocol");

@@ -15,7 +15,7 @@ internal static class OffsetPlan
     private const string Separators = ",;\t";
     private const string Heads = "topic,partition,offset";
 
-    /// <summary>What the file says of a group.</summary>
+    /// <summary>The offsets that the file has for a group.</summary>
     /// <exception cref="ToolFailure">A line is not such a line.</exception>
     public static Dictionary<TopicPartition, long> Read(string file, string group, bool isSingle)
     {
@@ -57,28 +57,28 @@ internal static class OffsetPlan
         bool isQuoted = false;
         for (int i = 0; i < line.Length; i++)
         {
-            char one = line[i];
-            if (one == '"' && isQuoted && i + 1 < line.Length && line[i + 1] == '"')
+            char character = line[i];
+            if (character == '"' && isQuoted && i + 1 < line.Length && line[i + 1] == '"')
             {
                 cell.Append(line[++i]);
             }
-            else if (one == '"')
+            else if (character == '"')
             {
                 isQuoted = !isQuoted;
             }
-            else if (one == separator && !isQuoted)
+            else if (character == separator && !isQuoted)
             {
                 cells.Add(cell.ToString().Trim());
                 cell.Clear();
             }
             else
             {
-                cell.Append(one);
+                cell.Append(character);
             }
         }
 
         cells.Add(cell.ToString().Trim());
         while (cells is [.., ""]) cells.RemoveAt(cells.Count - 1);
-        return [.. cells.SkipWhile(static one => one.Length == 0)];
+        return [.. cells.SkipWhile(static text => text.Length == 0)];
     }
 }

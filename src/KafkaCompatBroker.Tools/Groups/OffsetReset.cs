@@ -14,9 +14,10 @@ internal sealed class OffsetReset(GroupCommand command)
 
     private readonly OffsetTargets _targets = new(command.Context, command.Client, command.Given)
     {
-        TooLate = one => command.Context.Out.WriteLine(
-            $"\nWarn: Partition {one.Partition} from topic {one.Topic} is empty. Falling back to latest known offset."),
-        Moved = (one, why, offset) => command.Context.Log("WARN", $"{why} for topic partition {one}. Value will be set to {offset}"),
+        TooLate = partition => command.Context.Out.WriteLine(
+            $"\nWarn: Partition {partition.Partition} from topic {partition.Topic} is empty. Falling back to latest known offset."),
+        Moved = (partition, why, offset) =>
+            command.Context.Log("WARN", $"{why} for topic partition {partition}. Value will be set to {offset}"),
     };
 
     private string TopicWord => command.Kind == GroupCommand.Streams ? "input-topic" : "topic";
@@ -29,15 +30,15 @@ internal sealed class OffsetReset(GroupCommand command)
         .. command.Given.Values(option).SelectMany(text => text.Split(':') switch
         {
             [var topic] => command.Client.Partitions([topic]).DefaultIfEmpty(new TopicPartition(topic, -1)),
-            [var topic, var numbers] => PartitionLists.Of(topic, numbers.Split(',').Select(one =>
-                int.TryParse(one, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
+            [var topic, var numbers] => PartitionLists.Of(topic, numbers.Split(',').Select(digits =>
+                int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
                     ? number
-                    : throw command.Given.Refuse($"Invalid partition '{one}' specified in topic arg '{text}'"))),
+                    : throw command.Given.Refuse($"Invalid partition '{digits}' specified in topic arg '{text}'"))),
             _ => throw command.Given.Refuse($"Invalid topic arg '{text}', expected topic name and partitions"),
         }).Distinct(),
     ];
 
-    /// <summary>Says so when a group has members; a null state is that of a group that is not there.</summary>
+    /// <summary>Prints an error when the group has members. The state is null for a group that does not exist.</summary>
     public bool IsInactive(string group, string? state)
     {
         if (state is null or "Empty" or "Dead") return true;
@@ -52,7 +53,7 @@ internal sealed class OffsetReset(GroupCommand command)
             ? FromFile(group, file)
             : _targets.Find(Scope(current), current.Where(static offset => offset.Value >= 0).ToDictionary())
                 ?? throw OffsetTargets.Missing(_given);
-        _planned.AddRange(offsets.Keys.InHashOrder().Select(one => (group, one, offsets[one])));
+        _planned.AddRange(offsets.Keys.InHashOrder().Select(partition => (group, partition, offsets[partition])));
         return offsets;
     }
 
@@ -60,8 +61,11 @@ internal sealed class OffsetReset(GroupCommand command)
     {
         if (_given.Has("export"))
         {
-            foreach ((string group, TopicPartition one, long offset) in _planned)
-                command.Context.Out.WriteLine($"{FirstCell(group)}{OffsetPlan.Quote(one.Topic)},{one.Partition},{offset}");
+            foreach ((string group, TopicPartition partition, long offset) in _planned)
+            {
+                command.Context.Out.WriteLine($"{FirstCell(group)}{OffsetPlan.Quote(partition.Topic)},{partition.Partition},{offset}");
+            }
+
             command.Context.Out.WriteLine();
             return;
         }
@@ -69,7 +73,11 @@ internal sealed class OffsetReset(GroupCommand command)
         TextTable table = command.Kind == GroupCommand.Streams
             ? new(new("GROUP", 30), new("TOPIC", 30), new("PARTITION", 10), new("NEW-OFFSET", 15))
             : new(Column.Names("GROUP"), Column.Names("TOPIC"), new("PARTITION", 10), new("NEW-OFFSET", 0));
-        foreach ((string group, TopicPartition one, long offset) in _planned) table.Add(group, one.Topic, $"{one.Partition}", $"{offset}");
+        foreach ((string group, TopicPartition partition, long offset) in _planned)
+        {
+            table.Add(group, partition.Topic, $"{partition.Partition}", $"{offset}");
+        }
+
         table.WriteAfterEmptyLine(command.Context);
     }
 
@@ -104,10 +112,15 @@ internal sealed class OffsetReset(GroupCommand command)
 
     private List<TopicPartition> Existing(List<TopicPartition> partitions)
     {
-        if (partitions.Exists(static one => one.Partition < 0)) throw new ServerErrorException(ErrorCode.UnknownTopicOrPartition);
-        Dictionary<TopicPartition, int> leaders = command.Client.Leaders("describeTopics", partitions.Select(static one => one.Topic));
-        Refuse(partitions.FindAll(one => !leaders.ContainsKey(one)), ErrorCode.UnknownTopicOrPartition, "do not exist");
-        Refuse(partitions.FindAll(one => leaders[one] < 0), ErrorCode.LeaderNotAvailable, "have no leader");
+        if (partitions.Exists(static partition => partition.Partition < 0))
+        {
+            throw new ServerErrorException(ErrorCode.UnknownTopicOrPartition);
+        }
+
+        Dictionary<TopicPartition, int> leaders =
+            command.Client.Leaders("describeTopics", partitions.Select(static partition => partition.Topic));
+        Refuse(partitions.FindAll(partition => !leaders.ContainsKey(partition)), ErrorCode.UnknownTopicOrPartition, "do not exist");
+        Refuse(partitions.FindAll(partition => leaders[partition] < 0), ErrorCode.LeaderNotAvailable, "have no leader");
         return partitions;
 
         static void Refuse(List<TopicPartition> found, ErrorCode error, string why)

@@ -19,16 +19,19 @@ internal sealed class OffsetTargets(ToolContext context, ClusterClient client, G
         new("from-file", "FILE", "To the offsets in a CSV file."),
     ];
 
-    /// <summary>Told of a partition that has no record as late as the time, and gets its end.</summary>
+    /// <summary>Called for a partition without a record at or after the timestamp; it gets its log end offset.</summary>
     public required Action<TopicPartition> TooLate { get; init; }
 
-    /// <summary>Told of an offset outside its log: what is wrong with it, and the nearest one, which is taken.</summary>
+    /// <summary>Called for an offset that is out of range, with the reason and the nearest valid offset, which is used.</summary>
     public required Action<TopicPartition, string, long> Moved { get; init; }
 
     /// <exception cref="UsageException">Several targets were given.</exception>
     public static void Check(GivenOptions given)
     {
-        if (Options.Select(static one => one.Name).Where(given.Has).ToArray() is [var first, .. var others]) given.Exclude(first, others);
+        if (Options.Select(static option => option.Name).Where(given.Has).ToArray() is [var first, .. var others])
+        {
+            given.Exclude(first, others);
+        }
     }
 
     public static UsageException Missing(GivenOptions given) => given.Refuse(
@@ -40,15 +43,18 @@ internal sealed class OffsetTargets(ToolContext context, ClusterClient client, G
     {
         if (given.Has("to-earliest")) return PartitionOffsets.Find(client, partitions, PartitionOffsets.Earliest);
         if (given.Has("to-latest")) return Ends(partitions);
-        if (given.Long("to-offset") is { } offset) return WithinLogs(partitions.ToDictionary(static one => one, _ => offset));
+        if (given.Long("to-offset") is { } offset) return WithinLogs(partitions.ToDictionary(static partition => partition, _ => offset));
         if (given.Value("to-datetime") is { } time) return AtTime(partitions, Times.Read(context, time));
         if (given.Value("by-duration") is { } duration) return AtTime(partitions, Times.Ago(context, duration));
         if (given.Has("to-current"))
-            return Ends(partitions).ToDictionary(one => one.Key, one => current.GetValueOrDefault(one.Key, one.Value));
+        {
+            return Ends(partitions).ToDictionary(offset => offset.Key, offset => current.GetValueOrDefault(offset.Key, offset.Value));
+        }
+
         if (given.Long("shift-by") is not { } count) return null;
-        return WithinLogs(partitions.ToDictionary(static one => one, one => current.TryGetValue(one, out long known)
+        return WithinLogs(partitions.ToDictionary(static partition => partition, partition => current.TryGetValue(partition, out long known)
             ? known + Math.Min(count, long.MaxValue - known)
-            : throw given.Refuse($"Cannot shift offset for partition {one} since there is no current committed offset")));
+            : throw given.Refuse($"Cannot shift offset for partition {partition} since there is no current committed offset")));
     }
 
     public Dictionary<TopicPartition, long> Ends(IEnumerable<TopicPartition> partitions) =>
@@ -58,11 +64,11 @@ internal sealed class OffsetTargets(ToolContext context, ClusterClient client, G
     {
         Dictionary<TopicPartition, long> starts = PartitionOffsets.Find(client, wanted.Keys, PartitionOffsets.Earliest);
         Dictionary<TopicPartition, long> ends = Ends(wanted.Keys);
-        return wanted.ToDictionary(static one => one.Key, one =>
+        return wanted.ToDictionary(static offset => offset.Key, position =>
         {
-            long offset = Math.Max(starts[one.Key], Math.Min(ends[one.Key], one.Value));
-            string side = offset < one.Value ? "higher than latest" : "lower than earliest";
-            if (offset != one.Value) Moved(one.Key, $"New offset ({one.Value}) is {side} offset", offset);
+            long offset = Math.Max(starts[position.Key], Math.Min(ends[position.Key], position.Value));
+            string side = offset < position.Value ? "higher than latest" : "lower than earliest";
+            if (offset != position.Value) Moved(position.Key, $"New offset ({position.Value}) is {side} offset", offset);
             return offset;
         });
     }
@@ -70,10 +76,11 @@ internal sealed class OffsetTargets(ToolContext context, ClusterClient client, G
     private Dictionary<TopicPartition, long> AtTime(List<TopicPartition> partitions, long timeMs)
     {
         Dictionary<TopicPartition, long> offsets = PartitionOffsets.Find(client, partitions, timeMs);
-        foreach ((TopicPartition one, long end) in Ends(partitions.Where(one => offsets[one] < 0)).InHashOrder(static one => one.Key))
+        foreach ((TopicPartition partition, long end) in Ends(partitions.Where(partition => offsets[partition] < 0))
+            .InHashOrder(static offset => offset.Key))
         {
-            TooLate(one);
-            offsets[one] = end;
+            TooLate(partition);
+            offsets[partition] = end;
         }
 
         return offsets;

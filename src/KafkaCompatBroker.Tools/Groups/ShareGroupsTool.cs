@@ -35,14 +35,14 @@ internal static class ShareGroupsTool
     private static Described Read(ClusterClient client, string group) =>
         client.CallCoordinator<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(
             "describeShareGroups", CoordinatorKind.Group, group, new ShareGroupDescribeRequest { GroupIds = [group] },
-            static answer => (answer.Groups[0].ErrorCode, answer.Groups[0].ErrorMessage)).Groups[0];
+            static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)).Groups[0];
 
     private static Dictionary<TopicPartition, Progress> ReadOffsets(ClusterClient client, string group) =>
         client.CallCoordinator<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
                 "listShareGroupOffsets", CoordinatorKind.Group, group, new() { Groups = [new() { GroupId = group, Topics = null }] },
-                static answer => (answer.Groups[0].ErrorCode, answer.Groups[0].ErrorMessage))
-            .Groups[0].Topics.SelectMany(static topic => topic.Partitions.Where(static one => one.ErrorCode == ErrorCode.None)
-                .Select(one => (new TopicPartition(topic.TopicName, one.PartitionIndex), one))).ToDictionary();
+                static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage))
+            .Groups[0].Topics.SelectMany(static topic => topic.Partitions.Where(static partition => partition.ErrorCode == ErrorCode.None)
+                .Select(partition => (new TopicPartition(topic.TopicName, partition.PartitionIndex), partition))).ToDictionary();
 
     private static void Describe(GroupCommand command)
     {
@@ -67,11 +67,12 @@ internal static class ShareGroupsTool
         TextTable table = new(
             Column.Names("GROUP"), Column.Names("TOPIC"), new("PARTITION", 10), new("LEADER-EPOCH", 13, IsShown: command.IsVerbose),
             new("START-OFFSET", 13), new("LAG", 0));
-        foreach (TopicPartition one in offsets.Keys.InOrder())
+        foreach (TopicPartition partition in offsets.Keys.InOrder())
         {
-            Progress? known = offsets[one].StartOffset < 0 ? null : offsets[one];
+            Progress? known = offsets[partition].StartOffset < 0 ? null : offsets[partition];
             table.Add(
-                group, one.Topic, $"{one.Partition}", TextTable.CellUnlessNegative(known?.LeaderEpoch), TextTable.Cell(known?.StartOffset),
+                group, partition.Topic, $"{partition.Partition}", TextTable.CellUnlessNegative(known?.LeaderEpoch),
+                    TextTable.Cell(known?.StartOffset),
                 TextTable.CellUnlessNegative(known?.Lag));
         }
 
@@ -96,10 +97,11 @@ internal static class ShareGroupsTool
         TextTable table = new(
             Column.Names("GROUP"), Column.Names("CONSUMER-ID"), Column.Names("HOST"), Column.Names("CLIENT-ID"), new("#PARTITIONS", 12),
             new("MEMBER-EPOCH", 13, IsShown: command.IsVerbose), new("ASSIGNMENT", 0));
-        foreach (ShareGroupDescribeResponse.Member member in group.Members.OrderBy(static one => one.MemberId, StringComparer.Ordinal))
+        foreach (ShareGroupDescribeResponse.Member member in group.Members.OrderBy(
+            static member => member.MemberId, StringComparer.Ordinal))
         {
             TopicPartition[] assigned =
-                [.. member.Assignment.TopicPartitions.SelectMany(static one => PartitionLists.Of(one.TopicName, one.Partitions))];
+                [.. member.Assignment.TopicPartitions.SelectMany(static topic => PartitionLists.Of(topic.TopicName, topic.Partitions))];
             table.Add(
                 group.GroupId, member.MemberId, member.ClientHost, member.ClientId, $"{assigned.Length}", $"{member.MemberEpoch}",
                 GroupCommand.Assignment(assigned));
@@ -116,17 +118,18 @@ internal static class ShareGroupsTool
         OffsetReset reset = new(command);
         Dictionary<TopicPartition, long> offsets = reset.Plan(
             group,
-            known is null ? [] : ReadOffsets(command.Client, group).ToDictionary(one => one.Key, one => one.Value.StartOffset));
+            known is null ? []
+                : ReadOffsets(command.Client, group).ToDictionary(progress => progress.Key, progress => progress.Value.StartOffset));
         AlterShareGroupOffsetsRequest request = new()
         {
             GroupId = group,
             Topics = offsets.Keys.ByTopic((topic, numbers) => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic
             {
                 TopicName = topic,
-                Partitions = [.. numbers.Select(one => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
+                Partitions = [.. numbers.Select(number => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
                 {
-                    PartitionIndex = one,
-                    StartOffset = offsets[new TopicPartition(topic, one)],
+                    PartitionIndex = number,
+                    StartOffset = offsets[new TopicPartition(topic, number)],
                 })],
             }),
         };
@@ -134,8 +137,9 @@ internal static class ShareGroupsTool
         {
             command.Client.CallCoordinator<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
                 "alterShareGroupOffsets", CoordinatorKind.Group, group, request,
-                static answer => answer.Responses.SelectMany(topic => topic.Partitions).Select(one => (one.ErrorCode, one.ErrorMessage))
-                    .Prepend((answer.ErrorCode, answer.ErrorMessage)).FirstOrDefault(one => one.ErrorCode != ErrorCode.None));
+                static response => response.Responses.SelectMany(topic => topic.Partitions)
+                    .Select(partition => (partition.ErrorCode, partition.ErrorMessage))
+                    .Prepend((response.ErrorCode, response.ErrorMessage)).FirstOrDefault(error => error.ErrorCode != ErrorCode.None));
         }
 
         reset.Print();
@@ -148,25 +152,31 @@ internal static class ShareGroupsTool
         DeleteShareGroupOffsetsRequest request = new()
         {
             GroupId = group,
-            Topics = [.. topics.Select(one => new DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic { TopicName = one })],
+            Topics = [.. topics.Select(
+                topic => new DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic { TopicName = topic })],
         };
         Dictionary<string, ServerErrorException> errors;
         try
         {
             errors = command.Client.CallCoordinator<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(
-                    "deleteShareGroupOffsets", CoordinatorKind.Group, group, request, answer => (answer.ErrorCode, answer.ErrorMessage))
-                .Responses.Where(static one => one.ErrorCode != ErrorCode.None)
-                .ToDictionary(static one => one.TopicName, static one => new ServerErrorException(one.ErrorCode, one.ErrorMessage));
+                    "deleteShareGroupOffsets", CoordinatorKind.Group, group, request,
+                    response => (response.ErrorCode, response.ErrorMessage))
+                .Responses.Where(static topic => topic.ErrorCode != ErrorCode.None)
+                .ToDictionary(
+                    static topic => topic.TopicName, static topic => new ServerErrorException(topic.ErrorCode, topic.ErrorMessage));
         }
         catch (ServerErrorException refusal)
         {
             command.PrintError(refusal.Message);
-            errors = topics.ToDictionary(static one => one, _ => refusal);
+            errors = topics.ToDictionary(static topic => topic, _ => refusal);
         }
 
         TextTable table = new(Column.Names("TOPIC"), new("STATUS", 0));
-        foreach (string one in topics)
-            table.Add(one, errors.GetValueOrDefault(one) is { } error ? $"Error: {error.Message}" : "Successful");
+        foreach (string topic in topics)
+        {
+            table.Add(topic, errors.GetValueOrDefault(topic) is { } error ? $"Error: {error.Message}" : "Successful");
+        }
+
         table.WriteAfterEmptyLine(command.Context);
     }
 }

@@ -46,7 +46,7 @@ internal static class StreamsGroupsTool
         command.Client.CallCoordinator<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
             "describeStreamsGroups", CoordinatorKind.Group, group,
             new StreamsGroupDescribeRequest { GroupIds = [group], IncludeTopologyDescription = command.Given.Has("topology") },
-            static answer => (answer.Groups[0].ErrorCode, answer.Groups[0].ErrorMessage)).Groups[0];
+            static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)).Groups[0];
 
     private static void Describe(GroupCommand command)
     {
@@ -55,7 +55,7 @@ internal static class StreamsGroupsTool
 
     private static void Delete(GroupCommand command)
     {
-        // Only a group that is still there can tell its topics.
+        // The topology must be read before the group is deleted.
         Dictionary<string, string[]> topics = (command.Given.Has(AllInternal) ? command.Chosen() : [])
             .ToDictionary(static group => group, group => InternalTopics(command, GroupCommand.UnlessMissing(() => Read(command, group))));
         List<string> owners = GroupDeletion.DeleteGroups(command).FindAll(group => topics.GetValueOrDefault(group, []).Length > 0);
@@ -81,7 +81,8 @@ internal static class StreamsGroupsTool
 
             if (!reset.IsInactive(group, known?.GroupState)) continue;
             Dictionary<TopicPartition, long> current = InputOffsets(command, known);
-            if (given.Values("input-topic").Select(static one => one.Split(':')[0]).Except(current.Keys.Select(one => one.Topic)).Any())
+            if (given.Values("input-topic").Select(static argument => argument.Split(':')[0])
+                .Except(current.Keys.Select(partition => partition.Topic)).Any())
             {
                 command.PrintError($"One or more topics are not part of the group '{group}'.");
                 continue;
@@ -89,7 +90,10 @@ internal static class StreamsGroupsTool
 
             string[] own = given.Has(AllInternal) || given.Has(OneInternal) ? InternalTopics(command, known) : [];
             if (given.Values(OneInternal).Except(own).FirstOrDefault() is { } foreign)
+            {
                 throw new ToolFailure($"'{foreign}' is not an internal topic of the group '{group}'.");
+            }
+
             Dictionary<TopicPartition, long> offsets = reset.Plan(group, current);
             List<string> topicsToDelete = [.. given.Has(AllInternal) ? own : own.Intersect(given.Values(OneInternal))];
             if (topicsToDelete.Count > 0 && given.Value("from-file") is { } file
@@ -118,13 +122,13 @@ internal static class StreamsGroupsTool
             : OffsetReset.Named(command, "input-topic"));
 
     private static HashSet<string> InputTopics(Described group) =>
-        [.. (group.Topology?.Subtopologies ?? []).SelectMany(static one => one.SourceTopics)];
+        [.. (group.Topology?.Subtopologies ?? []).SelectMany(static subtopology => subtopology.SourceTopics)];
 
     private static Dictionary<TopicPartition, long> InputOffsets(GroupCommand command, Described? group)
     {
         if (group is null) return [];
         HashSet<string> inputs = InputTopics(group);
-        return GroupOffsets.Of(command.Client, group.GroupId).Where(one => inputs.Contains(one.Key.Topic)).ToDictionary();
+        return GroupOffsets.Of(command.Client, group.GroupId).Where(offset => inputs.Contains(offset.Key.Topic)).ToDictionary();
     }
 
     /// <summary>Those that are there and that Kafka Streams has named. A changelog may be a user's own topic: that one stays.</summary>
@@ -132,7 +136,8 @@ internal static class StreamsGroupsTool
     {
         if (group is null) return [];
         ILookup<bool, string> isInternal = (group.Topology?.Subtopologies ?? [])
-            .SelectMany(static one => one.RepartitionSourceTopics.Concat(one.StateChangelogTopics)).Select(static one => one.Name)
+            .SelectMany(static subtopology => subtopology.RepartitionSourceTopics.Concat(subtopology.StateChangelogTopics))
+            .Select(static topic => topic.Name)
             .Except(InputTopics(group)).ToLookup(topic => StreamsResetTool.IsInternal(topic, group.GroupId));
         foreach (string topic in isInternal[false])
         {
@@ -140,6 +145,6 @@ internal static class StreamsGroupsTool
                 $"The internal topic '{topic}' is not inferred as internal and thus will not be deleted with the group '{group.GroupId}'.");
         }
 
-        return [.. command.Client.Partitions(isInternal[true]).Select(static one => one.Topic).Distinct()];
+        return [.. command.Client.Partitions(isInternal[true]).Select(static partition => partition.Topic).Distinct()];
     }
 }

@@ -62,7 +62,8 @@ internal static class StreamsReports
         return Of("ACTIVE", assignment.ActiveTasks) + Of("STANDBY", assignment.StandbyTasks) + Of("WARMUP", assignment.WarmupTasks);
 
         string Of(string role, StreamsGroupDescribeResponse.TaskIds[] tasks) => tasks.Length == 0 ? ""
-            : $"{prefix}{role}: {string.Concat(tasks.Select(static one => $"{one.SubtopologyId}:[{string.Join(',', one.Partitions)}]; "))}";
+            : $"{prefix}{role}: "
+                + string.Concat(tasks.Select(static task => $"{task.SubtopologyId}:[{string.Join(',', task.Partitions)}]; "));
     }
 
     private static void PrintOffsets(GroupCommand command, Described group)
@@ -71,13 +72,13 @@ internal static class StreamsReports
         [
             .. from tasks in @group.Members.SelectMany(static member => member.Assignment.ActiveTasks)
                join part in @group.Topology?.Subtopologies ?? [] on tasks.SubtopologyId equals part.SubtopologyId
-               from topic in part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(static one => one.Name))
+               from topic in part.SourceTopics.Concat(part.RepartitionSourceTopics.Select(static topic => topic.Name))
                from partition in PartitionLists.Of(topic, tasks.Partitions)
                select partition,
         ];
 
         // A task reads only those of its topics that have a partition of its number.
-        partitions.IntersectWith(command.Client.Partitions(partitions.Select(static one => one.Topic)));
+        partitions.IntersectWith(command.Client.Partitions(partitions.Select(static partition => partition.Topic)));
         if (partitions.Count == 0) return;
         Dictionary<TopicPartition, CommittedOffset> committed = GroupOffsets.Committed(command.Client, group.GroupId);
         Dictionary<TopicPartition, long> starts = PartitionOffsets.Find(command.Client, partitions, PartitionOffsets.Earliest);
@@ -87,12 +88,13 @@ internal static class StreamsReports
             Column.Names("GROUP"), Column.Names("TOPIC"), new("PARTITION", 10), new("CURRENT-OFFSET", 15, IsShown: isVerbose),
             new("LEADER-EPOCH", 15, IsShown: isVerbose), new("LOG-END-OFFSET", 15, IsShown: isVerbose),
             new("OFFSET-LAG", isVerbose ? 15 : 0));
-        foreach (TopicPartition one in partitions.InOrder())
+        foreach (TopicPartition topicPartition in partitions.InOrder())
         {
-            CommittedOffset? offset = committed.TryGetValue(one, out CommittedOffset known) ? known : null;
+            CommittedOffset? offset = committed.TryGetValue(topicPartition, out CommittedOffset known) ? known : null;
             table.Add(
-                group.GroupId, one.Topic, $"{one.Partition}", TextTable.Cell(offset?.Offset),
-                TextTable.CellUnlessNegative(offset?.LeaderEpoch), $"{ends[one]}", $"{ends[one] - (offset?.Offset ?? starts[one])}");
+                group.GroupId, topicPartition.Topic, $"{topicPartition.Partition}", TextTable.Cell(offset?.Offset),
+                TextTable.CellUnlessNegative(offset?.LeaderEpoch), $"{ends[topicPartition]}",
+                    $"{ends[topicPartition] - (offset?.Offset ?? starts[topicPartition])}");
         }
 
         table.Write(command.Context);
@@ -106,7 +108,9 @@ internal static class StreamsReports
         foreach (var part in topology.Subtopologies) PrintNodes(output, part.SubtopologyId, part.Nodes);
         int number = topology.Subtopologies.Length;
         foreach (var store in topology.GlobalStores)
+        {
             PrintNodes(output, $"{number++} for global store (will not generate tasks)", [store.Source, store.Processor]);
+        }
     }
 
     private static void PrintNodes(TextWriter output, string title, Node[] nodes)
@@ -120,7 +124,7 @@ internal static class StreamsReports
                 SinkNode => $"    Sink: {node.Name} (topic: {node.SinkTopic ?? "null"})",
                 _ => $"    Processor: {node.Name} (stores: [{Names(node.Stores, "")}])",
             });
-            IEnumerable<string> before = nodes.Where(one => one.Successors.Contains(node.Name)).Select(static one => one.Name);
+            IEnumerable<string> before = nodes.Where(other => other.Successors.Contains(node.Name)).Select(static node => node.Name);
             if (node.NodeType != SinkNode) output.WriteLine($"      --> {Names(node.Successors, "none")}");
             if (node.NodeType != SourceNode) output.WriteLine($"      <-- {Names(before, "none")}");
         }

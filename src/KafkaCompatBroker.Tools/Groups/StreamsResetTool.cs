@@ -138,10 +138,10 @@ internal static partial class StreamsResetTool
         LeaveGroupRequest request = new()
         {
             GroupId = group,
-            Members = [.. members.Select(static one => new LeaveGroupRequest.MemberIdentity
+            Members = [.. members.Select(static member => new LeaveGroupRequest.MemberIdentity
             {
-                MemberId = one.Id,
-                GroupInstanceId = one.InstanceId is "" ? null : one.InstanceId,
+                MemberId = member.Id,
+                GroupInstanceId = member.InstanceId is "" ? null : member.InstanceId,
             })],
         };
         client.CallCoordinator<LeaveGroupRequest, LeaveGroupResponse>(
@@ -171,26 +171,29 @@ internal static partial class StreamsResetTool
         string group = given.Required(Application);
         OffsetTargets targets = new(context, client, given)
         {
-            TooLate = one => output.WriteLine(
-                $"Partition {one.Partition} from topic {one.Topic} is empty, without a committed record. "
+            TooLate = partition => output.WriteLine(
+                $"Partition {partition.Partition} from topic {partition.Topic} is empty, without a committed record. "
                 + "Falling back to latest known offset."),
             Moved = (_, why, offset) => output.WriteLine($"{why}. Value will be set to {offset}"),
         };
         List<TopicPartition> inputs = client.Partitions(given.Items(Inputs));
         if (inputs.Count > 0) output.WriteLine($"Following input topics offsets will be reset to (for consumer group {group})");
         Dictionary<TopicPartition, long> current =
-            GroupOffsets.Of(client, group).UnionBy(targets.Ends(inputs), static one => one.Key).ToDictionary();
+            GroupOffsets.Of(client, group).UnionBy(targets.Ends(inputs), static offset => offset.Key).ToDictionary();
         Dictionary<TopicPartition, long> offsets = given.Value("from-file") is { } file
             ? targets.WithinLogs(ReadOffsets(file, group, inputs))
             : targets.Find(inputs, current) ?? PartitionOffsets.Find(client, inputs, PartitionOffsets.Earliest);
-        foreach (TopicPartition one in offsets.Keys.InHashOrder())
-            output.WriteLine($"Topic: {one.Topic} Partition: {one.Partition} Offset: {offsets[one]}");
+        foreach (TopicPartition partition in offsets.Keys.InHashOrder())
+        {
+            output.WriteLine($"Topic: {partition.Topic} Partition: {partition.Partition} Offset: {offsets[partition]}");
+        }
+
         Dictionary<TopicPartition, long> ends = targets.Ends(client.Partitions(given.Items(Intermediates)));
         if (ends.Count > 0) output.WriteLine($"Following intermediate topics offsets will be reset to end (for consumer group {group})");
-        foreach ((TopicPartition one, long end) in ends)
+        foreach ((TopicPartition partition, long end) in ends)
         {
-            output.WriteLine($"Topic: {one.Topic}");
-            offsets[one] = end;
+            output.WriteLine($"Topic: {partition.Topic}");
+            offsets[partition] = end;
         }
 
         return offsets;

@@ -60,6 +60,8 @@ internal sealed class BatchFile : IDisposable
         _from = position;
         _filled = 0;
         while (_filled < _buffer.Length && RandomAccess.Read(_file, _buffer.AsSpan(_filled), position + _filled) is > 0 and var count)
+        {
             _filled += count;
+        }
     }
 }

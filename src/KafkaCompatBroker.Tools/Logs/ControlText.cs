@@ -7,7 +7,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Tools.Logs;
 
-/// <summary>What control records say.</summary>
+/// <summary>The contents of control records as text.</summary>
 internal static class ControlText
 {
     private static readonly JsonWriterOptions Form = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -16,7 +16,10 @@ internal static class ControlText
     {
         ControlRecordType type = ControlRecords.ReadType(record);
         if (type is ControlRecordType.Abort or ControlRecordType.Commit)
+        {
             return $" endTxnMarker: {type.ToString().ToUpperInvariant()} coordinatorEpoch: {ControlRecords.ReadCoordinatorEpoch(record)}";
+        }
+
         byte[] value = record.Value.ToArray();
         WireReader reader = new(value);
         short version = Math.Min(new WireReader(value).ReadInt16(), LeaderChangeMessage.HighestVersion);

@@ -71,7 +71,7 @@ internal static class DumpLogTool
         return 0;
     }
 
-    /// <summary>The first offset that a file's name tells.</summary>
+    /// <summary>The base offset in a file's name.</summary>
     /// <exception cref="ToolFailure">The name is not that of a segment.</exception>
     public static long BaseOffset(string file) =>
         long.TryParse(Path.GetFileName(file).Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out long offset) ? offset

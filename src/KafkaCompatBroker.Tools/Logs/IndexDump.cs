@@ -57,7 +57,9 @@ internal sealed class IndexDump(ToolContext context, bool isCheck, bool isQuiet)
             RecordBatchView batch;
             while (log.TryRead(position, log.Length, out batch) && batch.LastOffset < offset) position += batch.SizeInBytes;
             if (batch.Bytes.IsEmpty || batch.LastOffset != offset)
+            {
                 mismatches.Add($"Indexed offset: {offset}, found log offset: {(batch.Bytes.IsEmpty ? -1 : batch.LastOffset)}");
+            }
             else if (batch.MaxTimestamp != time) mismatches.Add($"  Index timestamp: {time}, log timestamp: {batch.MaxTimestamp}");
             if (!isQuiet) context.Out.WriteLine($"timestamp: {time} offset: {offset}");
         }

@@ -31,7 +31,7 @@ internal sealed class MetadataShell(TextWriter output, ShellNode root)
             switch (words[0])
             {
                 case "exit": return;
-                case "pwd": output.WriteLine("/" + string.Join('/', _here.Skip(1).Select(static one => one.Name))); break;
+                case "pwd": output.WriteLine("/" + string.Join('/', _here.Skip(1).Select(static node => node.Name))); break;
                 case "cd": GoTo(words.ElementAtOrDefault(1) ?? "/"); break;
                 case "history": Print(history.Select(static (typed, i) => $"{i,5}  {typed}")); break;
                 case "help" or "man": Explain(words.ElementAtOrDefault(1)); break;
@@ -59,26 +59,26 @@ internal sealed class MetadataShell(TextWriter output, ShellNode root)
 
     private static List<string> List(ShellNode[] nodes)
     {
-        List<string> lines = [.. nodes.Where(static one => one.Text is not null).Select(static one => one.Name)];
-        foreach (ShellNode directory in nodes.Where(static one => one.Text is null))
+        List<string> lines = [.. nodes.Where(static node => node.Text is not null).Select(static node => node.Name)];
+        foreach (ShellNode directory in nodes.Where(static node => node.Text is null))
         {
             if (lines.Count > 0) lines.Add("");
             if (nodes.Length > 1) lines.Add($"{directory.Name}:");
-            lines.AddRange(directory.InOrder.Select(static one => one.Name));
+            lines.AddRange(directory.InOrder.Select(static node => node.Name));
         }
 
         return lines;
     }
 
     private static IEnumerable<string> Find(string path, ShellNode node) =>
-        node.InOrder.SelectMany(one => Find($"{path.TrimEnd('/')}/{one.Name}", one)).Prepend(path);
+        node.InOrder.SelectMany(node => Find($"{path.TrimEnd('/')}/{node.Name}", node)).Prepend(path);
 
     private static IEnumerable<string> Tree(ShellNode node, string indent) => node.Text is { } text
         ? [indent + text]
-        : node.InOrder.SelectMany(one => Tree(one, indent + "  ").Prepend($"{indent}{one.Name}:"));
+        : node.InOrder.SelectMany(node => Tree(node, indent + "  ").Prepend($"{indent}{node.Name}:"));
 
     private void Explain(string? name) => Print(
-        Commands.Where(one => one.Name == (name ?? one.Name)).Select(static one => $"{one.Name}: {one.Help}")
+        Commands.Where(command => command.Name == (name ?? command.Name)).Select(static command => $"{command.Name}: {command.Help}")
             .DefaultIfEmpty($"man: unknown command {name}. Type help to get a list of commands."));
 
     private void GoTo(string path)
@@ -98,13 +98,13 @@ internal sealed class MetadataShell(TextWriter output, ShellNode root)
     private List<ShellNode[]> Resolve(string path)
     {
         List<ShellNode[]> trails = [path.StartsWith('/') ? [root] : _here];
-        foreach (string part in path.Split('/').Where(static one => one is not ("" or ".")))
+        foreach (string part in path.Split('/').Where(static part => part is not ("" or ".")))
         {
             trails = part == ".."
                 ? trails.ConvertAll(static trail => trail[..Math.Max(1, trail.Length - 1)])
                 : [.. trails.SelectMany(trail => trail[^1].InOrder
-                    .Where(one => FileSystemName.MatchesSimpleExpression(part, one.Name, ignoreCase: false))
-                    .Select(one => trail.Append(one).ToArray()))];
+                    .Where(node => FileSystemName.MatchesSimpleExpression(part, node.Name, ignoreCase: false))
+                    .Select(node => trail.Append(node).ToArray()))];
         }
 
         return trails;

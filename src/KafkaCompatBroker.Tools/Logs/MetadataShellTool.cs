@@ -20,7 +20,8 @@ internal static class MetadataShellTool
     public static int Run(ToolContext context, string[] arguments)
     {
         ILookup<bool, string> isOption = arguments.Index().ToLookup(
-            one => one.Item.StartsWith('-') || (one.Index > 0 && arguments[one.Index - 1] is "-s" or "--snapshot"), static one => one.Item);
+            indexed => indexed.Item.StartsWith('-')
+                || (indexed.Index > 0 && arguments[indexed.Index - 1] is "-s" or "--snapshot"), static indexed => indexed.Item);
         return Arguments.Run(context, [.. isOption[true]], (_, given) =>
         {
             MetadataShell shell = new(context.Out, Load(given.Value("snapshot")!));
@@ -39,7 +40,10 @@ internal static class MetadataShellTool
         {
             if (!batch.IsCrcValid()) throw new ToolFailure($"{file} is damaged at position {at}.");
             if (at == 0 && batch.BaseOffset > 0)
+            {
                 throw new ToolFailure($"{file} has only the changes from offset {batch.BaseOffset} on: name a .checkpoint file beside it.");
+            }
+
             (offset, epoch, timeMs) = (batch.LastOffset, batch.PartitionLeaderEpoch, batch.MaxTimestamp);
             if (!batch.IsControl) Apply(file, batch, delta);
         }

@@ -45,7 +45,10 @@ internal sealed class CoordinatorDecoder(CoordinatorLog log) : IRecordDecoder
         {
             short type = CoordinatorRecords.ReadType(key);
             if (CoordinatorRecords.ReadKey(log, key) is not IJsonMessage known)
+            {
                 return ($"Unknown record type {type} at offset {record.Offset}, skipping.", null);
+            }
+
             string keyText = $"{{\"type\":\"{type}\",\"data\":{ControlText.Json(known, 0)}}}";
             if (!record.HasValue) return (keyText, "<DELETE>");
             short version = BinaryPrimitives.ReadInt16BigEndian(value);

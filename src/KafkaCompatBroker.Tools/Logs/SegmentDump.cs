@@ -37,12 +37,14 @@ internal sealed class SegmentDump(ToolContext context, IRecordDecoder decoder)
         }
 
         if (position < end && BytesMax == long.MaxValue && !batches.IsUnused(position))
+        {
             context.Out.WriteLine($"Found {end - position} invalid bytes at the end of {Path.GetFileName(file)}");
+        }
     }
 
     public void PrintProblems()
     {
-        foreach (IGrouping<string, (string File, long Offset, long Next)> file in _gaps.GroupBy(static one => one.File))
+        foreach (IGrouping<string, (string File, long Offset, long Next)> file in _gaps.GroupBy(static gap => gap.File))
         {
             context.Error.WriteLine($"Non-consecutive offsets in {file.Key}");
             foreach ((_, long offset, long next) in file) context.Error.WriteLine($"  {offset} is followed by {next}");
@@ -55,7 +57,9 @@ internal sealed class SegmentDump(ToolContext context, IRecordDecoder decoder)
         if (Path.GetExtension(file) == ".log") context.Out.WriteLine($"Log starting offset: {DumpLogTool.BaseOffset(file)}");
         else if (name == "bootstrap") context.Out.WriteLine("KRaft bootstrap snapshot");
         else if (name.Split('-') is [var offset, var epoch] && long.TryParse(offset, out long end) && int.TryParse(epoch, out int term))
+        {
             context.Out.WriteLine($"Snapshot end offset: {end}, epoch: {term}");
+        }
     }
 
     private void PrintBatch(RecordBatchView batch, long position)

@@ -16,10 +16,11 @@ internal static class SnapshotDump
         {
             WireReader reader = new(bytes.AsMemory(at, AbortedBytes));
             short version = reader.ReadInt16();
-            AbortedTxn one = AbortedTxn.Read(ref reader, version);
+            AbortedTxn transaction = AbortedTxn.Read(ref reader, version);
             context.Out.WriteLine(
-                $"version: {version} producerId: {one.ProducerId} firstOffset: {one.FirstOffset} lastOffset: {one.LastOffset} "
-                + $"lastStableOffset: {one.LastStableOffset}");
+                $"version: {version} producerId: {transaction.ProducerId} firstOffset: {transaction.FirstOffset} "
+                + $"lastOffset: {transaction.LastOffset} "
+                + $"lastStableOffset: {transaction.LastStableOffset}");
         }
     }
 
@@ -38,17 +39,18 @@ internal static class SnapshotDump
             return;
         }
 
-        foreach (ProducerSnapshot.ProducerEntry one in snapshot.ProducerEntries)
+        foreach (ProducerSnapshot.ProducerEntry producer in snapshot.ProducerEntries)
         {
-            string open = one.CurrentTxnFirstOffset < 0 ? "OptionalLong.empty" : $"OptionalLong[{one.CurrentTxnFirstOffset}]";
+            string open = producer.CurrentTxnFirstOffset < 0 ? "OptionalLong.empty" : $"OptionalLong[{producer.CurrentTxnFirstOffset}]";
             context.Out.Write(
-                $"producerId: {one.ProducerId} producerEpoch: {one.Epoch} coordinatorEpoch: {one.CoordinatorEpoch} "
-                + $"currentTxnFirstOffset: {open} lastTimestamp: {one.Timestamp}");
-            if (one.LastOffset >= 0)
+                $"producerId: {producer.ProducerId} producerEpoch: {producer.Epoch} coordinatorEpoch: {producer.CoordinatorEpoch} "
+                + $"currentTxnFirstOffset: {open} lastTimestamp: {producer.Timestamp}");
+            if (producer.LastOffset >= 0)
             {
                 context.Out.Write(
-                    $" firstSequence: {ProducerSequence.Add(one.LastSequence, -one.OffsetDelta)} lastSequence: {one.LastSequence} "
-                    + $"lastOffset: {one.LastOffset} offsetDelta: {one.OffsetDelta} timestamp: {one.Timestamp}");
+                    $" firstSequence: {ProducerSequence.Add(producer.LastSequence, -producer.OffsetDelta)} "
+                    + $"lastSequence: {producer.LastSequence} "
+                    + $"lastOffset: {producer.LastOffset} offsetDelta: {producer.OffsetDelta} timestamp: {producer.Timestamp}");
             }
 
             context.Out.WriteLine();

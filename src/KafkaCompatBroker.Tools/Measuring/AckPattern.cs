@@ -4,26 +4,28 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
-/// <summary>--ack-pattern: verdicts that offsets take in turn. A record that was renewed takes the next one.</summary>
+/// <summary>--ack-pattern: acknowledgement types that offsets take in turn. A renewed record takes the next one.</summary>
 internal sealed class AckPattern
 {
-    private readonly AcknowledgeType[] _verdicts;
+    private readonly AcknowledgeType[] _types;
     private readonly Dictionary<(TopicPartition, long), int> _renewals = [];
 
     /// <exception cref="UsageFailure">The words are no such pattern.</exception>
     public AckPattern(string words)
     {
-        _verdicts = [.. words.Split(',').Select(Read)];
-        if (_verdicts.All(static one => one == AcknowledgeType.Renew))
+        _types = [.. words.Split(',').Select(Read)];
+        if (_types.All(static type => type == AcknowledgeType.Renew))
+        {
             throw new UsageFailure("argument --ack-pattern: with renew alone no record would ever be done");
+        }
     }
 
     public AcknowledgeType Next(TopicPartition partition, long offset)
     {
         _renewals.Remove((partition, offset), out int renewals);
-        AcknowledgeType verdict = _verdicts[(offset + renewals) % _verdicts.Length];
-        if (verdict == AcknowledgeType.Renew) _renewals[(partition, offset)] = renewals + 1;
-        return verdict;
+        AcknowledgeType acknowledgement = _types[(offset + renewals) % _types.Length];
+        if (acknowledgement == AcknowledgeType.Renew) _renewals[(partition, offset)] = renewals + 1;
+        return acknowledgement;
     }
 
     private static AcknowledgeType Read(string word) => word.Trim().ToLowerInvariant() switch

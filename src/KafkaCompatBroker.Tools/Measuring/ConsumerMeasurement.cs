@@ -82,8 +82,8 @@ internal sealed class ConsumerMeasurement
     public string Time(Tally tally) =>
         _context.LocalTime(tally.AtMs, Times.FormatOf(_given.Value("date-format") ?? "yyyy-MM-dd HH:mm:ss:SSS"));
 
-    /// <summary>Reads until all who call this, each on its thread, have enough together.</summary>
-    /// <param name="poll">Gives out records.</param>
+    /// <summary>Polls until all threads together have read the requested number of records.</summary>
+    /// <param name="poll">Delivers records.</param>
     /// <param name="interval">Makes the line for the time between two tallies.</param>
     public Tally Read(Func<int, RecordVisitor, int> poll, Func<Tally, Tally, string> interval)
     {

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Tools.Records;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
-/// <summary>kafka-consumer-perf-test.sh: reads records and says how fast they came.</summary>
+/// <summary>kafka-consumer-perf-test.sh: measures a consumer's throughput.</summary>
 internal static class ConsumerPerfTool
 {
     private const string Heads =
@@ -33,7 +33,7 @@ internal static class ConsumerPerfTool
         SourceSettings settings = ConsumerSettings.Read(context, properties, given.Value("topic"), given.Value("include"));
         RecordSource source = new(context, client, settings);
         long? joinedMs = null;
-        source.Member?.Gained += _ => joinedMs ??= context.NowMs;
+        source.Member?.PartitionsAssigned += _ => joinedMs ??= context.NowMs;
         Tally total = measurement.Read(source.Poll, (from, to) => $"{measurement.Time(to)}, 0, {Figures(from, to, joinedMs)}");
         source.Leave();
         string line = $"{measurement.Time(measurement.Start)}, {measurement.Time(total)}, {Figures(measurement.Start, total, joinedMs)}";

@@ -34,7 +34,7 @@ internal static class EndToEndLatencyTool
 
     public static int Run(ToolContext context, string[] arguments)
     {
-        if (arguments.Length > 0 && !arguments.Any(static one => one.StartsWith('-')))
+        if (arguments.Length > 0 && !arguments.Any(static argument => argument.StartsWith('-')))
         {
             if (arguments.Length is not (5 or 6))
             {
@@ -72,7 +72,7 @@ internal static class EndToEndLatencyTool
             TopicsTool.CreateTopic(client, new() { Name = topic, NumPartitions = 1, ReplicationFactor = 1 });
         }
 
-        RecordSender sender = new(client, topic, settings) { Refused = static record => throw record.Error };
+        RecordSender sender = new(client, topic, settings) { Failed = static record => throw record.Error };
         if (sender.Start() is { } refusal) throw refusal;
         RecordFetcher fetcher = new(client, fetch);
         fetcher.Seek(client.Partitions([topic]), PartitionOffsets.Latest);
@@ -101,7 +101,7 @@ internal static class EndToEndLatencyTool
             sender.Flush();
             bool isSame = false;
 
-            // Only its leader is asked: waiting for idle ones would be measured, too.
+            // Only this partition is fetched: waiting for idle leaders would be measured, too.
             int read = fetcher.Poll(WaitMs, (_, _, record) => isSame = record.Value.SequenceEqual(value), [target]);
             latencies[i] = TimeProvider.System.GetElapsedTime(start).TotalMilliseconds;
             if (read == 0) throw new ToolFailure($"poll() timed out before finding a result (timeout:[{WaitMs}ms])");

@@ -33,7 +33,7 @@ internal static class EventLines
 
     public static string Pair(string? key, string? value) => $"\"key\":{Json.Quote(key)},\"value\":{Json.Quote(value)}";
 
-    public static string Place(TopicPartition one) => $"\"topic\":{Json.Quote(one.Topic)},\"partition\":{one.Partition}";
+    public static string Place(TopicPartition partition) => $"\"topic\":{Json.Quote(partition.Topic)},\"partition\":{partition.Partition}";
 
     public static string Objects(string name, IEnumerable<string> items) =>
         $"\"{name}\":[{string.Join(',', items.Select(static fields => $"{{{fields}}}"))}]";

@@ -4,12 +4,12 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
-/// <summary>kafka-jmx.sh: attributes of MBeans, once or at intervals. It asks a node's HTTP endpoint in Jolokia's protocol.</summary>
+/// <summary>kafka-jmx.sh: attributes of MBeans, once or at intervals, from the Jolokia endpoint of a node.</summary>
 internal static class JmxTool
 {
     private const string DefaultUrl = "localhost:9404";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private static readonly OptionTable Options = new(
@@ -29,7 +29,7 @@ internal static class JmxTool
         int intervalMs = given.Has("one-time") ? -1 : given.Int("reporting-interval") ?? 2_000;
         string format = given.Value("report-format")?.ToLowerInvariant() ?? "";
         string url = given.Value("jmx-url") ?? DefaultUrl;
-        using HttpClient node = new() { BaseAddress = AddressOf(url), Timeout = Patience };
+        using HttpClient node = new() { BaseAddress = AddressOf(url), Timeout = RequestTimeout };
         context.Error.WriteLine($"Trying to connect to JMX url: {url}");
         Dictionary<string, string> values = ReadFirst(context.Time, node, given);
         string[] keys = ["time", .. values.Keys.Order(StringComparer.Ordinal)];
@@ -75,7 +75,7 @@ internal static class JmxTool
                 return Read(node, given, needsAll: given.Has("wait")) is { Count: > 0 } values ? values
                     : throw new ToolFailure($"No matched attributes for the queried objects [{string.Join(", ", Names(given))}].");
             }
-            catch (ToolFailure) when (given.Has("wait") && time.GetElapsedTime(started) < Patience)
+            catch (ToolFailure) when (given.Has("wait") && time.GetElapsedTime(started) < RequestTimeout)
             {
                 // The node is starting, or the MBean is yet to come.
             }
@@ -90,8 +90,8 @@ internal static class JmxTool
         Dictionary<string, string> values = [];
         foreach (string name in Names(given))
         {
-            using JsonDocument answer = Ask(node, name);
-            if (answer.RootElement.TryGetProperty("value", out JsonElement found)) Add(name, found);
+            using JsonDocument response = Send(node, name);
+            if (response.RootElement.TryGetProperty("value", out JsonElement found)) Add(name, found);
             else if (needsAll) throw new ToolFailure($"Could not find all requested object names. Missing {name}");
         }
 
@@ -108,13 +108,13 @@ internal static class JmxTool
         }
     }
 
-    private static JsonDocument Ask(HttpClient node, string name)
+    private static JsonDocument Send(HttpClient node, string name)
     {
         try
         {
-            using StringContent question = new($"{{\"type\":\"read\",\"mbean\":{Json.Quote(name)}}}");
-            using HttpResponseMessage answer = node.Send(new(HttpMethod.Post, "?canonicalNaming=false") { Content = question });
-            return JsonDocument.Parse(answer.EnsureSuccessStatusCode().Content.ReadAsStream());
+            using StringContent request = new($"{{\"type\":\"read\",\"mbean\":{Json.Quote(name)}}}");
+            using HttpResponseMessage response = node.Send(new(HttpMethod.Post, "?canonicalNaming=false") { Content = request });
+            return JsonDocument.Parse(response.EnsureSuccessStatusCode().Content.ReadAsStream());
         }
         catch (Exception cause) when (cause is HttpRequestException or TaskCanceledException or JsonException)
         {

@@ -7,7 +7,7 @@ using KafkaCompatBroker.Tools.Records;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
-/// <summary>kafka-producer-perf-test.sh: sends records and says how fast they arrived.</summary>
+/// <summary>kafka-producer-perf-test.sh: measures a producer's throughput and latency.</summary>
 internal static class ProducerPerfTool
 {
     private const string Payload = "payload";
@@ -49,7 +49,10 @@ internal static class ProducerPerfTool
         long warmUp = given.Number("warmup-records") ?? 0;
         if (warmUp >= count) throw new UsageFailure("--warmup-records must be fewer than --num-records.");
         if (!double.TryParse(given.Value("throughput"), NumberStyles.Float, CultureInfo.InvariantCulture, out double throughput))
+        {
             throw new UsageFailure($"argument --throughput: could not convert '{given.Value("throughput")}' to a number");
+        }
+
         Random random = new((int)(given.Number("random-seed") ?? 0));
         Func<long, ReadOnlyMemory<byte>?> keys = Payloads.Keys(given, random);
         Func<long, ReadOnlyMemory<byte>> values = Payloads.Values(context, given, random, count);
@@ -67,16 +70,16 @@ internal static class ProducerPerfTool
         Queue<(long Index, long Start, int Bytes)> waiting = new();
         RecordSender sender = new(client, given.Value("topic")!, settings)
         {
-            Arrived = (_, _, arrived) =>
+            Acknowledged = (_, _, arrived) =>
             {
                 long now = TimeProvider.System.GetTimestamp();
-                for (; arrived > 0 && waiting.TryDequeue(out (long Index, long Start, int Bytes) one); arrived--)
+                for (; arrived > 0 && waiting.TryDequeue(out (long Index, long Start, int Bytes) sent); arrived--)
                 {
-                    all.Add(one.Start, now, one.Bytes);
-                    if (one.Index >= warmUp) steady?.Add(one.Start, now, one.Bytes);
+                    all.Add(sent.Start, now, sent.Bytes);
+                    if (sent.Index >= warmUp) steady?.Add(sent.Start, now, sent.Bytes);
                 }
             },
-            Refused = record =>
+            Failed = record =>
             {
                 waiting.Dequeue();
                 context.Log("ERROR", record.Error.WithName);
@@ -109,7 +112,10 @@ internal static class ProducerPerfTool
     {
         IReadOnlyList<string> pairs = given.Values(RenamedOptions.Name(context, given, "command-property", "producer-props"));
         if (pairs.FirstOrDefault(static pair => !pair.Contains('=', StringComparison.Ordinal)) is { } bad)
+        {
             throw new ToolFailure($"Invalid property: {bad}");
+        }
+
         string? file = given.Value(RenamedOptions.Name(context, given, ClusterOptions.Config.Name, "producer.config"));
         Dictionary<string, string> properties = ClientProperties.Read(context, file, pairs);
         properties[Servers] = given.Value(ClusterOptions.Server.Name) ?? properties.GetValueOrDefault(Servers)

@@ -4,13 +4,13 @@ using KafkaCompatBroker.Tools.Records;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
-/// <summary>kafka-share-consumer-perf-test.sh: members of a share group read records, and it says how fast they came.</summary>
+/// <summary>kafka-share-consumer-perf-test.sh: measures the throughput of a share group.</summary>
 internal static class ShareConsumerPerfTool
 {
     private const string Heads = "start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms";
     private const string Group = "perf-share-consumer";
 
-    // The most members that a broker can be told to allow in a share group.
+    // The upper limit of group.share.max.size.
     private const int ThreadsMax = 1000;
 
     private static readonly OptionTable Options = new(
@@ -38,9 +38,10 @@ internal static class ShareConsumerPerfTool
         if (!given.Has("hide-header")) context.Say(Heads);
         Tally[] each = Task.WhenAll(Enumerable.Range(1, threads)
             .Select(number => Task.Factory.StartNew(() => Read(number), TaskCreationOptions.LongRunning))).GetAwaiter().GetResult();
-        Tally total = new(each.Max(static one => one.AtMs), each.Sum(static one => one.Records), each.Sum(static one => one.Bytes));
-        IEnumerable<string> members = (given.Has("show-consumer-stats") ? each : []).Select((one, i) =>
-            $"Share consumer {i + 1} having client id {ClientId(i + 1)} consumption metrics- {Figures(measurement.Start, one)}");
+        Tally total =
+            new(each.Max(static tally => tally.AtMs), each.Sum(static tally => tally.Records), each.Sum(static tally => tally.Bytes));
+        IEnumerable<string> members = (given.Has("show-consumer-stats") ? each : []).Select((tally, i) =>
+            $"Share consumer {i + 1} having client id {ClientId(i + 1)} consumption metrics- {Figures(measurement.Start, tally)}");
         measurement.Finish([.. members, Figures(measurement.Start, total)], total);
         for (int i = 0; i < threads; i++)
         {

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Tools.Records;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
-/// <summary>kafka-verifiable-consumer.sh: tells of assignments, records and commits, a JSON object a line.</summary>
+/// <summary>kafka-verifiable-consumer.sh: prints assignments, records and commits as JSON lines.</summary>
 internal static class VerifiableConsumerTool
 {
     private const int WaitMs = 250;
@@ -39,8 +39,11 @@ internal static class VerifiableConsumerTool
     private static int Consume(ToolContext context, CommandArguments given)
     {
         Dictionary<string, string> properties = ClusterOptions.Properties(context, given, "consumer.config");
-        foreach ((string option, string property) in AsProperties.Where(one => given.Has(one.Option)))
+        foreach ((string option, string property) in AsProperties.Where(mapping => given.Has(mapping.Option)))
+        {
             properties[property] = given.Value(option)!;
+        }
+
         // Test harnesses pass the options of both protocols.
         bool isClassic = ClientProperties.OneOf(properties, "group.protocol", "classic", "consumer") == "classic";
         if (isClassic && given.Has("group-remote-assignor")) properties.Remove("group.remote.assignor");
@@ -52,8 +55,8 @@ internal static class VerifiableConsumerTool
             context, given.Value(ClusterOptions.Server.Name)!, properties, $"consumer-{properties["group.id"]}-1");
         SourceSettings settings = ConsumerSettings.Read(context, properties, given.Value("topic"), null);
         RecordSource source = new(context, client, settings with { CloseTimeoutMs = given.Int("close-timeout") });
-        source.Member!.Gained += partitions => Tell("partitions_assigned", partitions);
-        source.Member.Revoking += partitions => Tell("partitions_revoked", partitions);
+        source.Member!.PartitionsAssigned += partitions => PrintEvent("partitions_assigned", partitions);
+        source.Member.Revoking += partitions => PrintEvent("partitions_revoked", partitions);
         using StopSignals signals = new(context.Stop);
         client.GivesUp = () => signals.HaveCome;
         context.Event("startup_complete");
@@ -68,7 +71,7 @@ internal static class VerifiableConsumerTool
         if (!wasStopped) context.Event("shutdown_requested");
         return signals.ExitCode;
 
-        void Tell(string name, IReadOnlyList<TopicPartition> partitions)
+        void PrintEvent(string name, IReadOnlyList<TopicPartition> partitions)
         {
             context.Event(name, EventLines.Objects("partitions", partitions.Select(EventLines.Place)));
             context.Out.Flush();
@@ -93,12 +96,14 @@ internal static class VerifiableConsumerTool
             return !ConsumerSettings.EndsLastPoll(seen, left);
         });
         if (count == 0) return 0;
-        context.Event("records_consumed", $"\"count\":{count}", EventLines.Objects("partitions", taken.Select(static one =>
-            $"{EventLines.Place(one.Key)},\"count\":{one.Value.Count},\"minOffset\":{one.Value.First},\"maxOffset\":{one.Value.Last}")));
+        context.Event("records_consumed", $"\"count\":{count}", EventLines.Objects("partitions", taken.Select(static range =>
+            $"{EventLines.Place(range.Key)},\"count\":{range.Value.Count},"
+            + $"\"minOffset\":{range.Value.First},\"maxOffset\":{range.Value.Last}")));
         context.Out.Flush();
         if (given.Has("enable-autocommit")) return count;
-        string? error = source.Commit(taken.ToDictionary(static one => one.Key, static one => new CommittedOffset(one.Value.Last + 1)));
-        IEnumerable<string> offsets = taken.Select(static one => $"{EventLines.Place(one.Key)},\"offset\":{one.Value.Last + 1}");
+        string? error =
+            source.Commit(taken.ToDictionary(static range => range.Key, static range => new CommittedOffset(range.Value.Last + 1)));
+        IEnumerable<string> offsets = taken.Select(static range => $"{EventLines.Place(range.Key)},\"offset\":{range.Value.Last + 1}");
         context.Event("offsets_committed", EventLines.Objects("offsets", offsets), EventLines.Outcome(error));
         return count;
     }

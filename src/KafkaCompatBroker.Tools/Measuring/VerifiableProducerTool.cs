@@ -7,7 +7,7 @@ using KafkaCompatBroker.Tools.Records;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
-/// <summary>kafka-verifiable-producer.sh: sends numbers and tells of each whether it arrived, a JSON object a line.</summary>
+/// <summary>kafka-verifiable-producer.sh: sends numbers and prints the result of each send as a JSON line.</summary>
 internal static class VerifiableProducerTool
 {
     private const int FlushEveryMs = 100;
@@ -48,7 +48,7 @@ internal static class VerifiableProducerTool
         string inTopic = $"\"topic\":{Json.Quote(topic)}";
         RecordSender sender = new(client, topic, settings)
         {
-            Arrived = (partition, offset, count) =>
+            Acknowledged = (partition, offset, count) =>
             {
                 for (int i = 0; i < count; i++, acked++)
                 {
@@ -56,7 +56,7 @@ internal static class VerifiableProducerTool
                     context.Event("producer_send_success", waiting[partition].Dequeue(), place);
                 }
             },
-            Refused = record => context.Event("producer_send_error", waiting[record.Partition].Dequeue(), inTopic, Reason(record.Error)),
+            Failed = record => context.Event("producer_send_error", waiting[record.Partition].Dequeue(), inTopic, Reason(record.Error)),
         };
         using StopSignals signals = new(context.Stop);
         for (Pace pace = new(throughput, Flush); sent < most && !signals.HaveCome && !context.IsOutClosed; pace.Keep(++sent))

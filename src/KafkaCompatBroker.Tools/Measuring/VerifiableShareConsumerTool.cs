@@ -8,7 +8,7 @@ using KafkaCompatBroker.Tools.Records;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
-/// <summary>kafka-verifiable-share-consumer.sh: tells of records and acknowledgements, a JSON object a line.</summary>
+/// <summary>kafka-verifiable-share-consumer.sh: prints records and acknowledgements as JSON lines.</summary>
 internal static class VerifiableShareConsumerTool
 {
     private const int WaitMs = 250;
@@ -28,7 +28,10 @@ internal static class VerifiableShareConsumerTool
     private static int Consume(ToolContext context, CommandArguments given)
     {
         if (given.Value("acknowledgement-mode")?.ToLowerInvariant() is not (null or "auto" or "sync" or "async"))
+        {
             throw new UsageFailure("argument --acknowledgement-mode: must be auto, sync or async");
+        }
+
         AckPattern? pattern = given.Value("ack-pattern") is { Length: > 0 } words ? new(words) : null;
         long left = EventLines.RecordsMax(given);
         string group = given.Value("group-id")!;
@@ -57,32 +60,34 @@ internal static class VerifiableShareConsumerTool
     private static int Poll(ToolContext context, ShareReader reader, AckPattern? pattern, bool isVerbose)
     {
         context.Out.Flush();
-        List<(TopicPartition Partition, long Offset, AcknowledgeType Verdict)> taken = [];
+        List<(TopicPartition Partition, long Offset, AcknowledgeType Acknowledgement)> taken = [];
         reader.Poll(WaitMs, (partition, _, record) =>
         {
-            reader.Verdict = pattern?.Next(partition, record.Offset) ?? AcknowledgeType.Accept;
-            taken.Add((partition, record.Offset, reader.Verdict));
+            reader.Acknowledgement = pattern?.Next(partition, record.Offset) ?? AcknowledgeType.Accept;
+            taken.Add((partition, record.Offset, reader.Acknowledgement));
             if (isVerbose) context.RecordEvent(partition, record);
             return true;
         });
         if (taken.Count > 0) context.Event("records_consumed", Summary(taken));
         context.Out.Flush();
         Dictionary<int, ErrorCode> errors = reader.Acknowledge();
-        var byError = taken.ToLookup(one => errors.GetValueOrDefault(one.Partition.Partition));
+        var byError = taken.ToLookup(delivery => errors.GetValueOrDefault(delivery.Partition.Partition));
         foreach (var records in byError)
         {
             string? error = records.Key == ErrorCode.None ? null : records.Key.Text();
-            IEnumerable<string> counts = records.CountBy(one => one.Verdict).Select(one => $"\"{one.Key}\":{one.Value}".ToUpperInvariant());
-            string[] verdicts = pattern is null || error is not null ? [] : [$"\"ackTypeCounts\":{{{string.Join(',', counts)}}}"];
-            context.Event("offsets_acknowledged", [Summary([.. records]), EventLines.Outcome(error), .. verdicts]);
+            IEnumerable<string> counts = records.CountBy(delivery => delivery.Acknowledgement)
+                .Select(tally => $"\"{tally.Key}\":{tally.Value}".ToUpperInvariant());
+            string[] acknowledgements = pattern is null || error is not null ? [] : [$"\"ackTypeCounts\":{{{string.Join(',', counts)}}}"];
+            context.Event("offsets_acknowledged", [Summary([.. records]), EventLines.Outcome(error), .. acknowledgements]);
         }
 
         return byError[ErrorCode.None].Count();
     }
 
-    private static string Summary(List<(TopicPartition Partition, long Offset, AcknowledgeType Verdict)> records) =>
+    private static string Summary(List<(TopicPartition Partition, long Offset, AcknowledgeType Acknowledgement)> records) =>
         $"\"count\":{records.Count}," + EventLines.Objects(
             "partitions",
-            records.GroupBy(static one => one.Partition, static one => one.Offset)
-                .Select(static one => $"{EventLines.Place(one.Key)},\"count\":{one.Count()},\"offsets\":[{string.Join(',', one)}]"));
+            records.GroupBy(static delivery => delivery.Partition, static delivery => delivery.Offset)
+                .Select(static offsets =>
+                    $"{EventLines.Place(offsets.Key)},\"count\":{offsets.Count()},\"offsets\":[{string.Join(',', offsets)}]"));
 }

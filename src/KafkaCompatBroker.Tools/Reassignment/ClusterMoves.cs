@@ -5,7 +5,7 @@ using Ongoing = KafkaCompatBroker.Protocol.Messages.ListPartitionReassignmentsRe
 
 namespace KafkaCompatBroker.Tools.Reassignment;
 
-/// <summary>Where a replica lies and, while it moves to another directory, where it will.</summary>
+/// <summary>The current log directory of a replica and, during a move, its future one.</summary>
 internal readonly record struct ReplicaDirectories(string? Current, string? Future);
 
 /// <summary>What the cluster knows and does about the places of replicas.</summary>
@@ -14,11 +14,12 @@ internal sealed class ClusterMoves(ClusterClient client)
     public Dictionary<TopicPartition, Ongoing> Ongoing() =>
         client.Call<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(
             "listPartitionReassignments", new ListPartitionReassignmentsRequest { TimeoutMs = client.Settings.RequestTimeoutMs },
-            static answer => (answer.ErrorCode, answer.ErrorMessage))
-            .Topics.SelectMany(static topic => topic.Partitions.Select(one => (new TopicPartition(topic.Name, one.PartitionIndex), one)))
-            .ToDictionary(static one => one.Item1, static one => one.one);
+            static response => (response.ErrorCode, response.ErrorMessage))
+            .Topics.SelectMany(static topic =>
+                topic.Partitions.Select(reassignment => (new TopicPartition(topic.Name, reassignment.PartitionIndex), reassignment)))
+            .ToDictionary(static pair => pair.Item1, static pair => pair.reassignment);
 
-    /// <summary>None where the servers are controllers: those do not tell.</summary>
+    /// <summary>Empty with --bootstrap-controller: controllers do not serve Metadata.</summary>
     public MetadataResponse.MetadataResponseBroker[] Brokers() =>
         client.Settings.AreControllers ? [] : client.Metadata("listNodes", []).Brokers;
 
@@ -31,10 +32,15 @@ internal sealed class ClusterMoves(ClusterClient client)
         {
             if (topic.ErrorCode == ErrorCode.UnknownTopicOrPartition && mayLack) continue;
             if (topic.ErrorCode == ErrorCode.UnknownTopicOrPartition)
+            {
                 throw new ServerErrorException(topic.ErrorCode, $"Topic {topic.Name} not found.");
+            }
+
             if (topic.ErrorCode != ErrorCode.None) throw new ServerErrorException(topic.ErrorCode);
-            foreach (MetadataResponse.MetadataResponsePartition one in topic.Partitions)
-                found[new TopicPartition(topic.Name!, one.PartitionIndex)] = one.ReplicaNodes;
+            foreach (MetadataResponse.MetadataResponsePartition partition in topic.Partitions)
+            {
+                found[new TopicPartition(topic.Name!, partition.PartitionIndex)] = partition.ReplicaNodes;
+            }
         }
 
         return found;
@@ -44,30 +50,31 @@ internal sealed class ClusterMoves(ClusterClient client)
     public Dictionary<ReplicaPlace, ReplicaDirectories> Directories(IReadOnlyCollection<ReplicaPlace> replicas)
     {
         Dictionary<ReplicaPlace, ReplicaDirectories> found = [];
-        HashSet<int> alive = [.. Brokers().Select(static one => one.NodeId)];
-        foreach (IGrouping<int, ReplicaPlace> broker in replicas.GroupBy(static one => one.Broker).Where(one => alive.Contains(one.Key)))
+        HashSet<int> alive = [.. Brokers().Select(static broker => broker.NodeId)];
+        foreach (IGrouping<int, ReplicaPlace> broker in replicas.GroupBy(static replica => replica.Broker)
+            .Where(byBroker => alive.Contains(byBroker.Key)))
         {
             DescribeLogDirsRequest request = new()
             {
                 Topics =
-                    [.. broker.GroupBy(static one => one.Partition.Topic)
-                        .Select(static one => new DescribeLogDirsRequest.DescribableLogDirTopic
+                    [.. broker.GroupBy(static replica => replica.Partition.Topic)
+                        .Select(static topic => new DescribeLogDirsRequest.DescribableLogDirTopic
                 {
-                    Topic = one.Key, Partitions = [.. one.Select(static replica => replica.Partition.Partition)],
+                    Topic = topic.Key, Partitions = [.. topic.Select(static replica => replica.Partition.Partition)],
                 })],
             };
             foreach (
                 DescribeLogDirsResponse.DescribeLogDirsResult directory in client.CallBroker<DescribeLogDirsRequest,
                     DescribeLogDirsResponse>(
-                "describeReplicaLogDirs", broker.Key, request, static answer => (answer.ErrorCode, null)).Results)
+                "describeReplicaLogDirs", broker.Key, request, static response => (response.ErrorCode, null)).Results)
             {
                 foreach (DescribeLogDirsResponse.DescribeLogDirsTopic topic in directory.Topics)
                 {
-                    foreach (DescribeLogDirsResponse.DescribeLogDirsPartition one in topic.Partitions)
+                    foreach (DescribeLogDirsResponse.DescribeLogDirsPartition partition in topic.Partitions)
                     {
-                        ReplicaPlace place = new(new TopicPartition(topic.Name, one.PartitionIndex), broker.Key);
+                        ReplicaPlace place = new(new TopicPartition(topic.Name, partition.PartitionIndex), broker.Key);
                         ReplicaDirectories known = found.GetValueOrDefault(place);
-                        found[place] = one.IsFutureKey ? known with { Future = directory.LogDir }
+                        found[place] = partition.IsFutureKey ? known with { Future = directory.LogDir }
                             : known with { Current = directory.LogDir };
                     }
                 }
@@ -85,41 +92,41 @@ internal sealed class ClusterMoves(ClusterClient client)
             TimeoutMs = client.Settings.RequestTimeoutMs,
             AllowReplicationFactorChange = mayChangeFactor,
             Topics =
-                [.. partitions.GroupBy(static one => one.Key.Topic)
+                [.. partitions.GroupBy(static assignment => assignment.Key.Topic)
                     .Select(static topic => new AlterPartitionReassignmentsRequest.ReassignableTopic
             {
                 Name = topic.Key,
-                Partitions = [.. topic.Select(static one => new AlterPartitionReassignmentsRequest.ReassignablePartition
+                Partitions = [.. topic.Select(static assignment => new AlterPartitionReassignmentsRequest.ReassignablePartition
                 {
-                    PartitionIndex = one.Key.Partition, Replicas = one.Value,
+                    PartitionIndex = assignment.Key.Partition, Replicas = assignment.Value,
                 })],
             })],
         };
         return client.Call<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
-            "alterPartitionReassignments", request, static answer => (answer.ErrorCode, answer.ErrorMessage))
-            .Responses.SelectMany(static topic => topic.Partitions.Where(static one => one.ErrorCode != ErrorCode.None)
-                .Select(one =>
-                    (new TopicPartition(topic.Name, one.PartitionIndex),
-                        new ServerErrorException(one.ErrorCode, one.ErrorMessage).Message)))
-            .ToDictionary(static one => one.Item1, static one => one.Message);
+            "alterPartitionReassignments", request, static response => (response.ErrorCode, response.ErrorMessage))
+            .Responses.SelectMany(static topic => topic.Partitions.Where(static partition => partition.ErrorCode != ErrorCode.None)
+                .Select(partition =>
+                    (new TopicPartition(topic.Name, partition.PartitionIndex),
+                        new ServerErrorException(partition.ErrorCode, partition.ErrorMessage).Message)))
+            .ToDictionary(static error => error.Item1, static error => error.Message);
     }
 
-    /// <summary>Asks brokers to move replicas to other directories; those that have begun.</summary>
+    /// <summary>Requests moves of replicas to other log directories. Returns the moves that have started.</summary>
     public List<ReplicaPlace> Move(IReadOnlyDictionary<ReplicaPlace, string> directories)
     {
         List<ReplicaPlace> begun = [];
-        foreach (IGrouping<int, KeyValuePair<ReplicaPlace, string>> broker in directories.GroupBy(static one => one.Key.Broker))
+        foreach (IGrouping<int, KeyValuePair<ReplicaPlace, string>> broker in directories.GroupBy(static move => move.Key.Broker))
         {
             AlterReplicaLogDirsRequest request = new()
             {
-                Dirs = [.. broker.GroupBy(static one => one.Value)
+                Dirs = [.. broker.GroupBy(static move => move.Value)
                     .Select(static directory => new AlterReplicaLogDirsRequest.AlterReplicaLogDir
                 {
                     Path = directory.Key,
-                    Topics = [.. directory.GroupBy(static one => one.Key.Partition.Topic).Select(static topic =>
+                    Topics = [.. directory.GroupBy(static move => move.Key.Partition.Topic).Select(static topic =>
                         new AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic
                         {
-                            Name = topic.Key, Partitions = [.. topic.Select(static one => one.Key.Partition.Partition)],
+                            Name = topic.Key, Partitions = [.. topic.Select(static move => move.Key.Partition.Partition)],
                         })],
                 })],
             };
@@ -127,13 +134,16 @@ internal sealed class ClusterMoves(ClusterClient client)
                 client.CallBroker<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>("alterReplicaLogDirs", broker.Key,
                     request).Results)
             {
-                foreach (AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult one in topic.Partitions)
+                foreach (AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult partition in topic.Partitions)
                 {
-                    // It is asked again until the replica has arrived at that broker.
-                    if (one.ErrorCode is ErrorCode.ReplicaNotAvailable or ErrorCode.UnknownTopicOrPartition) continue;
-                    ReplicaPlace place = new(new TopicPartition(topic.TopicName, one.PartitionIndex), broker.Key);
-                    if (one.ErrorCode != ErrorCode.None)
-                        throw new ToolFailure($"Failed to alter dir for {place}") { Detail = one.ErrorCode.Text() };
+                    // The caller retries until the broker has the replica.
+                    if (partition.ErrorCode is ErrorCode.ReplicaNotAvailable or ErrorCode.UnknownTopicOrPartition) continue;
+                    ReplicaPlace place = new(new TopicPartition(topic.TopicName, partition.PartitionIndex), broker.Key);
+                    if (partition.ErrorCode != ErrorCode.None)
+                    {
+                        throw new ToolFailure($"Failed to alter dir for {place}") { Detail = partition.ErrorCode.Text() };
+                    }
+
                     begun.Add(place);
                 }
             }

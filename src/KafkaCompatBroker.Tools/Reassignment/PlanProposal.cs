@@ -13,22 +13,34 @@ internal static class PlanProposal
 
     public static void Print(ToolContext context, ClusterMoves moves, string file, GivenOptions given)
     {
-        int[] brokers = [.. given.Required("broker-list").Split(',', StringSplitOptions.TrimEntries).Select(one =>
-            int.TryParse(one, out int id) ? id : throw new ToolFailure($"For input string: \"{one}\""))];
+        int[] brokers = [.. given.Required("broker-list").Split(',', StringSplitOptions.TrimEntries).Select(text =>
+            int.TryParse(text, out int id) ? id : throw new ToolFailure($"For input string: \"{text}\""))];
         if (brokers.Distinct().Count() < brokers.Length)
+        {
             throw new ToolFailure($"Broker list contains duplicate entries: [{string.Join(", ", Repeated(brokers))}]");
-        string[] topics = [.. (Json.ReadList(file, "topics") ?? []).Select(static one => one.Field("topic").Text())];
+        }
+
+        string[] topics = [.. (Json.ReadList(file, "topics") ?? []).Select(static element => element.Field("topic").Text())];
         if (topics.Distinct().Count() < topics.Length)
+        {
             throw new ToolFailure($"List of topics to reassign contains duplicate entries: [{string.Join(", ", Repeated(topics))}]");
+        }
+
         Dictionary<TopicPartition, int[]> present = moves.Replicas(topics);
         bool ignoresRacks = given.Has("disable-rack-aware");
-        List<Node> ring = Ring([.. moves.Brokers().Where(one => brokers.Contains(one.NodeId))], ignoresRacks);
-        foreach (int unknown in brokers.Except(ring.Select(static one => one.NodeId)))
+        List<Node> ring = Ring([.. moves.Brokers().Where(broker => brokers.Contains(broker.NodeId))], ignoresRacks);
+        foreach (int unknown in brokers.Except(ring.Select(static broker => broker.NodeId)))
+        {
             context.Log("WARN", $"Broker {unknown} is not among those that run, and gets no replicas.");
+        }
+
         if (ring.Count == 0)
+        {
             throw new ToolFailure($"{NoBroker}\n{new ServerErrorException(ErrorCode.InvalidReplicationFactor, NoBroker).WithName}\n");
+        }
+
         Dictionary<TopicPartition, int[]> proposed = [];
-        foreach (IGrouping<string, KeyValuePair<TopicPartition, int[]>> topic in present.GroupBy(static one => one.Key.Topic))
+        foreach (IGrouping<string, KeyValuePair<TopicPartition, int[]>> topic in present.GroupBy(static assignment => assignment.Key.Topic))
         {
             int factor = topic.First().Value.Length;
             if (factor > ring.Count)
@@ -43,7 +55,7 @@ internal static class PlanProposal
             {
                 // Where racks differ in size, the ring ends with neighbours of one rack.
                 IEnumerable<Node> turned = Enumerable.Range(start + partition.Partition, ring.Count).Select(at => ring[at % ring.Count]);
-                proposed[partition] = [.. RackByRack(turned, ignoresRacks).Take(factor).Select(static one => one.NodeId)];
+                proposed[partition] = [.. RackByRack(turned, ignoresRacks).Take(factor).Select(static broker => broker.NodeId)];
             }
         }
 
@@ -55,7 +67,7 @@ internal static class PlanProposal
     /// <summary>The brokers so that neighbours are on different racks as far as that can be.</summary>
     private static List<Node> Ring(Node[] brokers, bool ignoresRacks)
     {
-        int without = brokers.Count(static one => one.Rack is null);
+        int without = brokers.Count(static broker => broker.Rack is null);
         if (!ignoresRacks && without > 0 && without < brokers.Length)
         {
             throw new ToolFailure(
@@ -63,13 +75,13 @@ internal static class PlanProposal
                     + "information.");
         }
 
-        return [.. RackByRack(brokers.OrderBy(static one => one.NodeId), ignoresRacks)];
+        return [.. RackByRack(brokers.OrderBy(static broker => broker.NodeId), ignoresRacks)];
     }
 
     private static IEnumerable<Node> RackByRack(IEnumerable<Node> brokers, bool ignoresRacks) =>
-        brokers.GroupBy(one => ignoresRacks ? null : one.Rack).SelectMany(static rack => rack.Index())
-            .OrderBy(static one => one.Index).Select(static one => one.Item);
+        brokers.GroupBy(broker => ignoresRacks ? null : broker.Rack).SelectMany(static rack => rack.Index())
+            .OrderBy(static indexed => indexed.Index).Select(static indexed => indexed.Item);
 
-    private static IEnumerable<T> Repeated<T>(IEnumerable<T> items) => items.GroupBy(static one => one)
-        .Where(static one => one.Count() > 1).Select(static one => one.Key);
+    private static IEnumerable<T> Repeated<T>(IEnumerable<T> items) => items.GroupBy(static item => item)
+        .Where(static same => same.Count() > 1).Select(static same => same.Key);
 }

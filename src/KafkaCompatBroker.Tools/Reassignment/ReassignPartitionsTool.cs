@@ -40,7 +40,10 @@ internal static class ReassignPartitionsTool
         GivenOptions given = Options.Parse(arguments);
         string action = given.Action(Actions);
         if (!given.Has("bootstrap-server") && !given.Has("bootstrap-controller"))
+        {
             throw given.Refuse("Please specify either --bootstrap-server or --bootstrap-controller");
+        }
+
         string file = action switch
         {
             "list" => "",
@@ -48,8 +51,11 @@ internal static class ReassignPartitionsTool
             _ => given.Required("reassignment-json-file"),
         };
         if (action == "generate") given.Required("broker-list");
-        if (given.All.Select(static one => one.Key).FirstOrDefault(option => !Fits(option, action)) is { } stray)
+        if (given.All.Select(static pair => pair.Key).FirstOrDefault(option => !Fits(option, action)) is { } stray)
+        {
             throw given.Refuse($"Option \"[{stray}]\" can't be used with action \"[{action}]\"");
+        }
+
         try
         {
             using ClusterClient client = ClientProperties.Connect(context, given);
@@ -91,11 +97,12 @@ internal static class ReassignPartitionsTool
     {
         Dictionary<TopicPartition, Ongoing> ongoing = moves.Ongoing();
         context.Out.WriteLine(ongoing.Count == 0 ? "No partition reassignments found." : "Current partition reassignments:");
-        foreach ((TopicPartition partition, Ongoing one) in ReassignmentPlan.InOrder(ongoing))
+        foreach ((TopicPartition partition, Ongoing reassignment) in ReassignmentPlan.InOrder(ongoing))
         {
-            string adding = one.AddingReplicas.Length == 0 ? "" : $" adding: {string.Join(',', one.AddingReplicas)}.";
-            string removing = one.RemovingReplicas.Length == 0 ? "" : $" removing: {string.Join(',', one.RemovingReplicas)}.";
-            context.Out.WriteLine($"{partition}: replicas: {string.Join(',', one.Replicas)}.{adding}{removing}");
+            string adding = reassignment.AddingReplicas.Length == 0 ? "" : $" adding: {string.Join(',', reassignment.AddingReplicas)}.";
+            string removing = reassignment.RemovingReplicas.Length == 0 ? ""
+                : $" removing: {string.Join(',', reassignment.RemovingReplicas)}.";
+            context.Out.WriteLine($"{partition}: replicas: {string.Join(',', reassignment.Replicas)}.{adding}{removing}");
         }
     }
 
@@ -114,14 +121,22 @@ internal static class ReassignPartitionsTool
             { IsPlain = true };
         }
 
-        HashSet<int> brokers = [.. moves.Brokers().Select(static one => one.NodeId)];
-        foreach (int unknown in plan.Partitions.SelectMany(static one => one.Value).Where(id => !brokers.Contains(id)))
+        HashSet<int> brokers = [.. moves.Brokers().Select(static broker => broker.NodeId)];
+        foreach (int unknown in plan.Partitions.SelectMany(static assignment => assignment.Value).Where(id => !brokers.Contains(id)))
+        {
             throw new ToolFailure($"Unknown broker id {unknown}");
-        Dictionary<TopicPartition, int[]> all = moves.Replicas(plan.Partitions.Select(static one => one.Key.Topic));
-        TopicPartition[] missing = [.. plan.Partitions.Select(static one => one.Key).Where(one => !all.ContainsKey(one))];
+        }
+
+        Dictionary<TopicPartition, int[]> all = moves.Replicas(plan.Partitions.Select(static assignment => assignment.Key.Topic));
+        TopicPartition[] missing =
+            [.. plan.Partitions.Select(static assignment => assignment.Key).Where(partition => !all.ContainsKey(partition))];
         if (missing.Length > 0)
+        {
             throw new ServerErrorException(ErrorCode.UnknownTopicOrPartition, $"Unable to find partition: {string.Join(", ", missing)}");
-        Dictionary<TopicPartition, int[]> present = plan.Partitions.ToDictionary(static one => one.Key, one => all[one.Key]);
+        }
+
+        Dictionary<TopicPartition, int[]> present =
+            plan.Partitions.ToDictionary(static assignment => assignment.Key, assignment => all[assignment.Key]);
         context.Out.WriteLine(
             $"Current partition replica assignment\n\n{Describe(moves, present)}\n\nSave this to use as the --reassignment-json-file "
                 + $"option during rollback");
@@ -136,23 +151,28 @@ internal static class ReassignPartitionsTool
 
         Throttles throttles = new(context, client);
         if (rate >= 0) throttles.LimitMoves(rate.Value, ongoing, plan.Partitions, present);
-        if (directoryRate >= 0) throttles.LimitDirectories(directoryRate.Value, plan.Directories.Keys.Select(static one => one.Broker));
+        if (directoryRate >= 0)
+        {
+            throttles.LimitDirectories(directoryRate.Value, plan.Directories.Keys.Select(static replica => replica.Broker));
+        }
+
         Dictionary<TopicPartition, string> errors = moves.Reassign(
-            plan.Partitions.Select(static one => new KeyValuePair<TopicPartition, int[]?>(one.Key, one.Value)),
+            plan.Partitions.Select(static assignment => new KeyValuePair<TopicPartition, int[]?>(assignment.Key, assignment.Value)),
             !given.Has("disallow-replication-factor-change"));
         if (errors.Count > 0) throw new ToolFailure($"Error reassigning partition(s):\n{Lines(errors)}") { IsPlain = true };
         context.Out.WriteLine(
             $"Successfully started partition reassignment{(plan.Partitions.Count == 1 ? "" : "s")} "
-                + $"for {Names(plan.Partitions.Select(static one => one.Key))}");
+                + $"for {Names(plan.Partitions.Select(static assignment => assignment.Key))}");
         MoveDirectories(context, moves, plan.Directories, given.Int("timeout") ?? TimeoutMs);
     }
 
     /// <summary>The plan that leads back to where replicas are now.</summary>
     public static string Describe(ClusterMoves moves, Dictionary<TopicPartition, int[]> present)
     {
-        ReplicaPlace[] places = [.. present.SelectMany(static one => one.Value.Select(id => new ReplicaPlace(one.Key, id)))];
-        Dictionary<ReplicaPlace, string> directories = moves.Directories(places).Where(static one => one.Value.Current is not null)
-            .ToDictionary(static one => one.Key, static one => one.Value.Current!);
+        ReplicaPlace[] places =
+            [.. present.SelectMany(static assignment => assignment.Value.Select(id => new ReplicaPlace(assignment.Key, id)))];
+        Dictionary<ReplicaPlace, string> directories = moves.Directories(places).Where(static replica => replica.Value.Current is not null)
+            .ToDictionary(static replica => replica.Key, static replica => replica.Value.Current!);
         return ReassignmentPlan.Write(present, directories);
     }
 
@@ -163,12 +183,13 @@ internal static class ReassignPartitionsTool
         Dictionary<ReplicaPlace, string> waiting = directories.ToDictionary();
         while (waiting.Count > 0)
         {
-            foreach (ReplicaPlace one in moves.Move(waiting).OrderBy(static one => one.Broker)
-                .ThenBy(static one => one.ToString(), StringComparer.Ordinal))
+            foreach (ReplicaPlace replica in moves.Move(waiting).OrderBy(static replica => replica.Broker)
+                .ThenBy(static replica => replica.ToString(), StringComparer.Ordinal))
             {
-                waiting.Remove(one, out string? directory);
+                waiting.Remove(replica, out string? directory);
                 context.Out.WriteLine(
-                    $"Successfully started moving log directory to {directory} for replica {one.Partition} with broker {one.Broker} ");
+                    $"Successfully started moving log directory to {directory} "
+                    + $"for replica {replica.Partition} with broker {replica.Broker} ");
             }
 
             if (waiting.Count == 0) return;
@@ -187,7 +208,8 @@ internal static class ReassignPartitionsTool
     private static void Verify(ToolContext context, ClusterClient client, ClusterMoves moves, ReassignmentPlan plan, bool keepsThrottles)
     {
         Dictionary<TopicPartition, Ongoing> ongoing = moves.Ongoing();
-        Dictionary<TopicPartition, int[]> present = moves.Replicas(plan.Partitions.Select(static one => one.Key.Topic), mayLack: true);
+        Dictionary<TopicPartition, int[]> present =
+            moves.Replicas(plan.Partitions.Select(static assignment => assignment.Key.Topic), mayLack: true);
         context.Out.WriteLine("Status of partition reassignment:");
         foreach ((TopicPartition partition, int[] wanted) in ReassignmentPlan.InOrder(plan.Partitions))
         {
@@ -200,11 +222,11 @@ internal static class ReassignPartitionsTool
         }
 
         Dictionary<ReplicaPlace, ReplicaDirectories> places = moves.Directories([.. plan.Directories.Keys]);
-        context.Out.WriteLine(string.Join('\n', plan.Directories.OrderBy(static one => one.Key.Broker)
-            .ThenBy(static one => one.Key.ToString(), StringComparer.Ordinal)
-                .Select(one => State(one.Key, one.Value, places.GetValueOrDefault(one.Key)))));
-        if (ongoing.Count > 0 || places.Values.Any(static one => one.Future is not null) || keepsThrottles) return;
-        LiftThrottles(context, client, moves, plan);
+        context.Out.WriteLine(string.Join('\n', plan.Directories.OrderBy(static move => move.Key.Broker)
+            .ThenBy(static move => move.Key.ToString(), StringComparer.Ordinal)
+                .Select(move => State(move.Key, move.Value, places.GetValueOrDefault(move.Key)))));
+        if (ongoing.Count > 0 || places.Values.Any(static directories => directories.Future is not null) || keepsThrottles) return;
+        ClearThrottles(context, client, moves, plan);
     }
 
     private static string State(ReplicaPlace replica, string wanted, ReplicaDirectories now) => now switch
@@ -222,7 +244,7 @@ internal static class ReassignPartitionsTool
     private static void Cancel(ToolContext context, ClusterClient client, ClusterMoves moves, ReassignmentPlan plan, GivenOptions given)
     {
         Dictionary<TopicPartition, Ongoing> ongoing = moves.Ongoing();
-        TopicPartition[] active = [.. plan.Partitions.Select(static one => one.Key).Where(ongoing.ContainsKey)];
+        TopicPartition[] active = [.. plan.Partitions.Select(static assignment => assignment.Key).Where(ongoing.ContainsKey)];
         if (active.Length == 0)
         {
             context.Out.WriteLine("None of the specified partition reassignments are active.");
@@ -230,7 +252,8 @@ internal static class ReassignPartitionsTool
         else
         {
             Dictionary<TopicPartition, string> errors =
-                moves.Reassign(active.Select(static one => new KeyValuePair<TopicPartition, int[]?>(one, null)), mayChangeFactor: true);
+                moves.Reassign(
+                    active.Select(static partition => new KeyValuePair<TopicPartition, int[]?>(partition, null)), mayChangeFactor: true);
             if (errors.Count > 0)
             {
                 throw new ToolFailure(
@@ -242,26 +265,28 @@ internal static class ReassignPartitionsTool
         }
 
         Dictionary<ReplicaPlace, string> back = moves.Directories([.. plan.Directories.Keys])
-            .Where(static one => one.Value is { Future: not null, Current: not null })
-                .ToDictionary(static one => one.Key, static one => one.Value.Current!);
+            .Where(static replica => replica.Value is { Future: not null, Current: not null })
+                .ToDictionary(static replica => replica.Key, static replica => replica.Value.Current!);
         // Without a line feed: so it is known.
         if (back.Count == 0) context.Out.Write("None of the specified partition moves are active.");
         else MoveDirectories(context, moves, back, given.Int("timeout") ?? TimeoutMs);
-        if (!given.Has("preserve-throttles")) LiftThrottles(context, client, moves, plan);
+        if (!given.Has("preserve-throttles")) ClearThrottles(context, client, moves, plan);
     }
 
-    private static void LiftThrottles(ToolContext context, ClusterClient client, ClusterMoves moves, ReassignmentPlan plan)
+    private static void ClearThrottles(ToolContext context, ClusterClient client, ClusterMoves moves, ReassignmentPlan plan)
     {
-        int[] alive = [.. moves.Brokers().Select(static one => one.NodeId)];
-        new Throttles(context, client).Lift(alive, plan.Partitions.Select(static one => one.Key.Topic));
+        int[] alive = [.. moves.Brokers().Select(static broker => broker.NodeId)];
+        new Throttles(context, client).Clear(alive, plan.Partitions.Select(static assignment => assignment.Key.Topic));
 
-        // Ending with 0 would tell a script that no throttle is left.
-        if (alive.Length > 0 && plan.Partitions.SelectMany(static one => one.Value).Except(alive).ToArray() is [_, ..] away)
+        // Exit code 0 would mean to a script that no throttle is left.
+        if (alive.Length > 0 && plan.Partitions.SelectMany(static assignment => assignment.Value).Except(alive).ToArray() is [_, ..] away)
+        {
             throw new ToolFailure($"Throttles stay on brokers that are away: {string.Join(',', away)}. Run --verify when they are back.");
+        }
     }
 
     private static string Lines(Dictionary<TopicPartition, string> errors) =>
-        string.Join('\n', ReassignmentPlan.InOrder(errors).Select(static one => $"{one.Key}: {one.Value}"));
+        string.Join('\n', ReassignmentPlan.InOrder(errors).Select(static error => $"{error.Key}: {error.Value}"));
 
     private static string Names(IEnumerable<TopicPartition> partitions) => string.Join(
         ',', partitions.InOrder());

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Reassignment;
 
-/// <summary>Where one replica lies, or should.</summary>
+/// <summary>The replica of a partition on one broker.</summary>
 internal readonly record struct ReplicaPlace(TopicPartition Partition, int Broker)
 {
     public override string ToString() => $"{Partition}-{Broker}";
@@ -22,11 +22,11 @@ internal sealed record ReassignmentPlan(
             Json.ReadList(file, "partitions") ?? throw new ToolFailure("Partition reassignment list cannot be empty");
         List<KeyValuePair<TopicPartition, int[]>> partitions = [];
         Dictionary<ReplicaPlace, string> directories = [];
-        foreach (JsonElement one in items)
+        foreach (JsonElement element in items)
         {
-            TopicPartition partition = new(one.Field("topic").Text(), one.Field("partition").Int());
-            int[] replicas = [.. one.Field("replicas").Items().Select(static id => id.Int())];
-            string[] places = one.TryGetProperty("log_dirs", out JsonElement given)
+            TopicPartition partition = new(element.Field("topic").Text(), element.Field("partition").Int());
+            int[] replicas = [.. element.Field("replicas").Items().Select(static id => id.Int())];
+            string[] places = element.TryGetProperty("log_dirs", out JsonElement given)
                 ? [.. given.Items().Select(static place => place.Text())]
                 : [.. replicas.Select(static _ => AnyDirectory)];
             if (places.Length != replicas.Length)
@@ -51,36 +51,48 @@ internal sealed record ReassignmentPlan(
     public void RequireExecutable()
     {
         if (Partitions.Count == 0) throw new ToolFailure("Partition reassignment list cannot be empty");
-        if (Partitions.Any(static one => one.Value.Length == 0)) throw new ToolFailure("Partition replica list cannot be empty");
+        if (Partitions.Any(static assignment => assignment.Value.Length == 0))
+        {
+            throw new ToolFailure("Partition replica list cannot be empty");
+        }
+
         TopicPartition[] repeated =
-            [.. Partitions.GroupBy(static one => one.Key).Where(static one => one.Count() > 1).Select(static one => one.Key)];
+            [.. Partitions.GroupBy(static assignment => assignment.Key).Where(static same => same.Count() > 1)
+                .Select(static same => same.Key)];
         if (repeated.Length > 0)
+        {
             throw new ToolFailure($"Partition reassignment contains duplicate topic partitions: {string.Join(',', repeated)}");
+        }
+
         string[] twice =
         [
-            .. Partitions.Where(static one => one.Value.Distinct().Count() < one.Value.Length).Select(static one =>
-                $"{one.Key} contains multiple entries for "
-                + string.Join(',', one.Value.GroupBy(static id => id).Where(static id => id.Count() > 1).Select(static id => id.Key))),
+            .. Partitions.Where(static assignment => assignment.Value.Distinct().Count() < assignment.Value.Length)
+            .Select(static assignment =>
+                $"{assignment.Key} contains multiple entries for "
+                + string.Join(
+                    ',', assignment.Value.GroupBy(static id => id).Where(static id => id.Count() > 1).Select(static id => id.Key))),
         ];
         if (twice.Length > 0)
+        {
             throw new ToolFailure($"Partition replica lists may not contain duplicate entries: {string.Join(". ", twice)}");
+        }
     }
 
     /// <summary>The text of such a file, in order.</summary>
     public static string Write(IEnumerable<KeyValuePair<TopicPartition, int[]>> partitions,
         IReadOnlyDictionary<ReplicaPlace, string> directories)
     {
-        IEnumerable<string> lines = InOrder(partitions).Select(one =>
+        IEnumerable<string> lines = InOrder(partitions).Select(assignment =>
         {
-            IEnumerable<string> places = one.Value
-                .Select(id => Json.Quote(directories.GetValueOrDefault(new ReplicaPlace(one.Key, id), AnyDirectory)));
-            return $"{{\"topic\":{Json.Quote(one.Key.Topic)},\"partition\":{one.Key.Partition},"
-                + $"\"replicas\":[{string.Join(',', one.Value)}],"
+            IEnumerable<string> places = assignment.Value
+                .Select(id => Json.Quote(directories.GetValueOrDefault(new ReplicaPlace(assignment.Key, id), AnyDirectory)));
+            return $"{{\"topic\":{Json.Quote(assignment.Key.Topic)},\"partition\":{assignment.Key.Partition},"
+                + $"\"replicas\":[{string.Join(',', assignment.Value)}],"
                 + $"\"log_dirs\":[{string.Join(',', places)}]}}";
         });
         return $"{{\"version\":1,\"partitions\":[{string.Join(',', lines)}]}}";
     }
 
     public static IOrderedEnumerable<KeyValuePair<TopicPartition, T>> InOrder<T>(IEnumerable<KeyValuePair<TopicPartition, T>> partitions) =>
-        partitions.OrderBy(static one => one.Key.Topic, StringComparer.Ordinal).ThenBy(static one => one.Key.Partition);
+        partitions.OrderBy(static entry => entry.Key.Topic, StringComparer.Ordinal).ThenBy(static entry => entry.Key.Partition);
 }

@@ -20,7 +20,8 @@ internal sealed class Throttles(ToolContext context, ClusterClient client)
         IReadOnlyDictionary<TopicPartition, int[]> present)
     {
         Dictionary<TopicPartition, (int[] From, int[] To)> moves = ongoing.ToDictionary(
-            static one => one.Key, static one => (one.Value.Replicas.Except(one.Value.AddingReplicas).ToArray(), one.Value.AddingReplicas));
+            static reassignment => reassignment.Key, static reassignment =>
+                (reassignment.Value.Replicas.Except(reassignment.Value.AddingReplicas).ToArray(), reassignment.Value.AddingReplicas));
         foreach ((TopicPartition partition, int[] replicas) in wanted)
         {
             int[] from = moves.TryGetValue(partition, out (int[] From, int[] To) known) ? known.From : present[partition];
@@ -28,16 +29,19 @@ internal sealed class Throttles(ToolContext context, ClusterClient client)
         }
 
         foreach (
-            IGrouping<string, KeyValuePair<TopicPartition, (int[] From, int[] To)>> topic in moves.GroupBy(static one => one.Key.Topic))
+            IGrouping<string, KeyValuePair<TopicPartition, (int[] From, int[] To)>> topic in moves.GroupBy(static move => move.Key.Topic))
         {
             Alter(ConfigEntities.Topics, topic.Key, [
-                (LeaderReplicas, Places(topic.SelectMany(static one => one.Value.From.Select(id => $"{one.Key.Partition}:{id}")))),
-                (FollowerReplicas, Places(topic.SelectMany(static one => one.Value.To.Select(id => $"{one.Key.Partition}:{id}")))),
+                (LeaderReplicas, Places(topic.SelectMany(static move => move.Value.From.Select(id => $"{move.Key.Partition}:{id}")))),
+                (FollowerReplicas, Places(topic.SelectMany(static move => move.Value.To.Select(id => $"{move.Key.Partition}:{id}")))),
             ]);
         }
 
-        foreach (int broker in moves.Values.SelectMany(static one => one.From.Concat(one.To)).Distinct().Order())
+        foreach (int broker in moves.Values.SelectMany(static move => move.From.Concat(move.To)).Distinct().Order())
+        {
             Alter(ConfigEntities.Brokers, $"{broker}", [(LeaderRate, $"{rate}"), (FollowerRate, $"{rate}")]);
+        }
+
         context.Out.WriteLine($"The inter-broker throttle limit was set to {rate} B/s");
     }
 
@@ -47,12 +51,15 @@ internal sealed class Throttles(ToolContext context, ClusterClient client)
         context.Out.WriteLine($"The replica-alter-dir throttle limit was set to {rate} B/s");
     }
 
-    public void Lift(IEnumerable<int> brokers, IEnumerable<string> topics)
+    public void Clear(IEnumerable<int> brokers, IEnumerable<string> topics)
     {
         int[] ids = [.. brokers.Distinct().Order()];
         context.Out.WriteLine($"Clearing broker-level throttles on broker{(ids.Length == 1 ? "" : "s")} {string.Join(',', ids)}");
         foreach (int broker in ids)
+        {
             Alter(ConfigEntities.Brokers, $"{broker}", [(LeaderRate, null), (FollowerRate, null), (DirectoryRate, null)]);
+        }
+
         string[] names = [.. topics.Distinct().Order(StringComparer.Ordinal)];
         context.Out.WriteLine($"Clearing topic-level throttles on topic{(names.Length == 1 ? "" : "s")} {string.Join(',', names)}");
         foreach (string topic in names) Alter(ConfigEntities.Topics, topic, [(LeaderReplicas, null), (FollowerReplicas, null)]);

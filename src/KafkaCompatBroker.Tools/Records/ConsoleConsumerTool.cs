@@ -34,7 +34,7 @@ internal static class ConsoleConsumerTool
         SourceSettings settings = Source(context, given, printer.Properties);
         using ClusterClient client = ClientProperties.Connect(context, servers, printer.Properties, "console-consumer");
         RecordSource source = new(context, client, settings);
-        if (source.Member is not null) printer.AroundWrite = source.Outlast;
+        if (source.Member is not null) printer.AroundWrite = source.RunWithHeartbeats;
         return printer.Run(client, waitMs => source.Poll(waitMs, Show), () => source.Leave(printer.IsOutputOpen));
 
         bool Show(TopicPartition partition, RecordBatchView batch, RecordView record)
@@ -51,13 +51,18 @@ internal static class ConsoleConsumerTool
         if (given.Int("partition") is < 0 and var partition) throw given.Refuse($"Invalid partition {partition}: it must not be negative.");
         if (given.Has("offset") && !given.Has("partition")) throw given.Refuse("The partition is required when offset is specified.");
         if (given.Has("offset") && given.Has("from-beginning"))
+        {
             throw given.Refuse("Options from-beginning and offset cannot be specified together.");
+        }
     }
 
     private static SourceSettings Source(ToolContext context, GivenOptions given, Dictionary<string, string> properties)
     {
         if (properties.ContainsKey("group.id") && given.Has("partition"))
+        {
             throw given.Refuse("Options group and partition cannot be specified together.");
+        }
+
         if (given.Has("from-beginning") && !properties.TryAdd(Reset, "earliest") && properties[Reset].Trim() != "earliest")
         {
             throw new ToolFailure(

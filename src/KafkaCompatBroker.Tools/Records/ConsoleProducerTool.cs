@@ -64,7 +64,11 @@ internal static class ConsoleProducerTool
         }
 
         context.Out.Flush();
-        foreach ((string option, string name) in Numbers.Where(one => given.Has(one.Option))) properties[name] = $"{given.Long(option)}";
+        foreach ((string option, string name) in Numbers.Where(mapping => given.Has(mapping.Option)))
+        {
+            properties[name] = $"{given.Long(option)}";
+        }
+
         if (given.Value("request-required-acks") is { } acks) properties["acks"] = acks;
         if (given.Has("compression-codec")) properties["compression.type"] = given.Value("compression-codec") ?? "gzip";
         properties.TryAdd("retries", "3");
@@ -76,7 +80,7 @@ internal static class ConsoleProducerTool
     private static void Send(
         ToolContext context, ClusterClient client, string topic, SenderSettings settings, LineParser parser, bool isSync)
     {
-        RecordSender sender = new(client, topic, settings) { Refused = Refuse };
+        RecordSender sender = new(client, topic, settings) { Failed = Refuse };
         long count = 0;
         using ProgressLine progress = new(context, isWanted: context.IsTerminal && !context.IsInteractive);
         LineSource lines = new(context.Input, () =>
@@ -103,7 +107,7 @@ internal static class ConsoleProducerTool
 
         sender.Flush();
 
-        void Refuse(RefusedRecord record)
+        void Refuse(FailedRecord record)
         {
             if (isSync) throw record.Error;
             string sizes = $"key: {Size(record.KeyBytes)}, value: {Size(record.ValueBytes)}";

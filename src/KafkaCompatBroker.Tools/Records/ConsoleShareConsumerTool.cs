@@ -29,7 +29,7 @@ internal static class ConsoleShareConsumerTool
         string servers = given.Required("bootstrap-server");
         if (given.Has("reject") && given.Has("release")) throw given.Refuse("At most one of --reject and --release may be specified.");
         bool rejectsOnError = given.Has("reject-message-on-error");
-        AcknowledgeType verdict =
+        AcknowledgeType acknowledgement =
             given.Has("reject") ? AcknowledgeType.Reject : given.Has("release") ? AcknowledgeType.Release : AcknowledgeType.Accept;
         RecordPrinter printer = new(context, given, "consumer-config", rejectsOnError);
         Dictionary<string, string> properties = printer.Properties;
@@ -45,13 +45,16 @@ internal static class ConsoleShareConsumerTool
             // Nothing is accepted before it is written.
             printer.Flush();
             foreach ((int partition, ErrorCode error) in printer.IsOutputOpen ? reader.Acknowledge() : [])
+            {
                 context.Log("WARN", $"Records of {topic}-{partition} may be delivered again: {error.Text()}");
+            }
+
             return count;
         }
 
         bool Show(TopicPartition partition, RecordBatchView batch, RecordView record)
         {
-            reader.Verdict = printer.Show(partition, batch, record, reader.DeliveryCount) ? verdict
+            reader.Acknowledgement = printer.Show(partition, batch, record, reader.DeliveryCount) ? acknowledgement
                 : rejectsOnError ? AcknowledgeType.Reject : AcknowledgeType.Release;
             return printer.WantsMore;
         }

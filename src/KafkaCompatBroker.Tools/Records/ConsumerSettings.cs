@@ -74,7 +74,10 @@ internal static class ConsumerSettings
     private static long? ReadReset(ToolContext context, Dictionary<string, string> properties)
     {
         if (properties.GetValueOrDefault("auto.offset.reset") is { } text && text.StartsWith(ByDuration, StringComparison.Ordinal))
+        {
             return Times.Ago(context, text[ByDuration.Length..]);
+        }
+
         return ClientProperties.OneOf(properties, "auto.offset.reset", "latest", "earliest", "none") switch
         {
             "latest" => PartitionOffsets.Latest,

@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Tools.Records;
 /// <summary>
 /// The records of a coordinator's topic as JSON objects, which Apache Kafka's tools put one behind the other without a line feed.
 /// </summary>
-/// <param name="log">Whose topic it is.</param>
+/// <param name="log">The coordinator that writes the topic.</param>
 /// <param name="isShown">Chooses records by the type of their keys.</param>
 internal sealed class CoordinatorFormatter(CoordinatorLog log, Func<short, bool> isShown) : IRecordFormatter
 {

@@ -64,10 +64,10 @@ internal static class DeleteRecordsTool
     {
         Dictionary<TopicPartition, long> offsets = [];
         List<TopicPartition> repeated = [];
-        foreach (JsonElement one in Json.ReadList(file, "partitions") ?? throw new ToolFailure("Missing partitions field"))
+        foreach (JsonElement element in Json.ReadList(file, "partitions") ?? throw new ToolFailure("Missing partitions field"))
         {
-            TopicPartition partition = new(one.Field("topic").Text(), one.Field("partition").Int());
-            if (!offsets.TryAdd(partition, one.Field("offset").Whole())) repeated.Add(partition);
+            TopicPartition partition = new(element.Field("topic").Text(), element.Field("partition").Int());
+            if (!offsets.TryAdd(partition, element.Field("offset").Whole())) repeated.Add(partition);
         }
 
         return repeated.Count == 0 ? offsets
@@ -77,10 +77,13 @@ internal static class DeleteRecordsTool
     /// <summary>Adds the results that can be had now, and throws while some are missing.</summary>
     private static bool Delete(ClusterClient client, Dictionary<TopicPartition, long> offsets, Dictionary<TopicPartition, Result> results)
     {
-        Dictionary<TopicPartition, int> leaders = client.Leaders("deleteRecords", offsets.Keys.Select(static one => one.Topic));
-        foreach (TopicPartition one in offsets.Keys.Except(leaders.Keys))
-            results[one] = new Result { ErrorCode = ErrorCode.UnknownTopicOrPartition };
-        foreach (IGrouping<int, TopicPartition> own in offsets.Keys.Except(results.Keys).ToLookup(one => leaders[one]))
+        Dictionary<TopicPartition, int> leaders = client.Leaders("deleteRecords", offsets.Keys.Select(static partition => partition.Topic));
+        foreach (TopicPartition partition in offsets.Keys.Except(leaders.Keys))
+        {
+            results[partition] = new Result { ErrorCode = ErrorCode.UnknownTopicOrPartition };
+        }
+
+        foreach (IGrouping<int, TopicPartition> own in offsets.Keys.Except(results.Keys).ToLookup(partition => leaders[partition]))
         {
             if (client.BrokerIfReachable(own.Key) is not { } leader) continue;
             DeleteRecordsRequest request = new()
@@ -89,14 +92,16 @@ internal static class DeleteRecordsTool
                 Topics = own.ByTopic((topic, numbers) => new DeleteRecordsRequest.DeleteRecordsTopic
                 {
                     Name = topic,
-                    Partitions = [.. numbers.Select(one =>
-                        new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = one, Offset = offsets[new(topic, one)] })],
+                    Partitions = [.. numbers.Select(number =>
+                        new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = number, Offset = offsets[new(topic, number)] })],
                 }),
             };
             foreach (var topic in leader.Call<DeleteRecordsRequest, DeleteRecordsResponse>(request).Topics)
             {
-                foreach (Result one in topic.Partitions.Where(static one => one.ErrorCode != ErrorCode.NotLeaderOrFollower))
-                    results[new TopicPartition(topic.Name, one.PartitionIndex)] = one;
+                foreach (Result result in topic.Partitions.Where(static partition => partition.ErrorCode != ErrorCode.NotLeaderOrFollower))
+                {
+                    results[new TopicPartition(topic.Name, result.PartitionIndex)] = result;
+                }
             }
         }
 

@@ -48,10 +48,10 @@ internal static class Deserializers
     private static string Printable(ReadOnlySpan<byte> bytes)
     {
         StringBuilder text = new();
-        foreach (byte one in bytes)
+        foreach (byte value in bytes)
         {
-            if (one is >= (byte)' ' and <= (byte)'~' and not (byte)'\\') text.Append((char)one);
-            else text.Append($"\\x{one:X2}");
+            if (value is >= (byte)' ' and <= (byte)'~' and not (byte)'\\') text.Append((char)value);
+            else text.Append($"\\x{value:X2}");
         }
 
         return text.ToString();

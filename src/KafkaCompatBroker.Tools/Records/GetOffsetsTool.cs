@@ -40,7 +40,10 @@ internal static class GetOffsetsTool
     private static void Print(ToolContext context, GivenOptions given)
     {
         if (given.Has("topic-partitions") && (given.Has("topic") || given.Has("partitions")))
+        {
             throw new ToolFailure("--topic-partitions cannot be used with --topic or --partitions");
+        }
+
         long time = ReadTime(given.Value("time") ?? "latest");
         Func<TopicPartition, bool> isChosen = given.Value("topic-partitions") is { } text
             ? PartitionPattern.Read(text) : PartitionPattern.Of(given.Value("topic"), given.Value("partitions"));
@@ -50,15 +53,15 @@ internal static class GetOffsetsTool
             .. client.Metadata("listTopics").Topics
                 .Where(topic => topic.ErrorCode == ErrorCode.None)
                 .Where(topic => !given.Has("exclude-internal-topics") || !(topic.IsInternal || TopicName.IsInternal(topic.Name!)))
-                .SelectMany(static topic => topic.Partitions.Select(one => new TopicPartition(topic.Name!, one.PartitionIndex)))
+                .SelectMany(static topic => topic.Partitions.Select(partition => new TopicPartition(topic.Name!, partition.PartitionIndex)))
                 .Where(isChosen),
         ];
         if (partitions.Count == 0) throw new ToolFailure("Could not match any topic-partitions with the specified filters");
         Dictionary<TopicPartition, long> offsets = PartitionOffsets.Find(
-            client, partitions.ToDictionary(static one => one, _ => time), committedOnly: false,
+            client, partitions.ToDictionary(static partition => partition, _ => time), committedOnly: false,
             (partition, error) => context.Error.WriteLine(
                 $"Skip getting offsets for topic-partition {partition} due to error: {error.WithName}"));
-        foreach ((TopicPartition partition, long offset) in offsets.OrderBy(static one => one.Key.ToString(), StringComparer.Ordinal))
+        foreach ((TopicPartition partition, long offset) in offsets.OrderBy(static offset => offset.Key.ToString(), StringComparer.Ordinal))
         {
             if (offset >= 0) context.Out.WriteLine($"{partition.Topic}:{partition.Partition}:{offset}");
         }

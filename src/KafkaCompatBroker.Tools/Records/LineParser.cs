@@ -71,9 +71,9 @@ internal sealed class LineParser
         }
     }
 
-    private static void Differ(byte[] one, byte[] other, string names)
+    private static void Differ(byte[] first, byte[] other, string names)
     {
-        if (one.AsSpan().SequenceEqual(other)) throw new ToolFailure($"{names} may not be equal");
+        if (first.AsSpan().SequenceEqual(other)) throw new ToolFailure($"{names} may not be equal");
     }
 
     private static string Text(ReadOnlyMemory<byte> bytes) => Encoding.UTF8.GetString(bytes.Span);
@@ -98,7 +98,10 @@ internal sealed class LineParser
         {
             int at = pair.Span.IndexOf(_headerKeySeparator);
             if (at < 0 && !_ignoresErrors)
+            {
                 throw new ToolFailure($"No header key separator found in pair '{Text(pair)}' on line number {_line}");
+            }
+
             headers.Add(at < 0 ? new RecordHeader(pair, null)
                 : new RecordHeader(pair[..at], Marked(pair[(at + _headerKeySeparator.Length)..])));
         }

@@ -12,16 +12,16 @@ internal static class PartitionPattern
     {
         TopicPattern? topics = topic is null ? null : new TopicPattern(topic);
         HashSet<int>? numbers = string.IsNullOrEmpty(partitions) ? null
-            : [.. partitions.Split(',').Select(one => Number(one) ?? throw new ToolFailure(
+            : [.. partitions.Split(',').Select(text => Number(text) ?? throw new ToolFailure(
                 $"--partitions expects a comma separated list of numeric partition ids, but received: {partitions}"))];
-        return one => (topics?.Matches(one.Topic) ?? true) && (numbers?.Contains(one.Partition) ?? true);
+        return partition => (topics?.Matches(partition.Topic) ?? true) && (numbers?.Contains(partition.Partition) ?? true);
     }
 
     /// <exception cref="ToolFailure">The text is not such a list.</exception>
     public static Func<TopicPartition, bool> Read(string text)
     {
         Func<TopicPartition, bool>[] rules = [.. text.Split(',').Select(ReadRule)];
-        return one => Array.Exists(rules, rule => rule(one));
+        return partition => Array.Exists(rules, rule => rule(partition));
     }
 
     private static Func<TopicPartition, bool> ReadRule(string text)
@@ -30,7 +30,7 @@ internal static class PartitionPattern
         string name = colon < 0 ? text : text[..colon];
         TopicPattern? topics = name.Length == 0 ? null : new TopicPattern(name);
         (int from, int end) = colon < 0 ? (0, int.MaxValue) : ReadRange(text[(colon + 1)..], text);
-        return one => (topics?.Matches(one.Topic) ?? true) && one.Partition >= from && one.Partition < end;
+        return partition => (topics?.Matches(partition.Topic) ?? true) && partition.Partition >= from && partition.Partition < end;
     }
 
     private static (int From, int End) ReadRange(string range, string rule)
@@ -39,7 +39,10 @@ internal static class PartitionPattern
         string start = dash < 0 ? range : range[..dash];
         string end = dash < 0 ? "" : range[(dash + 1)..];
         if ((start.Length > 0 && Number(start) is null) || (end.Length > 0 && Number(end) is null))
+        {
             throw new ToolFailure($"Invalid rule specification: {rule}");
+        }
+
         int first = Number(start) ?? 0;
         return (first, dash < 0 && start.Length > 0 ? first + 1 : Number(end) ?? int.MaxValue);
     }

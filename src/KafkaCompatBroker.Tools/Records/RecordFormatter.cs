@@ -20,7 +20,7 @@ internal sealed class SilentFormatter : IRecordFormatter
     }
 }
 
-/// <summary>The usual form: the fields that were asked for, a tab between them, a line for each record.</summary>
+/// <summary>The default format: a line for each record, with the selected fields and a tab between them.</summary>
 internal sealed class FieldFormatter : IRecordFormatter
 {
     private const int NumberBytesMax = 20;

@@ -41,8 +41,8 @@ internal sealed class RecordPrinter
     private readonly IRecordFormatter _formatter;
     private readonly ArrayBufferWriter<byte> _text = new();
     private readonly long _most;
-    private readonly long _patienceMs;
-    private readonly bool _outlastsErrors;
+    private readonly long _timeoutMs;
+    private readonly bool _skipsErrors;
     private long _count;
     private bool _hasFailed;
     private StopSignals? _signals;
@@ -50,12 +50,12 @@ internal sealed class RecordPrinter
     /// <param name="context">Where records go.</param>
     /// <param name="given">The command line.</param>
     /// <param name="oldConfig">The tool's former name of --command-config.</param>
-    /// <param name="outlastsErrors">Whether it goes on after a record that cannot be shown.</param>
-    public RecordPrinter(ToolContext context, GivenOptions given, string oldConfig, bool outlastsErrors)
+    /// <param name="skipsErrors">Whether it goes on after a record that cannot be shown.</param>
+    public RecordPrinter(ToolContext context, GivenOptions given, string oldConfig, bool skipsErrors)
     {
-        (_context, _given, _outlastsErrors) = (context, given, outlastsErrors);
+        (_context, _given, _skipsErrors) = (context, given, skipsErrors);
         _most = given.Int("max-messages") is { } limit and not -1 ? limit : long.MaxValue;
-        _patienceMs = given.Long("timeout-ms") is { } timeout and >= 0 ? timeout : long.MaxValue;
+        _timeoutMs = given.Long("timeout-ms") is { } timeout and >= 0 ? timeout : long.MaxValue;
         RenamedOptions renamed = new(context, given, RenamedOptions.OfConsumers);
         IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "consumer-property"));
         Dictionary<string, string> ofFile = PropertyArguments.Read(context, given.Value(renamed.Name("command-config", oldConfig)));
@@ -93,8 +93,8 @@ internal sealed class RecordPrinter
         }
         catch (ToolFailure problem)
         {
-            _context.Log("ERROR", $"Error processing message{(_outlastsErrors ? ", skipping this message" : "")}: {problem.Message}");
-            _hasFailed = !_outlastsErrors;
+            _context.Log("ERROR", $"Error processing message{(_skipsErrors ? ", skipping this message" : "")}: {problem.Message}");
+            _hasFailed = !_skipsErrors;
             return false;
         }
     }
@@ -140,15 +140,15 @@ internal sealed class RecordPrinter
     {
         using ProgressLine progress = new(_context, isWanted: !_context.IsTerminal);
         long lastMs = Environment.TickCount64;
-        client.GivesUp = () => !WantsMore || Environment.TickCount64 - lastMs >= Math.Max(_patienceMs, JoinMs);
+        client.GivesUp = () => !WantsMore || Environment.TickCount64 - lastMs >= Math.Max(_timeoutMs, JoinMs);
         for (long idleMs = 0; WantsMore;)
         {
-            int count = poll((int)Math.Clamp(_patienceMs - idleMs, 0, WaitMs));
+            int count = poll((int)Math.Clamp(_timeoutMs - idleMs, 0, WaitMs));
             Flush();
             if (progress.IsDue) progress.Show($"{_count:N0} records read");
             if (count > 0) lastMs = Environment.TickCount64;
             idleMs = Environment.TickCount64 - lastMs;
-            if (count == 0 && idleMs >= _patienceMs) throw new TimeoutException($"No record came for {_patienceMs} ms.");
+            if (count == 0 && idleMs >= _timeoutMs) throw new TimeoutException($"No record came for {_timeoutMs} ms.");
         }
     }
 }

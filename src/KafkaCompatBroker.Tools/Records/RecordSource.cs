@@ -30,12 +30,12 @@ internal sealed record SourceSettings
 }
 
 /// <summary>
-/// The records of topics, as a consumer has them: it outlasts brokers that are away. Without a group no coordinator is asked and nobody is
-/// waited for: it reads all partitions.
+/// A consumer of topics, which retries while brokers are unavailable. Without a group it needs no coordinator and no rebalance is
+/// awaited: it reads all partitions.
 /// </summary>
 internal sealed class RecordSource
 {
-    private const int LookForTopicsEveryMs = 5_000;
+    private const int MetadataRefreshMs = 5_000;
     private const int CloseTimeoutMs = 30_000;
     private const int AliveEveryMs = 100;
     private const int PollMsMax = 3_000;
@@ -48,7 +48,7 @@ internal sealed class RecordSource
     private HashSet<TopicPartition>? _foundAtStart;
     private string[] _topics = [];
     private long _nextCommitMs;
-    private long _nextLookMs;
+    private long _nextRefreshMs;
     private long _pollEndMs;
     private bool _commits;
     private bool _hasUncommitted;
@@ -65,7 +65,7 @@ internal sealed class RecordSource
         Member.Revoking += partitions =>
         {
             if (_commits) CommitAll();
-            foreach (TopicPartition one in partitions) _fetcher.Drop(one);
+            foreach (TopicPartition partition in partitions) _fetcher.Drop(partition);
         };
     }
 
@@ -76,16 +76,16 @@ internal sealed class RecordSource
     /// <summary>Whether the present poll takes long and should end, so that commits and rebalances get their turn.</summary>
     public bool WasHeldUp { get; private set; }
 
-    /// <summary>Gives out records, or waits for the first; how many there were.</summary>
+    /// <summary>Delivers records, or waits for the first. Returns the number of records.</summary>
     public int Poll(int waitMs, RecordVisitor visit)
     {
         int count = 0;
         _client.Attempt(() =>
         {
-            if (Environment.TickCount64 >= _nextLookMs) LookForTopics();
-            if (_topics.Length > 0) Member?.KeepUp(_topics);
+            if (Environment.TickCount64 >= _nextRefreshMs) RefreshMetadata();
+            if (_topics.Length > 0) Member?.Maintain(_topics);
             if (_commits && Environment.TickCount64 >= _nextCommitMs) CommitAll();
-            Begin([.. (Member?.Assigned ?? _partitions).Where(one => !_fetcher.Positions.ContainsKey(one))]);
+            Begin([.. (Member?.Assigned ?? _partitions).Where(partition => !_fetcher.Positions.ContainsKey(partition))]);
             (WasHeldUp, _pollEndMs) = (false, Environment.TickCount64 + PollMsMax);
             count = _fetcher.Poll(waitMs, visit);
         });
@@ -94,12 +94,12 @@ internal sealed class RecordSource
     }
 
     /// <summary>Does what may block, as writing to a slow reader does, and stays in the group meanwhile.</summary>
-    public void Outlast(Action work)
+    public void RunWithHeartbeats(Action work)
     {
         Task working = Task.Run(work);
         try
         {
-            do _client.Attempt(() => Member!.StayAlive(_topics));
+            do _client.Attempt(() => Member!.HeartbeatIfDue(_topics));
             while (Task.WaitAny([working], AliveEveryMs) < 0);
         }
         catch (ServerErrorException)
@@ -127,7 +127,7 @@ internal sealed class RecordSource
     }
 
     /// <summary>Ends the membership in order.</summary>
-    /// <param name="isAllHandled">False when some of what was given out was lost on its way: then nothing more is committed.</param>
+    /// <param name="isAllHandled">False when delivered records may not have been printed; nothing more is committed then.</param>
     public void Leave(bool isAllHandled = true)
     {
         _commits &= isAllHandled;
@@ -139,7 +139,9 @@ internal sealed class RecordSource
         _context.LogFailure("Offsets could not be committed", () =>
         {
             while (_commits && _hasUncommitted && !_client.GivesUp())
+            {
                 _commits = !_client.Attempt(() => Send(_fetcher.Positions.ToDictionary()));
+            }
         });
 
         // The first try may only find out that a connection has ended.
@@ -172,7 +174,7 @@ internal sealed class RecordSource
         if (_settings.Member is { } member)
         {
             Dictionary<TopicPartition, CommittedOffset> committed = GroupOffsets.Committed(_client, member.Group);
-            foreach (TopicPartition one in fresh.Where(committed.ContainsKey)) _fetcher.Seek(one, committed[one]);
+            foreach (TopicPartition partition in fresh.Where(committed.ContainsKey)) _fetcher.Seek(partition, committed[partition]);
             fresh.RemoveAll(committed.ContainsKey);
             if (fresh.Count == 0) return;
         }
@@ -180,12 +182,12 @@ internal sealed class RecordSource
         long time = _settings.Fetch.ResetTo
             ?? throw new ToolFailure($"Undefined offset with no reset policy for partitions: [{string.Join(", ", fresh)}]");
 
-        // What appears while somebody reads is new: all of it is wanted.
+        // A partition that is created while the consumer runs is read from its beginning.
         _fetcher.Seek(fresh.Except(_foundAtStart!), PartitionOffsets.Earliest);
         _fetcher.Seek(fresh.Intersect(_foundAtStart!), time);
     }
 
-    private void LookForTopics()
+    private void RefreshMetadata()
     {
         string[]? named = _settings.Topic is null ? null : [_settings.Topic];
         List<TopicPartition> found = [];
@@ -193,14 +195,17 @@ internal sealed class RecordSource
         foreach (MetadataResponse.MetadataResponseTopic topic in _client.Metadata("metadata", named, mayCreate).Topics)
         {
             if (named is null && (!_settings.Pattern!.Matches(topic.Name!) || (topic.IsInternal && !_settings.MatchesInternalTopics)))
+            {
                 continue;
+            }
+
             if (topic.ErrorCode != ErrorCode.None && !topic.ErrorCode.IsRetriable()) throw KafkaErrors.OfTopic(topic);
-            found.AddRange(PartitionLists.Of(topic.Name!, topic.Partitions.Select(static one => one.PartitionIndex)));
+            found.AddRange(PartitionLists.Of(topic.Name!, topic.Partitions.Select(static partition => partition.PartitionIndex)));
         }
 
-        _partitions = [.. found.Where(one => one.Partition == (_settings.Only?.Partition ?? one.Partition)).InOrder()];
-        _topics = [.. _partitions.Select(static one => one.Topic).Distinct()];
+        _partitions = [.. found.Where(partition => partition.Partition == (_settings.Only?.Partition ?? partition.Partition)).InOrder()];
+        _topics = [.. _partitions.Select(static partition => partition.Topic).Distinct()];
         _foundAtStart ??= [.. _partitions];
-        _nextLookMs = Environment.TickCount64 + (_partitions.Count > 0 ? LookForTopicsEveryMs : _client.Settings.RetryBackoffMs);
+        _nextRefreshMs = Environment.TickCount64 + (_partitions.Count > 0 ? MetadataRefreshMs : _client.Settings.RetryBackoffMs);
     }
 }

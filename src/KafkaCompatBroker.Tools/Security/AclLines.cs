@@ -10,11 +10,11 @@ internal readonly record struct AclResource(AclResourceType Type, string? Name, 
         $"ResourcePattern(resourceType={AclNames.Of(Type)}, name={Name ?? "<any>"}, patternType={JavaText.Constant($"{Pattern}")})";
 }
 
-/// <summary>Who may, or may not, do what from where.</summary>
+/// <summary>An access control entry.</summary>
 internal readonly record struct AclLine(string Principal, string Host, AclOperation Operation, AclPermission Permission)
 {
-    public static AclLine Of(DescribeAclsResponse.AclDescription one) =>
-        new(one.Principal, one.Host, (AclOperation)one.Operation, (AclPermission)one.PermissionType);
+    public static AclLine Of(DescribeAclsResponse.AclDescription acl) =>
+        new(acl.Principal, acl.Host, (AclOperation)acl.Operation, (AclPermission)acl.PermissionType);
 
     public override string ToString() =>
         $"(principal={Principal}, host={Host}, operation={AclNames.Of(Operation)}, permissionType={JavaText.Constant($"{Permission}")})";

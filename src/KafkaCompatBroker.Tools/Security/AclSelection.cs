@@ -1,10 +1,9 @@
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Tools.CommandLine;
-using Right = KafkaCompatBroker.Coordination.Security.AclOperation;
 
 namespace KafkaCompatBroker.Tools.Security;
 
-/// <summary>The resources of a command line, and the rights on each; no rights stand for all of them.</summary>
+/// <summary>The resources of a command line with their ACL entries; no entries stand for all ACLs of a resource.</summary>
 internal sealed record AclSelection(IReadOnlyList<AclResource> Resources, IReadOnlyList<(AclResource Resource, AclLine[] Lines)> Lines)
 {
     private static readonly (string Option, AclResourceType Type)[] Named =
@@ -23,7 +22,10 @@ internal sealed record AclSelection(IReadOnlyList<AclResource> Resources, IReadO
         List<AclResource> resources =
             [.. Named.SelectMany(kind => given.Values(kind.Option).Select(name => new AclResource(kind.Type, name.Trim(), pattern)))];
         if (given.Has("idempotent") || (given.Has("cluster") && pattern == AclPatternType.Literal))
+        {
             resources.Add(new AclResource(AclResourceType.Cluster, AclNames.Cluster, AclPatternType.Literal));
+        }
+
         if (given.Has("list")) return new AclSelection(resources, []);
         if (resources.Count == 0)
         {
@@ -37,12 +39,18 @@ internal sealed record AclSelection(IReadOnlyList<AclResource> Resources, IReadO
             .. from resource in resources.Distinct()
                let operations = Operations(given, resource.Type)
                where operations.Length > 0
-               select (resource, operations.SelectMany(one => LinesOf(given, one)).Distinct().ToArray()),
+               select (resource, operations.SelectMany(operation => LinesOf(given, operation)).Distinct().ToArray()),
         ];
         if (given.Has("add") && pattern is AclPatternType.Any or AclPatternType.Match)
+        {
             throw given.Refuse($"A '--resource-pattern-type' value of '{word.ToUpperInvariant()}' is not valid when adding acls.");
-        if (given.Has("add") && lines.Exists(static one => one.Lines.Length == 0))
+        }
+
+        if (given.Has("add") && lines.Exists(static acls => acls.Lines.Length == 0))
+        {
             throw given.Refuse("You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.");
+        }
+
         return new AclSelection(resources, lines);
     }
 
@@ -50,50 +58,54 @@ internal sealed record AclSelection(IReadOnlyList<AclResource> Resources, IReadO
     private static T ValueOf<T>(string word)
         where T : struct, Enum => Array.Find(
             Enum.GetValues<T>(),
-            one => $"{one}".Equals(word.Trim().Replace("_", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase));
+            item => $"{item}".Equals(word.Trim().Replace("_", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase));
 
-    private static Right[] Operations(GivenOptions given, AclResourceType type)
+    private static AclOperation[] Operations(GivenOptions given, AclResourceType type)
     {
-        Right[] producing = given.Has("producer") ? OfProducer(type, given.Has("idempotent")) : [];
+        AclOperation[] producing = given.Has("producer") ? OfProducer(type, given.Has("idempotent")) : [];
         if (given.Has("consumer")) return [.. producing, .. OfConsumer(type)];
         if (given.Has("producer")) return producing;
-        Right[] named = [.. given.Values("operation").Select(ValueOf<Right>).DefaultIfEmpty(Right.All)];
-        Right[] supported = [.. SupportedBy(type), Right.All];
+        AclOperation[] named = [.. given.Values("operation").Select(ValueOf<AclOperation>).DefaultIfEmpty(AclOperation.All)];
+        AclOperation[] supported = [.. SupportedBy(type), AclOperation.All];
         return !named.Except(supported).Any() ? named : throw given.Refuse(
             $"ResourceType {AclNames.Of(type)} only supports operations {JavaText.List(supported.Select(AclNames.Of))}");
     }
 
-    private static Right[] OfProducer(AclResourceType type, bool isIdempotent) => type switch
+    private static AclOperation[] OfProducer(AclResourceType type, bool isIdempotent) => type switch
     {
-        AclResourceType.Topic => [Right.Write, Right.Describe, Right.Create],
-        AclResourceType.TransactionalId => [Right.Write, Right.Describe],
-        AclResourceType.Cluster when isIdempotent => [Right.IdempotentWrite],
+        AclResourceType.Topic => [AclOperation.Write, AclOperation.Describe, AclOperation.Create],
+        AclResourceType.TransactionalId => [AclOperation.Write, AclOperation.Describe],
+        AclResourceType.Cluster when isIdempotent => [AclOperation.IdempotentWrite],
         _ => [],
     };
 
-    private static Right[] OfConsumer(AclResourceType type) => type switch
+    private static AclOperation[] OfConsumer(AclResourceType type) => type switch
     {
-        AclResourceType.Topic => [Right.Read, Right.Describe],
-        AclResourceType.Group => [Right.Read],
+        AclResourceType.Topic => [AclOperation.Read, AclOperation.Describe],
+        AclResourceType.Group => [AclOperation.Read],
         _ => [],
     };
 
-    private static Right[] SupportedBy(AclResourceType type) => type switch
+    private static AclOperation[] SupportedBy(AclResourceType type) => type switch
     {
         AclResourceType.Topic =>
-            [Right.Read, Right.Write, Right.Create, Right.Describe, Right.Delete, Right.Alter, Right.DescribeConfigs, Right.AlterConfigs],
-        AclResourceType.Group => [Right.Read, Right.Describe, Right.Delete, Right.DescribeConfigs, Right.AlterConfigs],
+        [
+            AclOperation.Read, AclOperation.Write, AclOperation.Create, AclOperation.Describe, AclOperation.Delete, AclOperation.Alter,
+            AclOperation.DescribeConfigs, AclOperation.AlterConfigs,
+        ],
+        AclResourceType.Group =>
+            [AclOperation.Read, AclOperation.Describe, AclOperation.Delete, AclOperation.DescribeConfigs, AclOperation.AlterConfigs],
         AclResourceType.Cluster =>
         [
-            Right.Create, Right.ClusterAction, Right.DescribeConfigs, Right.AlterConfigs, Right.IdempotentWrite, Right.Alter,
-            Right.Describe,
+            AclOperation.Create, AclOperation.ClusterAction, AclOperation.DescribeConfigs, AclOperation.AlterConfigs,
+            AclOperation.IdempotentWrite, AclOperation.Alter, AclOperation.Describe,
         ],
-        AclResourceType.TransactionalId => [Right.Describe, Right.Write, Right.TwoPhaseCommit],
-        AclResourceType.User => [Right.CreateTokens, Right.DescribeTokens],
-        _ => [Right.Describe],
+        AclResourceType.TransactionalId => [AclOperation.Describe, AclOperation.Write, AclOperation.TwoPhaseCommit],
+        AclResourceType.User => [AclOperation.CreateTokens, AclOperation.DescribeTokens],
+        _ => [AclOperation.Describe],
     };
 
-    private static IEnumerable<AclLine> LinesOf(GivenOptions given, Right operation) =>
+    private static IEnumerable<AclLine> LinesOf(GivenOptions given, AclOperation operation) =>
         from side in new[] { (Word: "allow", Permission: AclPermission.Allow), (Word: "deny", Permission: AclPermission.Deny) }
         from principal in given.Values($"{side.Word}-principal")
         from host in given.Values($"{side.Word}-host").DefaultIfEmpty(AclNames.Wildcard)

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Security;
 
-/// <summary>kafka-acls.sh: lists, adds and removes rights.</summary>
+/// <summary>kafka-acls.sh: lists, adds and removes ACLs.</summary>
 internal static class AclsTool
 {
     private static readonly string[] Actions = ["list", "add", "remove"];
@@ -16,9 +16,9 @@ internal static class AclsTool
         new("bootstrap-server", "SERVERS", "The servers to connect to, as host:port,host:port."),
         new("bootstrap-controller", "CONTROLLERS", "Controllers to connect to instead."),
         new("command-config", "[FILE]", "Properties of the client, such as security.protocol."),
-        new("add", null, "Adds rights."),
-        new("remove", null, "Removes rights."),
-        new("list", null, "Lists rights, of the given resources or all."),
+        new("add", null, "Adds ACLs."),
+        new("remove", null, "Removes ACLs."),
+        new("list", null, "Lists ACLs, of the given resources or all."),
         new("topic", "TOPIC", "A topic; '*' is all."),
         new("group", "GROUP", "A group; '*' is all."),
         new("cluster", null, "The cluster itself."),
@@ -29,11 +29,11 @@ internal static class AclsTool
         new("operation", "OPERATION",
             "Read, Write, Create, Delete, Alter, Describe, ClusterAction, DescribeConfigs, AlterConfigs, IdempotentWrite, "
             + "CreateTokens, DescribeTokens, TwoPhaseCommit, or All, which is the default; may be repeated."),
-        new("allow-principal", "PRINCIPAL", "Who may, as User:name; User:'*' is everybody; may be repeated."),
-        new("deny-principal", "PRINCIPAL", "Who may not; that wins over what is allowed."),
-        new("allow-host", "HOST", "From where those may; everywhere unless given."),
-        new("deny-host", "HOST", "From where those may not."),
-        new("principal", "[PRINCIPAL]", "With --list: only the rights of this one."),
+        new("allow-principal", "PRINCIPAL", "The principal to allow, as User:name; User:'*' is everybody; may be repeated."),
+        new("deny-principal", "PRINCIPAL", "The principal to deny; deny overrides allow."),
+        new("allow-host", "HOST", "The host that those are allowed from; all hosts unless given."),
+        new("deny-host", "HOST", "The host that those are denied from."),
+        new("principal", "[PRINCIPAL]", "With --list: only the ACLs of this principal."),
         new("producer", null, "What a producer needs: Write, Describe and Create on the topic."),
         new("consumer", null, "What a consumer needs: Read and Describe on the topic, Read on the group."),
         new("idempotent", null, "With --producer: IdempotentWrite on the cluster."),
@@ -63,18 +63,30 @@ internal static class AclsTool
     private static void Check(GivenOptions given)
     {
         if (given.Has("bootstrap-server") && given.Has("bootstrap-controller"))
+        {
             throw given.Refuse("Only one of --bootstrap-server or --bootstrap-controller must be specified");
+        }
+
         if (!given.Has("bootstrap-server") && !given.Has("bootstrap-controller"))
+        {
             throw given.Refuse("One of --bootstrap-server or --bootstrap-controller must be specified");
+        }
+
         if (Actions.Count(given.Has) != 1)
+        {
             throw given.Refuse("Command must include exactly one action: --list, --add, --remove. ");
+        }
+
         given.Exclude("list", "producer", "consumer", "allow-host", "allow-principal", "deny-host", "deny-principal");
         given.Exclude("producer", "operation", "deny-principal", "deny-host");
         given.Exclude("consumer", "operation", "deny-principal", "deny-host");
         if (given.Has("principal") && !given.Has("list")) throw given.Refuse("The --principal option is only available if --list is set");
         if (given.Has("producer") && !given.Has("topic")) throw given.Refuse("With --producer you must specify a --topic");
         if (given.Has("idempotent") && !given.Has("producer"))
+        {
             throw given.Refuse("The --idempotent option is only available if --producer is set");
+        }
+
         bool hasMore = !given.Has("producer") && (given.Has("cluster") || given.Has("transactional-id"));
         if (given.Has("consumer") && (!given.Has("topic") || !given.Has("group") || hasMore))
         {
@@ -109,7 +121,7 @@ internal static class AclsTool
         List<(AclResource Resource, AclLine[] Lines)> found = [];
         foreach (AclResource filter in selection.Resources.DefaultIfEmpty(new(AclResourceType.Any, null, AclPatternType.Any)))
         {
-            found = [.. found.UnionBy(Find(client, filter), static one => one.Resource)];
+            found = [.. found.UnionBy(Find(client, filter), static acls => acls.Resource)];
         }
 
         if (!given.Has("principal"))
@@ -118,11 +130,11 @@ internal static class AclsTool
             return;
         }
 
-        foreach (string principal in given.Values("principal").Select(static one => $"{PrincipalName.Read(one)}"))
+        foreach (string principal in given.Values("principal").Select(static text => $"{PrincipalName.Read(text)}"))
         {
             context.Out.WriteLine($"ACLs for principal `{principal}`");
-            Print(found.Select(one => (one.Resource, one.Lines.Where(line => line.Principal == principal).ToArray()))
-                .Where(static one => one.Item2.Length > 0));
+            Print(found.Select(acls => (acls.Resource, acls.Lines.Where(line => line.Principal == principal).ToArray()))
+                .Where(static acls => acls.Item2.Length > 0));
         }
 
         void Print(IEnumerable<(AclResource Resource, AclLine[] Lines)> all)
@@ -139,9 +151,12 @@ internal static class AclsTool
     {
         foreach ((AclResource resource, AclLine[] lines) in selection.Lines)
         {
-            HashSet<AclLine> present = [.. Find(client, resource).SelectMany(static one => one.Lines)];
+            HashSet<AclLine> present = [.. Find(client, resource).SelectMany(static acls => acls.Lines)];
             foreach (AclLine line in lines.Where(present.Contains))
+            {
                 context.Out.WriteLine($"Acl (pattern={resource}, entry={line}) already exists.");
+            }
+
             AclLine[] fresh = [.. lines.Where(line => !present.Contains(line))];
             if (fresh.Length == 0) continue;
             context.Out.WriteLine(
@@ -157,24 +172,25 @@ internal static class AclsTool
             };
             client.Call<CreateAclsRequest, CreateAclsResponse>(
                 "createAcls", request,
-                    static answer => answer.Results.FirstOrDefault(static one => one.ErrorCode != ErrorCode.None) is { } refusal
+                    static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
                     ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
         }
     }
 
     private static void Remove(ToolContext context, ClusterClient client, GivenOptions given, AclSelection selection)
     {
-        StreamReader answers = new(context.Input, Encoding.UTF8);
+        StreamReader input = new(context.Input, Encoding.UTF8);
         foreach ((AclResource resource, AclLine[] lines) in selection.Lines)
         {
-            string question = lines.Length == 0 ? $"Are you sure you want to delete all ACLs for resource filter `{resource}`? (y/n)"
+            string createRequest = lines.Length == 0 ? $"Are you sure you want to delete all ACLs for resource filter `{resource}`? (y/n)"
                 : $"Are you sure you want to remove ACLs: \n {string.Join('\n', lines.Select(static line => $"\t{line}"))}\n "
                     + $"from resource filter `{resource}`? (y/n)";
             if (!given.Has("force"))
             {
-                context.Out.WriteLine(question);
+                context.Out.WriteLine(createRequest);
                 context.Out.Flush();
-                string reply = answers.ReadLine() ?? throw new ToolFailure("Nobody answered. With --force no question is asked.");
+                string reply = input.ReadLine()
+                    ?? throw new ToolFailure("Standard input ended before the confirmation. --force removes ACLs without one.");
                 if (!"y".Equals(reply.Trim(), StringComparison.OrdinalIgnoreCase)) continue;
             }
 
@@ -212,8 +228,8 @@ internal static class AclsTool
             PermissionType = (sbyte)AclPermission.Any,
         };
         return client.Call<DescribeAclsRequest, DescribeAclsResponse>(
-            "describeAcls", request, static answer => (answer.ErrorCode, answer.ErrorMessage)).Resources.Select(static one =>
-                (new AclResource((AclResourceType)one.ResourceType, one.ResourceName, (AclPatternType)one.PatternType),
-                    one.Acls.Select(AclLine.Of).ToArray()));
+            "describeAcls", request, static response => (response.ErrorCode, response.ErrorMessage)).Resources.Select(static resource =>
+                (new AclResource((AclResourceType)resource.ResourceType, resource.ResourceName, (AclPatternType)resource.PatternType),
+                    resource.Acls.Select(AclLine.Of).ToArray()));
     }
 }

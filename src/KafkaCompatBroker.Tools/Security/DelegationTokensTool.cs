@@ -5,7 +5,7 @@ using Token = KafkaCompatBroker.Protocol.Messages.DescribeDelegationTokenRespons
 
 namespace KafkaCompatBroker.Tools.Security;
 
-/// <summary>kafka-delegation-tokens.sh: makes, renews, ends and shows tokens with which a program logs in for its owner.</summary>
+/// <summary>kafka-delegation-tokens.sh: creates, renews, expires and describes delegation tokens.</summary>
 internal static class DelegationTokensTool
 {
     private const string DateForm = "yyyy-MM-dd'T'HH:mm";
@@ -18,7 +18,7 @@ internal static class DelegationTokensTool
     private static readonly OptionTable Options = new(
         "Creates, renews, expires and describes delegation tokens.",
         Option.Server,
-        new("command-config", "FILE", "REQUIRED: properties of the client, with a log-in that is not by a token."),
+        new("command-config", "FILE", "REQUIRED: properties of the client, which must not authenticate with a token."),
         new("create", null, "Makes a token."),
         new("renew", null, "Lets a token live longer."),
         new("expire", null, "Ends a token."),
@@ -56,12 +56,12 @@ internal static class DelegationTokensTool
             OwnerPrincipalType = owner?.Type,
             OwnerPrincipalName = owner?.Name,
             MaxLifetimeMs = given.Long(Lifetime) ?? throw given.Missing(Lifetime),
-            Renewers = [.. renewers.Select(static one =>
-                new CreateDelegationTokenRequest.CreatableRenewers { PrincipalType = one.Type, PrincipalName = one.Name })],
+            Renewers = [.. renewers.Select(static principal =>
+                new CreateDelegationTokenRequest.CreatableRenewers { PrincipalType = principal.Type, PrincipalName = principal.Name })],
         };
         context.Say($"Calling create token operation with renewers :{JavaText.List(renewers)} , {Lifetime} :{request.MaxLifetimeMs}");
         CreateDelegationTokenResponse made = client.Call<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(
-            "createDelegationToken", request, static answer => (answer.ErrorCode, null));
+            "createDelegationToken", request, static response => (response.ErrorCode, null));
         context.Out.WriteLine($"Created delegation token with tokenId : {made.TokenId}");
         TextTable table = Table();
         table.Add(
@@ -77,11 +77,15 @@ internal static class DelegationTokensTool
         context.Say($"Calling describe token operation for {(owners.Length == 0 ? "current user." : $"owners: {JavaText.List(owners)}")}");
         DescribeDelegationTokenRequest request = new()
         {
-            Owners = owners.Length == 0 ? null : [.. owners.Select(static one =>
-                new DescribeDelegationTokenRequest.DescribeDelegationTokenOwner { PrincipalType = one.Type, PrincipalName = one.Name })],
+            Owners = owners.Length == 0 ? null : [.. owners.Select(static principal =>
+                new DescribeDelegationTokenRequest.DescribeDelegationTokenOwner
+                {
+                    PrincipalType = principal.Type,
+                    PrincipalName = principal.Name,
+                })],
         };
         Token[] tokens = client.Call<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>(
-            "describeDelegationToken", request, static answer => (answer.ErrorCode, null)).Tokens;
+            "describeDelegationToken", request, static response => (response.ErrorCode, null)).Tokens;
         context.Out.Write($"Total number of tokens : {tokens.Length}");
         TextTable table = Table();
         foreach (Token token in tokens)
@@ -89,7 +93,7 @@ internal static class DelegationTokensTool
             table.Add(
                 token.TokenId, Convert.ToBase64String(token.Hmac.Span), $"{token.PrincipalType}:{token.PrincipalName}",
                 $"{token.TokenRequesterPrincipalType}:{token.TokenRequesterPrincipalName}",
-                JavaText.List(token.Renewers.Select(static one => $"{one.PrincipalType}:{one.PrincipalName}")),
+                JavaText.List(token.Renewers.Select(static renewer => $"{renewer.PrincipalType}:{renewer.PrincipalName}")),
                 Date(context, token.IssueTimestamp), Date(context, token.ExpiryTimestamp), Date(context, token.MaxTimestamp));
         }
 
@@ -105,10 +109,11 @@ internal static class DelegationTokensTool
         byte[] hmac = Convert.FromBase64String(text.PadRight((text.Length + 3) / 4 * 4, '='));
         long expiryMs = action == "renew"
             ? client.Call<RenewDelegationTokenRequest, RenewDelegationTokenResponse>(
-                "renewDelegationToken", new() { Hmac = hmac, RenewPeriodMs = periodMs }, static answer => (answer.ErrorCode, null))
+                "renewDelegationToken", new() { Hmac = hmac, RenewPeriodMs = periodMs }, static response => (response.ErrorCode, null))
                 .ExpiryTimestampMs
             : client.Call<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>(
-                "expireDelegationToken", new() { Hmac = hmac, ExpiryTimePeriodMs = periodMs }, static answer => (answer.ErrorCode, null))
+                "expireDelegationToken", new() { Hmac = hmac, ExpiryTimePeriodMs = periodMs },
+                static response => (response.ErrorCode, null))
                 .ExpiryTimestampMs;
         context.Out.Write($"Completed {action} operation. New expiry date : {Date(context, expiryMs)}{(context.IsTerminal ? "\n" : "")}");
     }

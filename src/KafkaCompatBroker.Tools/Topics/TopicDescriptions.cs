@@ -32,36 +32,37 @@ internal static class TopicDescriptions
         Dictionary<TopicPartition, Ongoing> moving = Reassignments(client);
         bool wantsHealth = given.Has("under-replicated-partitions") || given.Has("unavailable-partitions")
             || given.Has("under-min-isr-partitions") || given.Has("at-min-isr-partitions");
-        foreach (DescribedTopic topic in context.IsTerminal ? topics : topics.InHashOrder(static one => one.Name!, topics.Count))
+        foreach (DescribedTopic topic in context.IsTerminal ? topics : topics.InHashOrder(static topic => topic.Name!, topics.Count))
         {
             DescribeConfigsResponse.DescribeConfigsResourceResult[] own =
-                [.. configs[topic.Name!].InHashOrder(one => one.Name).Where(one => one.ConfigSource != (sbyte)ConfigSource.Default)];
+                [.. configs[topic.Name!].InHashOrder(config => config.Name)
+                    .Where(config => config.ConfigSource != (sbyte)ConfigSource.Default)];
             bool onlyOwn = given.Has("topics-with-overrides");
             if (!wantsHealth && (!onlyOwn || own.Length > 0)) PrintTopic(context.Out, topic, own, moving);
             if (onlyOwn) continue;
-            int needed = int.Parse(configs[topic.Name!].First(static one => one.Name == "min.insync.replicas").Value ?? "1");
+            int needed = int.Parse(configs[topic.Name!].First(static config => config.Name == "min.insync.replicas").Value ?? "1");
             List<string[]> rows = [];
             foreach (Partition partition in topic.Partitions)
             {
                 Ongoing? change = moving.GetValueOrDefault(new TopicPartition(topic.Name!, partition.PartitionIndex));
-                bool isIll = (given.Has("under-replicated-partitions") && Replicas(partition, change) > partition.IsrNodes.Length)
+                bool isUnhealthy = (given.Has("under-replicated-partitions") && Replicas(partition, change) > partition.IsrNodes.Length)
                     || (given.Has("unavailable-partitions") && !alive.Contains(partition.LeaderId))
                     || (given.Has("under-min-isr-partitions") && (partition.LeaderId < 0 || partition.IsrNodes.Length < needed))
                     || (given.Has("at-min-isr-partitions") && partition.IsrNodes.Length == needed);
-                if (!wantsHealth || isIll) rows.Add(Fields(topic.Name!, partition, change));
+                if (!wantsHealth || isUnhealthy) rows.Add(Fields(topic.Name!, partition, change));
             }
 
             PrintPartitions(context, rows);
         }
     }
 
-    /// <summary>Describes topics in the order of their names, in as many answers as it takes.</summary>
+    /// <summary>Describes topics in the order of their names, with as many requests as the partition limit needs.</summary>
     public static List<DescribedTopic> Describe(ClusterClient client, IReadOnlyCollection<string> names, int partitionsMax = PartitionsMax)
     {
         if (!client.Repeat("describeTopics", () => client.Any().Serves(ApiKey.DescribeTopicPartitions)))
         {
             return [.. client.Metadata("describeTopics", names).Topics.Select(FromMetadata)
-                .OrderBy(static one => one.Name, StringComparer.Ordinal)];
+                .OrderBy(static topic => topic.Name, StringComparer.Ordinal)];
         }
 
         List<DescribedTopic> found = [];
@@ -74,16 +75,16 @@ internal static class TopicDescriptions
         };
         while (true)
         {
-            DescribeTopicPartitionsResponse answer = client.Call<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>(
+            DescribeTopicPartitionsResponse response = client.Call<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>(
                 "describeTopics", request);
-            foreach (DescribedTopic topic in answer.Topics)
+            foreach (DescribedTopic topic in response.Topics)
             {
                 if (topic.ErrorCode != ErrorCode.None) throw new ServerErrorException(topic.ErrorCode);
                 if (found.Count > 0 && found[^1].Name == topic.Name) found[^1].Partitions = [.. found[^1].Partitions, .. topic.Partitions];
                 else found.Add(topic);
             }
 
-            if (answer.NextCursor is not { } next) return found;
+            if (response.NextCursor is not { } next) return found;
             request.Cursor =
                 new DescribeTopicPartitionsRequest.CursorData { TopicName = next.TopicName, PartitionIndex = next.PartitionIndex };
         }
@@ -97,9 +98,12 @@ internal static class TopicDescriptions
             TopicId = topic.TopicId,
             Partitions =
             [
-                .. topic.Partitions.OrderBy(static one => one.PartitionIndex).Select(static one => new Partition
+                .. topic.Partitions.OrderBy(static partition => partition.PartitionIndex).Select(static partition => new Partition
                 {
-                    PartitionIndex = one.PartitionIndex, LeaderId = one.LeaderId, ReplicaNodes = one.ReplicaNodes, IsrNodes = one.IsrNodes,
+                    PartitionIndex = partition.PartitionIndex,
+                    LeaderId = partition.LeaderId,
+                    ReplicaNodes = partition.ReplicaNodes,
+                    IsrNodes = partition.IsrNodes,
                 }),
             ],
         };
@@ -130,9 +134,9 @@ internal static class TopicDescriptions
         };
         return client.Call<DescribeConfigsRequest, DescribeConfigsResponse>(
             "describeConfigs", request,
-            static answer => answer.Results.FirstOrDefault(static one => one.ErrorCode != ErrorCode.None) is { } refusal
+            static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
                 ? (refusal.ErrorCode, refusal.ErrorMessage) : default)
-            .Results.ToDictionary(static one => one.ResourceName, static one => one.Configs);
+            .Results.ToDictionary(static result => result.ResourceName, static result => result.Configs);
     }
 
     private static Dictionary<TopicPartition, Ongoing> Reassignments(ClusterClient client)
@@ -150,7 +154,7 @@ internal static class TopicDescriptions
     /// <summary>How many replicas a partition should have: those that are only arriving do not count.</summary>
     private static int Replicas(Partition partition, Ongoing? change) =>
         change is not null && partition.ReplicaNodes
-            .Any(one => change.AddingReplicas.Contains(one) || change.RemovingReplicas.Contains(one))
+            .Any(number => change.AddingReplicas.Contains(number) || change.RemovingReplicas.Contains(number))
             ? change.Replicas.Length - change.AddingReplicas.Length : partition.ReplicaNodes.Length;
 
     private static void PrintTopic(
@@ -162,7 +166,7 @@ internal static class TopicDescriptions
         output.WriteLine(
             $"Topic: {topic.Name}{id}\tPartitionCount: {topic.Partitions.Length}"
             + $"\tReplicationFactor: {Replicas(topic.Partitions[0], change)}"
-            + $"\tConfigs: {string.Join(',', own.Select(static one => $"{one.Name}={one.Value ?? "null"}"))}");
+            + $"\tConfigs: {string.Join(',', own.Select(static config => $"{config.Name}={config.Value ?? "null"}"))}");
     }
 
     private static string[] Fields(string topic, Partition partition, Ongoing? change)
@@ -181,9 +185,12 @@ internal static class TopicDescriptions
     private static void PrintPartitions(ToolContext context, List<string[]> rows)
     {
         Dictionary<int, int> widths = (context.IsTerminal ? rows : []).SelectMany(static row => row.Index())
-            .AggregateBy(static one => one.Index, 0, static (widest, one) => Math.Max(widest, one.Item.Length)).ToDictionary();
+            .AggregateBy(static indexed => indexed.Index, 0, static (widest, indexed) => Math.Max(widest, indexed.Item.Length))
+            .ToDictionary();
         foreach (string[] row in rows)
+        {
             context.Out.WriteLine(string.Concat(row.Select((field, i) => "\t" + field.PadRight(widths.GetValueOrDefault(i)))));
+        }
     }
 
     private static string Ids(int[]? brokers) => brokers is null ? "N/A" : string.Join(',', brokers);

@@ -39,7 +39,7 @@ internal static class TopicsTool
         new("if-exists", null, "With --alter, --delete and --describe: a topic that is not there is no error."),
         new("if-not-exists", null, "With --create: a topic that is there already is no error."),
         new("exclude-internal", null, "With --list and --describe: without the cluster's own topics."),
-        new("partition-size-limit-per-response", "NUMBER", "With --describe: how many partitions one answer holds at most."));
+        new("partition-size-limit-per-response", "NUMBER", "With --describe: how many partitions one response holds at most."));
 
     public static int Run(ToolContext context, string[] arguments)
     {
@@ -91,7 +91,7 @@ internal static class TopicsTool
         ];
     }
 
-    /// <exception cref="ToolFailure">A topic was asked for that is not there.</exception>
+    /// <exception cref="ToolFailure">No topic matches --topic.</exception>
     public static List<string> FindOrFail(ClusterClient client, GivenOptions given)
     {
         List<string> found = Find(client, given.Value("topic"), given.Has("exclude-internal"));
@@ -102,14 +102,17 @@ internal static class TopicsTool
     public static void CreateTopic(ClusterClient client, CreateTopicsRequest.CreatableTopic topic) =>
         client.Call<CreateTopicsRequest, CreateTopicsResponse>(
             "createTopics", new CreateTopicsRequest { TimeoutMs = client.Settings.RequestTimeoutMs, Topics = [topic] },
-            static answer => (answer.Topics[0].ErrorCode, answer.Topics[0].ErrorMessage));
+            static response => (response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage));
 
     private static void Check(GivenOptions given, string action)
     {
         given.Required("bootstrap-server");
         if (action is not (List or Describe)) given.Required("topic");
         if (action == Describe && given.Has("if-exists") && !given.Has("topic") && !given.Has("topic-id"))
+        {
             throw given.Refuse("--topic or --topic-id is required to describe a topic");
+        }
+
         if (action == Alter)
         {
             if (given.Has("config")) throw given.Refuse("Option \"[config]\" can't be used with option \"[alter]\": use kafka-configs.sh");
@@ -126,7 +129,7 @@ internal static class TopicsTool
         Only("exclude-internal", List, Describe);
         string[] health =
             ["under-replicated-partitions", "unavailable-partitions", "under-min-isr-partitions", "at-min-isr-partitions"];
-        foreach (string one in health.Append("topics-with-overrides")) Only(one, Describe);
+        foreach (string item in health.Append("topics-with-overrides")) Only(item, Describe);
         given.Exclude("topics-with-overrides", health);
         if (action == Create) given.Exclude("replica-assignment", "partitions", "replication-factor");
 
@@ -158,7 +161,7 @@ internal static class TopicsTool
             Name = name,
             NumPartitions = partitions ?? -1,
             ReplicationFactor = (short)(replicas ?? -1),
-            Configs = [.. configs.GroupBy(static one => one.Name).Select(static same => same.Last())],
+            Configs = [.. configs.GroupBy(static config => config.Name).Select(static same => same.Last())],
             Assignments = [.. assignment.Select(static (brokers, index) =>
                 new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = brokers })],
         };
@@ -169,7 +172,7 @@ internal static class TopicsTool
         }
         catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.TopicAlreadyExists && given.Has("if-not-exists"))
         {
-            // That is what was asked for.
+            // With --if-not-exists this is no error.
         }
     }
 
@@ -198,7 +201,7 @@ internal static class TopicsTool
         };
         client.Call<CreatePartitionsRequest, CreatePartitionsResponse>(
             "createPartitions", request,
-            static answer => answer.Results.FirstOrDefault(static one => one.ErrorCode != ErrorCode.None) is { } refusal
+            static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
                 ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
     }
 
@@ -212,7 +215,7 @@ internal static class TopicsTool
         };
         client.Call<DeleteTopicsRequest, DeleteTopicsResponse>(
             "deleteTopics", request,
-            static answer => answer.Responses.FirstOrDefault(static one => one.ErrorCode != ErrorCode.None) is { } refusal
+            static response => response.Responses.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
                 ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
     }
 
@@ -233,15 +236,20 @@ internal static class TopicsTool
     private static int[][] ReadAssignment(string? text)
     {
         if (string.IsNullOrEmpty(text)) return [];
-        int[][] partitions = [.. text.Split(',').Select(static one => one.Split(':').Select(ReadBroker).ToArray())];
+        int[][] partitions = [.. text.Split(',').Select(static item => item.Split(':').Select(ReadBroker).ToArray())];
         for (int i = 0; i < partitions.Length; i++)
         {
             int[] repeated =
-                [.. partitions[i].GroupBy(static one => one).Where(static one => one.Count() > 1).Select(static one => one.Key)];
+                [.. partitions[i].GroupBy(static number => number).Where(static same => same.Count() > 1).Select(static same => same.Key)];
             if (repeated.Length > 0)
+            {
                 throw new ToolFailure($"Partition replica lists may not contain duplicate entries: {string.Join(',', repeated)}");
+            }
+
             if (partitions[i].Length != partitions[0].Length)
+            {
                 throw new ToolFailure($"Partition {i} has different replication factor: [{string.Join(", ", partitions[i])}]");
+            }
         }
 
         return partitions;

@@ -18,36 +18,47 @@ internal static class HangingTransactions
     public static int Find(ToolContext context, CommandArguments given)
     {
         if (!given.Has("topic") && !given.Has("broker-id"))
+        {
             throw new ToolFailure("The `find-hanging` command requires either --topic or --broker-id to limit the scope of the search");
+        }
+
         if (given.Has("partition") && !given.Has("topic"))
+        {
             throw new ToolFailure("The --partition argument requires --topic to be provided");
+        }
+
         long limitMs = (given.Number("max-transaction-timeout") ?? TimeoutMinutes) * MinuteMs;
         int? broker = given.Int("broker-id");
         using ClusterClient client = ClusterOptions.Connect(context, given);
         List<TopicPartition> partitions = given.Has("partition") ? [TransactionsTool.ReadPartition(given)]
             : [.. client.Metadata("describeTopics", given.Value("topic") is { } topic ? [topic] : null).Topics
-                .SelectMany(one => one.Partitions
+                .SelectMany(topic => topic.Partitions
                 .Where(partition => broker is null || partition.ReplicaNodes.Contains(broker.Value))
-                .Select(partition => new TopicPartition(one.Name!, partition.PartitionIndex)))];
+                .Select(partition => new TopicPartition(topic.Name!, partition.PartitionIndex)))];
         if (given.Value("topic") is { } name && client.Partitions([name]).Count == 0)
+        {
             throw new ToolFailure($"Failed to describe topic {name}: {ErrorCode.UnknownTopicOrPartition.Text()}");
+        }
+
         long now = context.NowMs;
         List<(TopicPartition Partition, Producer Producer)> open =
         [
-            .. TransactionsTool.Producers(client, partitions, broker).SelectMany(one => one.Value
+            .. TransactionsTool.Producers(client, partitions, broker).SelectMany(entry => entry.Value
                 .Where(producer => producer.CurrentTxnStartOffset >= 0 && now - producer.LastTimestamp > limitMs)
-                .Select(producer => (one.Key, producer))),
+                .Select(producer => (entry.Key, producer))),
         ];
         HashSet<(long Producer, TopicPartition Partition)> known = open.Count == 0 ? [] : Known(client, open);
         TextTable table = new(
             new("Topic", 0), new("Partition", 0), new("ProducerId", 0), new("ProducerEpoch", 0), new("CoordinatorEpoch", 0),
                 new("StartOffset", 0),
             new("LastTimestamp", 0), new("Duration(min)", 0));
-        foreach ((TopicPartition partition, Producer one) in open.Where(one => !known.Contains((one.Producer.ProducerId, one.Partition))))
+        foreach ((TopicPartition partition, Producer producerState) in open.Where(
+            transaction => !known.Contains((transaction.Producer.ProducerId, transaction.Partition))))
         {
             table.Add(
-                partition.Topic, $"{partition.Partition}", $"{one.ProducerId}", $"{one.ProducerEpoch}", $"{one.CoordinatorEpoch}",
-                $"{one.CurrentTxnStartOffset}", $"{one.LastTimestamp}", $"{(now - one.LastTimestamp) / MinuteMs}");
+                partition.Topic, $"{partition.Partition}", $"{producerState.ProducerId}", $"{producerState.ProducerEpoch}",
+                $"{producerState.CoordinatorEpoch}", $"{producerState.CurrentTxnStartOffset}", $"{producerState.LastTimestamp}",
+                $"{(now - producerState.LastTimestamp) / MinuteMs}");
         }
 
         table.WriteWithTabs(context);
@@ -59,18 +70,19 @@ internal static class HangingTransactions
         ClusterClient client, List<(TopicPartition Partition, Producer Producer)> open)
     {
         HashSet<(long Producer, TopicPartition Partition)> known = [];
-        ListTransactionsRequest request = new() { ProducerIdFilters = [.. open.Select(static one => one.Producer.ProducerId).Distinct()] };
-        foreach ((int _, ListTransactionsResponse.TransactionStateData one) in TransactionsTool.ListAll(client, request))
+        ListTransactionsRequest request =
+            new() { ProducerIdFilters = [.. open.Select(static transaction => transaction.Producer.ProducerId).Distinct()] };
+        foreach ((int _, ListTransactionsResponse.TransactionStateData transaction) in TransactionsTool.ListAll(client, request))
         {
             DescribeTransactionsResponse.TransactionStateData state =
                 client.CallCoordinator<DescribeTransactionsRequest, DescribeTransactionsResponse>(
-                    "describeTransactions", CoordinatorKind.Transaction, one.TransactionalId,
-                    new DescribeTransactionsRequest { TransactionalIds = [one.TransactionalId] },
-                static answer => answer.TransactionStates[0].ErrorCode is not ErrorCode.TransactionalIdNotFound and var error
+                    "describeTransactions", CoordinatorKind.Transaction, transaction.TransactionalId,
+                    new DescribeTransactionsRequest { TransactionalIds = [transaction.TransactionalId] },
+                static response => response.TransactionStates[0].ErrorCode is not ErrorCode.TransactionalIdNotFound and var error
                     ? (error, null) : default).TransactionStates[0];
             foreach (DescribeTransactionsResponse.TopicData topic in state.Topics)
             {
-                foreach (int partition in topic.Partitions) known.Add((one.ProducerId, new TopicPartition(topic.Topic, partition)));
+                foreach (int partition in topic.Partitions) known.Add((transaction.ProducerId, new TopicPartition(topic.Topic, partition)));
             }
         }
 

@@ -52,11 +52,12 @@ internal static class TransactionsTool
         return 0;
     }
 
-    /// <summary>All transactions of all coordinators, with the broker that told of them.</summary>
+    /// <summary>The transactions of all coordinators, each with the id of its coordinator.</summary>
     public static IEnumerable<(int Broker, ListTransactionsResponse.TransactionStateData State)> ListAll(
         ClusterClient client, ListTransactionsRequest request) =>
-        client.CallAll<ListTransactionsRequest, ListTransactionsResponse>("listTransactions", request, answer => (answer.ErrorCode, null))
-            .SelectMany(static told => told.Answer.TransactionStates.Select(one => (told.Broker, one)));
+        client.CallAll<ListTransactionsRequest, ListTransactionsResponse>(
+                "listTransactions", request, response => (response.ErrorCode, null))
+            .SelectMany(static listed => listed.Answer.TransactionStates.Select(transaction => (listed.Broker, transaction)));
 
     /// <summary>The producers that write to partitions, by the broker that leads them unless one is named.</summary>
     public static Dictionary<TopicPartition, Producer[]> Producers(ClusterClient client, IReadOnlyCollection<TopicPartition> partitions,
@@ -65,28 +66,37 @@ internal static class TransactionsTool
         return client.Repeat("describeProducers", () =>
         {
             Dictionary<TopicPartition, int> leaders =
-                client.Leaders("describeProducers", partitions.Select(static one => one.Topic));
+                client.Leaders("describeProducers", partitions.Select(static partition => partition.Topic));
             Dictionary<TopicPartition, Producer[]> found = [];
-            foreach (IGrouping<int, TopicPartition> group in partitions.GroupBy(one => broker ?? leaders.GetValueOrDefault(one, -1)))
+            foreach (var group in partitions.GroupBy(partition => broker ?? leaders.GetValueOrDefault(partition, -1)))
             {
-                if (group.Any(one => !leaders.ContainsKey(one))) throw new ServerErrorException(ErrorCode.UnknownTopicOrPartition);
+                if (group.Any(partition => !leaders.ContainsKey(partition)))
+                {
+                    throw new ServerErrorException(ErrorCode.UnknownTopicOrPartition);
+                }
+
                 if (group.Key < 0) throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
                 DescribeProducersRequest request = new()
                 {
-                    Topics = [.. group.GroupBy(static one => one.Topic).Select(static one => new DescribeProducersRequest.TopicRequest
+                    Topics = [.. group.GroupBy(static partition => partition.Topic)
+                        .Select(static topic => new DescribeProducersRequest.TopicRequest
                     {
-                        Name = one.Key, PartitionIndexes = [.. one.Select(static partition => partition.Partition)],
+                        Name = topic.Key, PartitionIndexes = [.. topic.Select(static partition => partition.Partition)],
                     })],
                 };
                 foreach (DescribeProducersResponse.TopicResponse topic in
                     client.Broker(group.Key).Call<DescribeProducersRequest, DescribeProducersResponse>(request).Topics)
                 {
-                    foreach (DescribeProducersResponse.PartitionResponse one in topic.Partitions)
+                    foreach (DescribeProducersResponse.PartitionResponse result in topic.Partitions)
                     {
-                        if (one.ErrorCode == ErrorCode.NotLeaderOrFollower && broker is not null)
-                            throw new ToolFailure($"Failed to describe producers: broker {broker} lacks {topic.Name}-{one.PartitionIndex}");
-                        if (one.ErrorCode != ErrorCode.None) throw new ServerErrorException(one.ErrorCode, one.ErrorMessage);
-                        found[new TopicPartition(topic.Name, one.PartitionIndex)] = one.ActiveProducers;
+                        if (result.ErrorCode == ErrorCode.NotLeaderOrFollower && broker is not null)
+                        {
+                            throw new ToolFailure(
+                                $"Failed to describe producers: broker {broker} lacks {topic.Name}-{result.PartitionIndex}");
+                        }
+
+                        if (result.ErrorCode != ErrorCode.None) throw new ServerErrorException(result.ErrorCode, result.ErrorMessage);
+                        found[new TopicPartition(topic.Name, result.PartitionIndex)] = result.ActiveProducers;
                     }
                 }
             }
@@ -107,8 +117,11 @@ internal static class TransactionsTool
             TransactionalIdPattern = given.Value("transactional-id-pattern"),
         };
         TextTable table = new(new("TransactionalId", 0), new("Coordinator", 0), new("ProducerId", 0), new("TransactionState", 0));
-        foreach ((int broker, ListTransactionsResponse.TransactionStateData one) in ListAll(client, request))
-            table.Add(one.TransactionalId, $"{broker}", $"{one.ProducerId}", one.TransactionState);
+        foreach ((int broker, ListTransactionsResponse.TransactionStateData transaction) in ListAll(client, request))
+        {
+            table.Add(transaction.TransactionalId, $"{broker}", $"{transaction.ProducerId}", transaction.TransactionState);
+        }
+
         table.WriteWithTabs(context);
         return 0;
     }
@@ -122,7 +135,7 @@ internal static class TransactionsTool
         {
             state = client.CallCoordinator<DescribeTransactionsRequest, DescribeTransactionsResponse>(
                 "describeTransactions", CoordinatorKind.Transaction, id, new DescribeTransactionsRequest { TransactionalIds = [id] },
-                static answer => (answer.TransactionStates[0].ErrorCode, null)).TransactionStates[0];
+                static response => (response.TransactionStates[0].ErrorCode, null)).TransactionStates[0];
         }
         catch (ServerErrorException refusal)
         {
@@ -138,7 +151,7 @@ internal static class TransactionsTool
             $"{client.Coordinator(CoordinatorKind.Transaction, id).NodeId}", id, $"{state.ProducerId}", $"{state.ProducerEpoch}",
             state.TransactionState, $"{state.TransactionTimeoutMs}", start < 0 ? "None" : $"{start}",
             start < 0 ? "None" : $"{context.NowMs - start}",
-            string.Join(',', state.Topics.SelectMany(static topic => topic.Partitions.Select(one => $"{topic.Topic}-{one}"))));
+            string.Join(',', state.Topics.SelectMany(static topic => topic.Partitions.Select(number => $"{topic.Topic}-{number}"))));
         table.WriteWithTabs(context);
         return 0;
     }
@@ -151,11 +164,12 @@ internal static class TransactionsTool
             new("ProducerId", 0), new("ProducerEpoch", 0), new("LatestCoordinatorEpoch", 0), new("LastSequence", 0),
                 new("LastTimestamp", 0),
             new("CurrentTransactionStartOffset", 0));
-        foreach (Producer one in Producers(client, [partition], given.Int("broker-id"))[partition])
+        foreach (Producer producer in Producers(client, [partition], given.Int("broker-id"))[partition])
         {
             table.Add(
-                $"{one.ProducerId}", $"{one.ProducerEpoch}", $"{one.CoordinatorEpoch}", $"{one.LastSequence}", $"{one.LastTimestamp}",
-                one.CurrentTxnStartOffset < 0 ? "None" : $"{one.CurrentTxnStartOffset}");
+                $"{producer.ProducerId}", $"{producer.ProducerEpoch}", $"{producer.CoordinatorEpoch}", $"{producer.LastSequence}",
+                    $"{producer.LastTimestamp}",
+                producer.CurrentTxnStartOffset < 0 ? "None" : $"{producer.CurrentTxnStartOffset}");
         }
 
         table.WriteWithTabs(context);
@@ -215,7 +229,7 @@ internal static class TransactionsTool
             ? known
             : throw new ServerErrorException(ErrorCode.UnknownTopicOrPartition);
         client.CallBroker<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(
-            "writeTxnMarkers", leader, request, static answer => (answer.Markers[0].Topics[0].Partitions[0].ErrorCode, null));
+            "writeTxnMarkers", leader, request, static response => (response.Markers[0].Topics[0].Partitions[0].ErrorCode, null));
         return 0;
     }
 
@@ -226,7 +240,7 @@ internal static class TransactionsTool
         // A new producer of this id takes over: its coordinator aborts what the old one left open.
         client.CallCoordinator<InitProducerIdRequest, InitProducerIdResponse>(
             "fenceProducers", CoordinatorKind.Transaction, id, new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 1 },
-            static answer => (answer.ErrorCode, null));
+            static response => (response.ErrorCode, null));
         return 0;
     }
 }

@@ -2,8 +2,8 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>A verdict for every offset that was acquired in one partition, as runs of equal ones.</summary>
-internal sealed class ShareVerdicts(ShareFetchResponse.AcquiredRecordsData[] ranges)
+/// <summary>The acknowledgement of every acquired offset of one partition, as ranges of equal types.</summary>
+internal sealed class ShareAcknowledgements(ShareFetchResponse.AcquiredRecordsData[] ranges)
 {
     private readonly List<ShareAcknowledgeRequest.AcknowledgementBatch> _runs = [];
     private int _range;
@@ -24,11 +24,14 @@ internal sealed class ShareVerdicts(ShareFetchResponse.AcquiredRecordsData[] ran
         return null;
     }
 
-    public void Add(AcknowledgeType verdict, long count = 1)
+    public void Add(AcknowledgeType acknowledgement, long count = 1)
     {
         if (count == 0) return;
-        if (_runs is not [.., var last] || last.LastOffset + 1 != _next || last.AcknowledgeTypes[0] != (sbyte)verdict)
-            _runs.Add(new() { FirstOffset = _next, AcknowledgeTypes = [(sbyte)verdict] });
+        if (_runs is not [.., var last] || last.LastOffset + 1 != _next || last.AcknowledgeTypes[0] != (sbyte)acknowledgement)
+        {
+            _runs.Add(new() { FirstOffset = _next, AcknowledgeTypes = [(sbyte)acknowledgement] });
+        }
+
         _next += count;
         _runs[^1].LastOffset = _next - 1;
     }
