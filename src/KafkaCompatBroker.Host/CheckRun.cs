@@ -31,6 +31,7 @@ internal static class CheckRun
             List<string> refused = [];
             NodeProtection protection = new(config, static () => MetadataImage.Empty, TimeProvider.System, refused.Add);
             findings.Refusals.AddRange([.. protection.FindProblems(), .. refused]);
+            findings.Warnings.AddRange(protection.FindWarnings().Select(warning => warning.TrimEnd('.')));
             open = protection.FindOpen();
         }
 

@@ -16,9 +16,6 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
 {
     private const string JaasConfig = "sasl.jaas.config";
 
-    /// <summary>The name under which the host passes on Java's property.</summary>
-    public const string JaasFile = "java.security.auth.login.config";
-
     private readonly string _prefix = $"listener.name.{listener.ToLowerInvariant()}.";
 
     public string Listener { get; } = listener;
@@ -93,8 +90,8 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
 
     /// <summary>Says where the login module of a mechanism should be.</summary>
     public string MissingModule(string mechanism) =>
-        $"Could not find a '{JaasContext}' entry in the JAAS configuration for {mechanism}: set {JaasProperty(mechanism)}, or {JaasFile} "
-        + "in KAFKA_OPTS.";
+        $"Could not find a '{JaasContext}' entry in the JAAS configuration for {mechanism}: set {JaasProperty(mechanism)}, or "
+        + $"{JavaOptions.JaasFile} in KAFKA_OPTS.";
 
     /// <summary>The login module of a mechanism, or null.</summary>
     /// <param name="mechanism">Says which of several in a file.</param>
@@ -105,7 +102,7 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
         foreach (string property in (string[])[JaasProperty(mechanism), $"{mechanism.ToLowerInvariant()}.{JaasConfig}"])
             if (Given(property) is { } text) return OperatorInput.Read(property, () => JaasText.ReadModule(text));
         return SystemProperty(JavaOptions.JaasFile) is { } location
-            ? Sasl.JaasFile.FindModule(location, [$"{Listener.ToLowerInvariant()}.{JaasContext}", JaasContext], mechanism, orWithOption)
+            ? JaasFile.FindModule(location, [$"{Listener.ToLowerInvariant()}.{JaasContext}", JaasContext], mechanism, orWithOption)
             : null;
     }
 

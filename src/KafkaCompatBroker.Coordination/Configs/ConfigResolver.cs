@@ -134,7 +134,7 @@ public sealed class ConfigResolver
         ConfigDefinitions.Broker.Find(name)?.Default;
 
     // broker.id is the older name of node.id (KIP-1232): whichever is set stands for both.
-    private static IReadOnlyDictionary<string, string> WithBothIds(IReadOnlyDictionary<string, string> configs)
+    private static Dictionary<string, string> WithBothIds(Dictionary<string, string> configs)
     {
         const string NodeId = "node.id";
         const string BrokerId = "broker.id";

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Host.Configuration;
@@ -10,7 +11,6 @@ internal sealed class BitnamiUsers(BitnamiVariables variables, Dictionary<string
 {
     private const string Mechanisms = "sasl.enabled.mechanisms";
     private const string ControllerMechanism = "sasl.mechanism.controller.protocol";
-    private const string JaasFile = "java.security.auth.login.config";
     private const string Modules = "org.apache.kafka.common.security.";
 
     private readonly string[] _passwords = Split(variables["KAFKA_CLIENT_PASSWORDS"]);
@@ -32,7 +32,7 @@ internal sealed class BitnamiUsers(BitnamiVariables variables, Dictionary<string
     {
         if (Listeners.Length == 0) return;
         string? file = variables.FindFile("kafka_jaas.conf");
-        if (file is not null) properties.TryAdd(JaasFile, file);
+        if (file is not null) properties.TryAdd(JavaOptions.JaasFile, file);
         if (_names.Length != _passwords.Length)
         {
             findings.Refusals.Add("KAFKA_CLIENT_PASSWORDS needs a password for each user in KAFKA_CLIENT_USERS; there is no default.");
@@ -41,7 +41,7 @@ internal sealed class BitnamiUsers(BitnamiVariables variables, Dictionary<string
 
         bool hasUsers = _names.Length > 0 || _broker is not null || _controller is not null;
         if (hasUsers || file is not null) properties.TryAdd(Mechanisms, "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
-        if (properties.ContainsKey(JaasFile)) return;
+        if (properties.ContainsKey(JavaOptions.JaasFile)) return;
         if (hasUsers)
         {
             foreach (string listener in Listeners) AddEntries(listener, findings);

@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Host.Configuration;
@@ -11,6 +10,6 @@ internal static class KnownProperties
 {
     public static bool Contains(string name) =>
         BrokerConfigRules.IsKnown(name) || ConfigProviders.Owns(name) || Authorizer.Owns(name) || ObservationConfig.Owns(name)
-        || FailureConfig.Owns(name)
-        || name is ListenerProperties.JaasFile or InitialQuorum.Property or InitialTopics.Property or InitialTopics.SeparatorProperty;
+        || FailureConfig.Owns(name) || JavaOptions.SecurityNames.Contains(name)
+        || name is InitialQuorum.Property or InitialTopics.Property or InitialTopics.SeparatorProperty;
 }

@@ -13,7 +13,6 @@ namespace KafkaCompatBroker.Host.Configuration;
 /// </summary>
 internal static class NodeProperties
 {
-    private const string JaasProperty = "java.security.auth.login.config";
     private const string Providers = "config.providers";
 
     /// <param name="options">The file and the overrides.</param>
@@ -96,10 +95,10 @@ internal static class NodeProperties
 
     private static void AddJavaOptions(Dictionary<string, string> properties, IDictionary environment)
     {
-        // Java would read its log-in modules from the file of this property.
-        if (JaasFile(environment["KAFKA_OPTS"] as string) is { } logInModules)
+        foreach (var (name, value) in JavaOptions.ForSecurity(environment, isServer: true))
         {
-            properties.TryAdd(JaasProperty, logInModules);
+            // A property may name the JAAS file, too, and is the more specific setting.
+            if (name != JavaOptions.JaasFile || !properties.ContainsKey(name)) properties[name] = value;
         }
 
         if (LevelsOfImage(environment) is { Length: > 0 } levels)
@@ -114,9 +113,6 @@ internal static class NodeProperties
                 $"{Understood(string.Join(',', ofFile))},{properties.GetValueOrDefault(ObservationConfig.LevelsProperty)}".Trim(',');
         }
     }
-
-    /// <summary>The file of login modules that a Java machine would be told of.</summary>
-    public static string? JaasFile(string? javaOptions) => JavaOptions.Find(javaOptions, JaasProperty)?.TrimStart('=');
 
     private static string LevelsOfImage(IDictionary environment) =>
         Understood($"{KafkaLoggers.Root}={environment["KAFKA_LOG4J_ROOT_LOGLEVEL"]},{environment["KAFKA_LOG4J_LOGGERS"]}");

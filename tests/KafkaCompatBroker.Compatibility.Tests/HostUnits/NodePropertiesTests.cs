@@ -27,6 +27,13 @@ public sealed class NodePropertiesTests
         Assert.Empty(EnvironmentProperties.From(new Hashtable { [variable] = "x" }));
 
     [Fact]
+    public void The_default_trust_store_of_java_reaches_the_node_from_any_of_its_variables()
+    {
+        var properties = Load(null, [], new Hashtable { ["JAVA_TOOL_OPTIONS"] = "-Xmx1G -Djavax.net.ssl.trustStore=/trust.jks" });
+        Assert.Equal("/trust.jks", properties["javax.net.ssl.trustStore"]);
+    }
+
+    [Fact]
     public void Overrides_win_over_variables_and_these_over_the_file()
     {
         var file = Path.GetTempFileName();
