@@ -22,6 +22,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
@@ -130,9 +131,13 @@ internal sealed class BrokerRole
         _directories.Tiered.ThrowIfAny(publisher.Image);
         AreLogsOpen = true;
         _host.SetAsideStrays(publisher.Image);
-        LogKeeper keeper = new(_directories.Logs, _host, _node.Timers, _node.Time, _node.Logger);
-        _node.Stops.Add("log keeper", _ => keeper.Stop());
-        keeper.Start();
+        foreach (LogDirectory directory in _directories.Logs.Directories)
+        {
+            LogKeeper keeper = new(_directories.Logs, directory, _host, _node.Timers, _node.Time, _node.Logger);
+            _node.Stops.Add("log keeper", _ => keeper.Stop());
+            keeper.Start();
+        }
+
         _directories.Logs.StartCleaner(() => CleanerSettings.Of(_node.Config.Resolver.BrokerValues(_host.Image.DynamicConfigsOf(NodeId))));
         _host.Follow(publisher);
         _node.Stops.Add("partitions", _ => _host.Stop());

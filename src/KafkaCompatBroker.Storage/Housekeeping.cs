@@ -6,7 +6,8 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// The periodic work of a log store: checkpoints, retention, delayed deletions, rest for idle logs. One thread at a time.
+/// The periodic work of a log store: checkpoints, retention, delayed deletions, rest for idle logs. Each log directory has its own
+/// schedule, so that one which hangs holds up no other; one thread at a time for each.
 /// </summary>
 internal sealed class Housekeeping(
     LogStoreOptions options, IReadOnlyList<LogDirectory> directories, ConcurrentDictionary<TopicPartition, PartitionLog> logs,
@@ -19,17 +20,10 @@ internal sealed class Housekeeping(
     private const int LooksPerSecondMax = 2_000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<PartitionLog, long> _resting = [];
     private readonly List<(long DueMs, LogDirectory Directory, string Path)> _deletions = [];
     private readonly HashSet<LogDirectory> _forgotten = [];
-    private long _nextCheckpointMs = startedMs + options.OffsetCheckpointMs;
-    private long _nextLogStartMs = startedMs + options.LogStartCheckpointMs;
-    private long _nextHighWatermarkMs = startedMs + options.HighWatermarkCheckpointMs;
-    private long _nextRetentionMs = startedMs + options.InitialTaskDelayMs;
-    private long _nextTickMs = startedMs + options.HousekeepingMs;
-    private long _roundMs = startedMs;
-    private long _lastMs = startedMs;
-    private bool _hasLooked = true;
+    private readonly Dictionary<LogDirectory, Schedule> _schedules =
+        directories.ToDictionary(static directory => directory, _ => new Schedule(options, startedMs));
 
     /// <summary>
     /// Removes a directory later; soon the cleaner's checkpoint says nothing of it any more, so that a topic of the same name starts dirty.
@@ -43,47 +37,33 @@ internal sealed class Housekeeping(
         }
     }
 
-    public void Run(long nowMs)
+    public void Run(LogDirectory directory, long nowMs)
     {
-        if (nowMs < _lastMs) SetBack(_lastMs - nowMs);
-        _lastMs = nowMs;
-        if (IsDue(ref _nextTickMs, options.HousekeepingMs, nowMs))
+        Schedule schedule = _schedules[directory];
+        schedule.FollowClock(nowMs);
+        if (IsDue(ref schedule.TickMs, options.HousekeepingMs, nowMs))
         {
-            ForEachLog(TakeDue(nowMs), "housekeeping", nowMs, log => log.Tick(nowMs, options.IdleMs));
-            DeleteDirectories(nowMs);
-            MeasureSpace(nowMs);
+            ForEachLog(schedule, TakeDue(directory, schedule, nowMs), "housekeeping", nowMs, log => log.Tick(nowMs, options.IdleMs));
+            DeleteDirectories(directory, nowMs);
+
+            // A directory that only holds the metadata log has nobody to refuse.
+            if (!directory.IsOffline && (directory.LogCount > 0 || directory.Reserve.IsReached)) directory.Reserve.Tick(nowMs);
         }
 
-        if (IsDue(ref _nextRetentionMs, options.RetentionCheckMs, nowMs))
+        if (IsDue(ref schedule.RetentionMs, options.RetentionCheckMs, nowMs))
         {
-            ForEachLog(All, "retention", nowMs, log => log.DeleteOldSegments(nowMs));
+            ForEachLog(schedule, LogsOf(directory), "retention", nowMs, log => log.DeleteOldSegments(nowMs));
         }
 
-        if ((_hasLooked || directories.Any(static directory => !directory.Environment.Changed.IsEmpty))
-            && IsDue(ref _nextHighWatermarkMs, options.HighWatermarkCheckpointMs, nowMs))
+        if ((schedule.HasLooked || !directory.Environment.Changed.IsEmpty)
+            && IsDue(ref schedule.HighWatermarkMs, options.HighWatermarkCheckpointMs, nowMs))
         {
-            _hasLooked = false;
-            foreach (LogDirectory directory in directories)
-            {
-                WriteHighWatermarks(directory);
-            }
+            schedule.HasLooked = false;
+            WriteHighWatermarks(directory);
         }
 
-        if (IsDue(ref _nextLogStartMs, options.LogStartCheckpointMs, nowMs))
-        {
-            foreach (LogDirectory directory in directories)
-            {
-                WriteLogStarts(directory);
-            }
-        }
-
-        if (IsDue(ref _nextCheckpointMs, options.OffsetCheckpointMs, nowMs))
-        {
-            foreach (LogDirectory directory in directories)
-            {
-                WriteRecoveryPoints(directory);
-            }
-        }
+        if (IsDue(ref schedule.LogStartMs, options.LogStartCheckpointMs, nowMs)) WriteLogStarts(directory);
+        if (IsDue(ref schedule.CheckpointMs, options.OffsetCheckpointMs, nowMs)) WriteRecoveryPoints(directory);
     }
 
     /// <summary>Writes the offset checkpoints of a directory as far as they changed.</summary>
@@ -128,26 +108,6 @@ internal sealed class Housekeeping(
         }
     }
 
-    // A directory that only holds the metadata log has nobody to refuse.
-    private void MeasureSpace(long nowMs)
-    {
-        foreach (LogDirectory directory in directories)
-        {
-            if (!directory.IsOffline && (directory.LogCount > 0 || directory.Reserve.IsReached)) directory.Reserve.Tick(nowMs);
-        }
-    }
-
-    // With the clock; else nothing would be due until that has caught up.
-    private void SetBack(long byMs)
-    {
-        _nextTickMs -= byMs;
-        _nextRetentionMs -= byMs;
-        _nextHighWatermarkMs -= byMs;
-        _nextLogStartMs -= byMs;
-        _nextCheckpointMs -= byMs;
-        _roundMs -= byMs;
-    }
-
     private bool WriteRecoveryPoints(LogDirectory directory)
         => directory.WriteCheckpoint(
             OffsetCheckpoint.RecoveryPointFile, Offsets(directory, static _ => true, static log => log.TrustedEnd), durable: true);
@@ -163,31 +123,31 @@ internal sealed class Housekeeping(
         => directory.WriteCheckpoint(
             OffsetCheckpoint.HighWatermarkFile, Offsets(directory, static _ => true, static log => log.HighWatermark), durable: false);
 
-    private IEnumerable<PartitionLog> All => logs.Select(static one => one.Value);
+    private IEnumerable<PartitionLog> LogsOf(LogDirectory directory) =>
+        logs.Select(static named => named.Value).Where(log => log.Environment == directory.Environment);
 
-    private IEnumerable<PartitionLog> TakeDue(long nowMs)
+    private IEnumerable<PartitionLog> TakeDue(LogDirectory directory, Schedule schedule, long nowMs)
     {
         List<PartitionLog> changed = [];
-        foreach (LogDirectory directory in directories)
+        while (directory.Environment.Changed.TryDequeue(out TopicPartition name))
         {
-            while (directory.Environment.Changed.TryDequeue(out TopicPartition name))
-            {
-                if (logs.TryGetValue(name, out PartitionLog? log)) changed.Add(log);
-            }
+            if (logs.TryGetValue(name, out PartitionLog? log) && log.Environment == directory.Environment) changed.Add(log);
         }
 
-        bool isRound = nowMs - _roundMs >= directories.Sum(static directory => directory.LogCount) * 1000L / LooksPerSecondMax;
-        if (isRound) _roundMs = nowMs;
-        _hasLooked |= isRound || changed.Count > 0;
-        return isRound ? All : changed;
+        bool isRound = nowMs - schedule.RoundMs >= directories.Sum(static each => each.LogCount) * 1000L / LooksPerSecondMax;
+        if (isRound) schedule.RoundMs = nowMs;
+        schedule.HasLooked |= isRound || changed.Count > 0;
+        return isRound ? LogsOf(directory) : changed;
     }
 
     // What is wrong with one log is no reason to neglect the others: it rests.
-    private void ForEachLog(IEnumerable<PartitionLog> due, string operation, long nowMs, Action<PartitionLog> work)
+    private static void ForEachLog(
+        Schedule schedule, IEnumerable<PartitionLog> due, string operation, long nowMs, Action<PartitionLog> work)
     {
+        Dictionary<PartitionLog, long> resting = schedule.Resting;
         foreach (PartitionLog log in due)
         {
-            if (log.IsClosed || log.IsOffline || (_resting.Count > 0 && _resting.GetValueOrDefault(log) > nowMs))
+            if (log.IsClosed || log.IsOffline || (resting.Count > 0 && resting.GetValueOrDefault(log) > nowMs))
             {
                 continue;
             }
@@ -195,37 +155,36 @@ internal sealed class Housekeeping(
             Exception? trouble = log.Environment.Attempt(operation, log.DirectoryPath, log, work);
             if (trouble is not (null or ObjectDisposedException) && !FileErrors.IsFileFailure(trouble))
             {
-                _resting[log] = nowMs + RestAfterTroubleMs;
+                resting[log] = nowMs + RestAfterTroubleMs;
             }
         }
 
-        foreach ((PartitionLog log, long untilMs) in _resting)
+        foreach ((PartitionLog log, long untilMs) in resting)
         {
             if (untilMs <= nowMs)
             {
-                _resting.Remove(log);
+                resting.Remove(log);
             }
         }
     }
 
-    private void DeleteDirectories(long nowMs)
+    private void DeleteDirectories(LogDirectory directory, long nowMs)
     {
         List<(long DueMs, LogDirectory Directory, string Path)> due;
-        LogDirectory[] forgotten;
+        bool hasForgotten;
         lock (_lock)
         {
-            due = _deletions.FindAll(deletion => deletion.DueMs <= nowMs);
-            _deletions.RemoveAll(deletion => deletion.DueMs <= nowMs);
-            forgotten = [.. _forgotten];
-            _forgotten.Clear();
+            due = _deletions.FindAll(deletion => deletion.Directory == directory && deletion.DueMs <= nowMs);
+            _deletions.RemoveAll(deletion => deletion.Directory == directory && deletion.DueMs <= nowMs);
+            hasForgotten = _forgotten.Remove(directory);
         }
 
-        foreach ((_, LogDirectory directory, string path) in due)
+        foreach ((_, _, string path) in due)
         {
             directory.Attempt("delete log", () => directory.Store.DeleteDirectory(path));
         }
 
-        Array.ForEach(forgotten, WriteCleaned);
+        if (hasForgotten) WriteCleaned(directory);
     }
 
     // Worked out while it is read: with a hundred thousand logs a copy every few seconds would be most of an idle broker's work.
@@ -250,5 +209,35 @@ internal sealed class Housekeeping(
 
         nextMs = nowMs + intervalMs;
         return true;
+    }
+
+    // When each kind of work on one directory is due next.
+    private sealed class Schedule(LogStoreOptions options, long startedMs)
+    {
+        public long TickMs = startedMs + options.HousekeepingMs;
+        public long RetentionMs = startedMs + options.InitialTaskDelayMs;
+        public long HighWatermarkMs = startedMs + options.HighWatermarkCheckpointMs;
+        public long LogStartMs = startedMs + options.LogStartCheckpointMs;
+        public long CheckpointMs = startedMs + options.OffsetCheckpointMs;
+        private long _lastMs = startedMs;
+
+        public long RoundMs { get; set; } = startedMs;
+
+        public bool HasLooked { get; set; } = true;
+
+        public Dictionary<PartitionLog, long> Resting { get; } = [];
+
+        // After the clock was set back, nothing would be due until it has caught up.
+        public void FollowClock(long nowMs)
+        {
+            long backMs = Math.Max(0, _lastMs - nowMs);
+            _lastMs = nowMs;
+            TickMs -= backMs;
+            RetentionMs -= backMs;
+            HighWatermarkMs -= backMs;
+            LogStartMs -= backMs;
+            CheckpointMs -= backMs;
+            RoundMs -= backMs;
+        }
     }
 }

@@ -238,7 +238,13 @@ public sealed class LogStore : IDisposable
     public bool HasRoom(LogDirectory directory) => _options.IsDiskFull?.Invoke() != true && directory.HasRoom();
 
     /// <summary>Periodic work, at most what is due at <paramref name="nowMs"/>.</summary>
-    public void Tick(long nowMs) => _housekeeping.Run(nowMs);
+    public void Tick(long nowMs)
+    {
+        foreach (LogDirectory directory in Directories) Tick(directory, nowMs);
+    }
+
+    /// <summary>The same for one directory; each may have a thread of its own.</summary>
+    public void Tick(LogDirectory directory, long nowMs) => _housekeeping.Run(directory, nowMs);
 
     /// <summary>Keeps compacted logs small from now on, on a thread of its own.</summary>
     public void StartCleaner(Func<CleanerOptions> options) =>

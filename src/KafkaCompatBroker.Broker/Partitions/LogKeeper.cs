@@ -4,8 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
-/// <summary>Gives the logs their periodic work once a second.</summary>
-internal sealed class LogKeeper(LogStore logs, PartitionHost host, TimerQueue timers, TimeProvider time, ILogger logger)
+/// <summary>Gives the logs of one directory their periodic work once a second, and retries replicas that are not open.</summary>
+internal sealed class LogKeeper(
+    LogStore logs, LogDirectory directory, PartitionHost host, TimerQueue timers, TimeProvider time, ILogger logger)
     : PeriodicWork(timers, time, logger)
 {
     private readonly RetryPause _pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
@@ -15,7 +16,7 @@ internal sealed class LogKeeper(LogStore logs, PartitionHost host, TimerQueue ti
 
     protected override void Run(long nowMs)
     {
-        logs.Tick(nowMs);
+        logs.Tick(directory, nowMs);
         if (--_restSeconds > 0)
             return;
         if (host.OpenOffline())
