@@ -2,19 +2,24 @@ using System.Globalization;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>Properties about full disks and dead brokers that Apache Kafka does not have.</summary>
+/// <summary>Properties about full or stalled disks and dead brokers that Apache Kafka does not have.</summary>
 /// <param name="ReserveBytes">log.dir.reserve.bytes; null for the default, which depends on the volume.</param>
 /// <param name="FencesEarly">broker.early.fencing.enable</param>
-public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly)
+/// <param name="StallTimeoutMs">log.dir.stall.timeout.ms; 0 when a directory never counts as stalled.</param>
+public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly, int StallTimeoutMs)
 {
     private const string ReserveProperty = "log.dir.reserve.bytes";
     private const string EarlyFencingProperty = "broker.early.fencing.enable";
+    private const string StallTimeoutProperty = "log.dir.stall.timeout.ms";
+
+    // Above what a busy disk needs for a write, and below the session after which a dead broker is replaced.
+    private const int StallTimeoutMsDefault = 5_000;
 
     // Twice as much must still be a number.
     private const long ReserveBytesMax = long.MaxValue / 2;
 
     /// <summary>Whether a property is one of these.</summary>
-    public static bool Owns(string property) => property is ReserveProperty or EarlyFencingProperty;
+    public static bool Owns(string property) => property is ReserveProperty or EarlyFencingProperty or StallTimeoutProperty;
 
     /// <summary>Reads the properties and takes them out: no tool of Apache Kafka knows them.</summary>
     /// <exception cref="BrokerConfigException">One of them is bad.</exception>
@@ -33,6 +38,13 @@ public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly)
             throw new BrokerConfigException($"{EarlyFencingProperty}={text}: expected true or false.");
         }
 
-        return new FailureConfig(reserveBytes, fencesEarly);
+        int stallTimeoutMs = StallTimeoutMsDefault;
+        if (properties.Remove(StallTimeoutProperty, out text)
+            && !(int.TryParse(text, CultureInfo.InvariantCulture, out stallTimeoutMs) && stallTimeoutMs >= 0))
+        {
+            throw new BrokerConfigException($"{StallTimeoutProperty}={text}: expected milliseconds, or 0 to wait for a disk for ever.");
+        }
+
+        return new FailureConfig(reserveBytes, fencesEarly, stallTimeoutMs);
     }
 }

@@ -16,6 +16,9 @@ internal sealed class DirectoryMetrics(LogStore logs) : IMetricsSource
         Metric offline = Logs.Gauge("LogDirectoryOffline", "1 for a log directory that failed.");
         foreach (LogDirectory directory in logs.Directories)
             writer.Add(offline, directory.IsOffline ? 1 : 0, ("logDirectory", directory.Path));
+        Metric stalled = Metric.Gauge("kafka_log_directory_stalled", "1 while a log directory completes no writes.");
+        foreach (LogDirectory directory in logs.Directories)
+            writer.Add(stalled, directory.Disk.IsStalled ? 1 : 0, ("logDirectory", directory.Path));
         Add(writer, Metric.Gauge("kafka_log_directory_size_bytes", "Size of a log directory's disk."), static disk => disk.TotalSize);
         Add(writer, Metric.Gauge("kafka_log_directory_usable_bytes", "Room left on it."), static disk => disk.AvailableFreeSpace);
         AddReserves(writer, "reserve_bytes", "Free space that producers may not take.", static reserve => reserve.Bytes);
@@ -37,7 +40,7 @@ internal sealed class DirectoryMetrics(LogStore logs) : IMetricsSource
 
     private void Add(MetricsWriter writer, Metric metric, Func<DriveInfo, long> read)
     {
-        foreach (LogDirectory directory in logs.Directories.Where(static one => !one.IsOffline))
+        foreach (LogDirectory directory in logs.Directories.Where(static directory => !directory.IsOffline && !directory.Disk.IsStalled))
         {
             try
             {

@@ -44,6 +44,9 @@ internal sealed class PartitionMetrics(PartitionHost host) : IMetricsSource
         Count("AtMinIsrPartitionCount", "Partitions led here with exactly min.insync.replicas in sync.",
             static one => one.Report.IsAtInSyncMin);
         Count("OfflineReplicaCount", "Replicas in log directories that failed.", static one => one.Report.Log.IsOffline);
+        writer.Add(
+            Metric.Gauge("kafka_server_withdrawn_replicas", "Replicas that have left the ISR because of a full, stalled or damaged log."),
+            host.Partitions.Count(static partition => partition.IsWithdrawn));
 
         all.RemoveAll(one => !writer.Config.Topics.Admits(one.Report.Name.Topic));
         List<LeaderSeries> led = [.. all.Where(static one => one.Report.IsLeader).Select(static one => Lead(one.Report))];

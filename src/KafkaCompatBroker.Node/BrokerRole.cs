@@ -20,6 +20,7 @@ using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Metrics;
+using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
@@ -104,6 +105,14 @@ internal sealed class BrokerRole
     public WaitingFetches WaitingFetches { get; }
 
     private int NodeId => _node.Config.NodeId;
+
+    /// <summary>Keeps a slow disk from holding up the threads of the network; before any request is served.</summary>
+    public void WatchDisks(NetworkServer network)
+    {
+        StalledDirectories stalls = new(_host, network, _node.Loggers.CreateLogger<PartitionHost>());
+        DiskWatcher watcher = new(_directories.Data, _node.Config.Failures.StallTimeoutMs, network, stalls);
+        _node.Stops.Add("disk watcher", _ => watcher.Dispose());
+    }
 
     /// <summary>
     /// Opens the logs, registers the broker with what they say of its last run, takes its replicas as the cluster has them then, and waits

@@ -27,6 +27,9 @@ public sealed class DiskActivity(IStorageLane lane)
     /// <summary>Syncs that acknowledgements wait for.</summary>
     public PendingCalls Syncs { get; } = new();
 
+    /// <summary>Whether a watcher samples the calls.</summary>
+    public bool IsWatched { get; set; }
+
     /// <summary>Whether a thread that serves others too must leave writes to <see cref="Start"/>. Set by the watcher.</summary>
     public bool IsSlow
     {

@@ -14,6 +14,7 @@ public sealed class LogDirectory : IDisposable
 {
     private readonly IStorageLane _lane;
     private readonly Dictionary<string, Dictionary<(string Topic, int Partition), long>> _written = [];
+    private readonly DiskProbe _probe;
     private IDisposable? _lock;
     private long _closedEpoch = -1;
 
@@ -21,6 +22,7 @@ public sealed class LogDirectory : IDisposable
     {
         _lane = lane;
         Environment = new LogEnvironment(store, lane, logger, reserveBytes);
+        _probe = new DiskProbe(store, Environment.Disk);
     }
 
     public string Path => Environment.Store.Root;
@@ -65,6 +67,9 @@ public sealed class LogDirectory : IDisposable
     internal Dictionary<(string Topic, int Partition), long> CleanedOffsets { get; private set; } = [];
 
     internal Dictionary<(string Topic, int Partition), long> HighWatermarks { get; private set; } = [];
+
+    /// <inheritdoc cref="DiskProbe.IsResponsive"/>
+    public bool IsResponsive() => IsOffline || _probe.IsResponsive();
 
     /// <summary>Gives the directory its identity (format, or the first start without one).</summary>
     public void WriteMeta(MetaProperties meta, DateTimeOffset writtenAt)

@@ -4,13 +4,18 @@ using System.Runtime.InteropServices;
 namespace KafkaCompatBroker.Testing;
 
 /// <summary>
-/// A file system on a loop device that can lose power: what was not synced is gone when it comes back. Needs the right to mount.
+/// A file system on a loop device that can be frozen, or lose power: what was not synced is gone when it comes back.
+/// Needs the right to mount.
 /// </summary>
 public sealed partial class PowerCutDisk : IDisposable
 {
     // EXT4_IOC_SHUTDOWN, without flushing the journal.
     private const uint Shutdown = 0x8004587D;
     private const uint NoLogFlush = 2;
+
+    // FIFREEZE and FITHAW.
+    private const uint FreezeRequest = 0xC0045877;
+    private const uint ThawRequest = 0xC0045878;
 
     private string _image;
 
@@ -30,13 +35,13 @@ public sealed partial class PowerCutDisk : IDisposable
     public string Directory { get; }
 
     /// <summary>Takes the power away; whoever has files open gets errors from now on.</summary>
-    public void CutPower()
+    public void CutPower() => Send(Shutdown, NoLogFlush);
+
+    /// <summary>Makes every write hang until the result is disposed. A process that hangs so cannot be killed.</summary>
+    public IDisposable Freeze()
     {
-        int directory = Open(Directory, 0);
-        uint how = NoLogFlush;
-        int result = Control(directory, Shutdown, ref how);
-        _ = Close(directory);
-        if (result != 0) throw new IOException("The file system does not shut down.");
+        Send(FreezeRequest, 0);
+        return new Frozen(this);
     }
 
     /// <summary>Brings the disk back after whoever used it is gone.</summary>
@@ -58,6 +63,14 @@ public sealed partial class PowerCutDisk : IDisposable
         Run("umount", "-l", Directory);
         System.IO.Directory.Delete(Directory);
         File.Delete(_image);
+    }
+
+    private void Send(uint request, uint argument)
+    {
+        int directory = Open(Directory, 0);
+        int result = Control(directory, request, ref argument);
+        _ = Close(directory);
+        if (result != 0) throw new IOException($"The file system refuses request {request:X}.");
     }
 
     private static bool CanMount()
@@ -88,4 +101,9 @@ public sealed partial class PowerCutDisk : IDisposable
 
     [LibraryImport("libc", EntryPoint = "ioctl")]
     private static partial int Control(int descriptor, nuint request, ref uint argument);
+
+    private sealed class Frozen(PowerCutDisk disk) : IDisposable
+    {
+        public void Dispose() => disk.Send(ThawRequest, 0);
+    }
 }

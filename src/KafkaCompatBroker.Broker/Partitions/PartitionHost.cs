@@ -28,6 +28,8 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     private readonly Lock _applying = new();
     private readonly Lock _counting = new();
     private readonly HashSet<Uuid> _topicsWithOfflineReplicas = [];
+    private readonly ReplicaLogs _replicaLogs = new(logs);
+    private readonly List<(TopicIdPartition Id, ReplicaFaults Fault)> _unreportedFaults = [];
     private TopicTraffic _ofDeletedTopics;
     private volatile MetadataImage _image = MetadataImage.Empty;
     private ReplicaMoves? _moves;
@@ -213,19 +215,21 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         },
         (_, after, changes) => Apply(after, changes));
 
-    /// <summary>Tries again to open replicas whose logs could not be created: there may be room on the disk by now.</summary>
+    /// <summary>Tries again to open replicas whose logs could not be created: the disk may have room, or respond, by now.</summary>
     /// <returns>False when some still cannot be opened.</returns>
     public bool OpenOffline()
     {
         lock (_applying)
         {
+            bool isAllDeleted = _replicaLogs.DeleteLeftovers();
             foreach (Uuid id in _topicsWithOfflineReplicas.ToArray())
             {
                 if (_image.Topic(id) is { } topic && ApplyTopic(_image, topic))
                     _topicsWithOfflineReplicas.Remove(id);
             }
 
-            return _topicsWithOfflineReplicas.Count == 0;
+            ReportFaults();
+            return isAllDeleted && _topicsWithOfflineReplicas.Count == 0;
         }
     }
 
@@ -249,6 +253,14 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         if (changes.ChangedConfigs.Count > 0)
             ApplyConfigs(image, changes.ChangedConfigs);
         _image = image;
+        ReportFaults();
+    }
+
+    // Withdrawals are decided by the image, so only once it has the replicas.
+    private void ReportFaults()
+    {
+        foreach ((TopicIdPartition id, ReplicaFaults fault) in _unreportedFaults) Withdrawals.Report(id, fault);
+        _unreportedFaults.Clear();
     }
 
     /// <summary>False when a replica is offline.</summary>
@@ -359,7 +371,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     {
         Fetchers?.Unfollow(partition);
         partition.Abandon(ErrorCode.UnknownTopicOrPartition);
-        logs.Delete(partition.Name);
+        _replicaLogs.TryDelete(partition.Name);
     }
 
     private Partition? Open(MetadataImage image, TopicImage topic, int index, TopicSettings settings, TopicCounts counts)
@@ -367,18 +379,22 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         TopicPartition name = new(topic.Name, index);
         try
         {
-            bool isThere = logs.Find(name) is { } there && (there.TopicId == topic.Id || there.TopicId == Uuid.Zero);
-            LogDirectory? directory = isThere ? null : Directories.For(image, name, topic.Partitions[index]);
-            PartitionLog log = logs.GetOrCreate(name, topic.Id, settings.Log, directory);
-            log.Config = settings.Log;
-            return new Partition(name, topic.Id, _brokerId, log, Site) { Counts = counts };
+            if (_replicaLogs.Open(image, topic, index, settings.Log, Directories) is { } log)
+                return new Partition(name, topic.Id, _brokerId, log, Site) { Counts = counts };
+
+            _unreportedFaults.Add((new(topic.Id, index), ReplicaFaults.DiskStalled));
+            if (_topicsWithOfflineReplicas.Add(topic.Id))
+                WithdrawalLog.CreationDelayed(logger, name);
         }
         catch (Exception cause) when (cause is StorageException or DiskFullException)
         {
+            if (cause is DiskFullException)
+                _unreportedFaults.Add((new(topic.Id, index), ReplicaFaults.DiskFull));
             if (_topicsWithOfflineReplicas.Add(topic.Id))
                 BrokerLog.PartitionOffline(logger, cause, name);
-            return null;
         }
+
+        return null;
     }
 
     private LeaderSite Site => _site ??= new(id => _image.IsAlive(id), Propose, LagTimeMaxMs, Withdrawals.Report);

@@ -20,13 +20,16 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
     public AuthorizationResult<AlterReplicaLogDirsResponse> Authorize(RequestContext context, AlterReplicaLogDirsRequest request) =>
         context.RequireOnCluster(AclOperation.Alter, request, Refuse);
 
+    // On the pool: it creates and deletes directories, and waits for the moves that are in progress.
     public ValueTask<AlterReplicaLogDirsResponse> HandleAsync(
-        RequestContext context, AlterReplicaLogDirsRequest request, CancellationToken token)
+        RequestContext context, AlterReplicaLogDirsRequest request, CancellationToken token) => new(Task.Run(() => Alter(request), token));
+
+    private AlterReplicaLogDirsResponse Alter(AlterReplicaLogDirsRequest request)
     {
         var outcomes = request.Dirs
             .SelectMany(directory => directory.Topics.SelectMany(topic => topic.Partitions.Select(index =>
                 (topic.Name, Partition: index, Error: Alter(directory.Path, topic.Name, index)))));
-        return new(new AlterReplicaLogDirsResponse
+        return new AlterReplicaLogDirsResponse
         {
             Results =
             [
@@ -44,7 +47,7 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
                     ],
                 }),
             ],
-        });
+        };
     }
 
     private ErrorCode Alter(string path, string topic, int index)

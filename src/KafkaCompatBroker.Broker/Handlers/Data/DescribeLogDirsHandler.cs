@@ -63,6 +63,9 @@ public sealed class DescribeLogDirsHandler(LogStore logs, IReadOnlyList<string> 
                 ],
             }),
         ];
+
+        // A network file system that hangs would not tell its size either.
+        if (directory.Disk.IsStalled) return result;
         DriveInfo volume = new(directory.Path);
         result.TotalBytes = volume.TotalSize;
         result.UsableBytes = volume.AvailableFreeSpace;

@@ -183,7 +183,8 @@ internal sealed class DirectoryAssignments(
             foreach (AssignReplicasToDirsResponse.PartitionData partition in topic.Partitions)
             {
                 TopicIdPartition id = new(topic.TopicId, partition.PartitionIndex);
-                int leaderEpoch = imageAtRequest.Topic(id.TopicId)?.Partition(id.Partition)?.LeaderEpoch ?? -1;
+                PartitionImage? before = imageAtRequest.Topic(id.TopicId)?.Partition(id.Partition);
+                int leaderEpoch = before?.Leader == host.BrokerId ? before.LeaderEpoch : -1;
                 if (partition.ErrorCode == ErrorCode.None) host.Withdrawals.Accepted(id, leaderEpoch);
                 else host.Withdrawals.Refused(id);
             }

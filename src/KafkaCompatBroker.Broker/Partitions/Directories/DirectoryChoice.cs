@@ -55,7 +55,10 @@ public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
         if (wasPlaced && logs.Directories.FirstOrDefault(static directory => directory.IsOffline) is { } failed)
             throw failed.Failure!;
 
-        return usable.Where(directory => !IsCordoned(image, directory)).MinBy(static directory => directory.LogCount)
-            ?? usable.MinBy(static directory => directory.LogCount);
+        return usable.Where(directory => !IsCordoned(image, directory)).MinBy(Load)
+            ?? usable.MinBy(Load);
     }
+
+    // A stalled directory is the last choice.
+    private static (bool, int) Load(LogDirectory directory) => (directory.Disk.IsStalled, directory.LogCount);
 }

@@ -18,6 +18,9 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
     /// <summary>A fault was reported or the decision about these replicas changed. Raised without a lock; must not block.</summary>
     public event Action<IReadOnlyList<TopicIdPartition>>? Changed;
 
+    /// <summary>This broker has learned that it was replaced as the leader of a partition. Must not block.</summary>
+    public event Action<Partition>? HandedOver;
+
     /// <summary>False when <see cref="Review"/> has nothing to do.</summary>
     public bool NeedsReview
     {
@@ -30,18 +33,25 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
     private long NowMs => time.GetTimestamp() / (time.TimestampFrequency / 1000);
 
     /// <summary>Reports a fault. The replica withdraws at once if the partition can do without it, otherwise as soon as it can.</summary>
-    public void Report(TopicIdPartition id, ReplicaFaults fault)
+    public void Report(TopicIdPartition id, ReplicaFaults fault) => Report([id], fault);
+
+    /// <summary>The same for several replicas.</summary>
+    public void Report(IReadOnlyList<TopicIdPartition> ids, ReplicaFaults fault)
     {
-        bool isChanged;
+        List<TopicIdPartition>? changed = null;
         lock (_lock)
         {
-            if (!_replicas.TryGetValue(id, out ReplicaWithdrawal? replica)) _replicas[id] = replica = new();
-            if (replica.Faults.HasFlag(fault)) return;
-            replica.Report(fault);
-            isChanged = Decide(host.Image, id, replica, NowMs);
+            foreach (TopicIdPartition id in ids)
+            {
+                if (!_replicas.TryGetValue(id, out ReplicaWithdrawal? replica)) _replicas[id] = replica = new();
+                if (replica.Faults.HasFlag(fault)) continue;
+                replica.Report(fault);
+                changed ??= [];
+                if (Decide(host.Image, id, replica, NowMs)) changed.Add(id);
+            }
         }
 
-        Changed?.Invoke(isChanged ? [id] : []);
+        if (changed is not null) Changed?.Invoke(changed);
     }
 
     /// <summary>Clears a fault. The replica returns with a later <see cref="Review"/>, when it has had no fault for a while.</summary>
@@ -90,11 +100,14 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
     }
 
     /// <summary>Another broker says that a partition has another leader, in an epoch which the metadata here does not have yet.</summary>
-    public void Superseded(TopicIdPartition id, int leaderEpoch) => Find(id)?.EndLeadership(leaderEpoch - 1);
+    public void Superseded(TopicIdPartition id, int leaderEpoch)
+    {
+        if (Find(id) is { } partition && partition.Report().IsLeader) EndLeadership(partition, leaderEpoch - 1);
+    }
 
     /// <summary>The controller has taken a replica out of the ISR.</summary>
     /// <param name="id">The replica.</param>
-    /// <param name="leaderEpoch">The leader epoch that the partition had here when the request was sent.</param>
+    /// <param name="leaderEpoch">The epoch in which this broker led when the request was sent; -1 when it did not.</param>
     public void Accepted(TopicIdPartition id, int leaderEpoch)
     {
         Partition? partition = Find(id);
@@ -107,7 +120,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
             }
         }
 
-        partition?.EndLeadership(leaderEpoch);
+        if (partition is not null && leaderEpoch >= 0) EndLeadership(partition, leaderEpoch);
     }
 
     /// <summary>The controller keeps a replica in the ISR because no other one could lead.</summary>
@@ -121,6 +134,12 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
         }
 
         Changed?.Invoke([id]);
+    }
+
+    private void EndLeadership(Partition partition, int leaderEpoch)
+    {
+        partition.EndLeadership(leaderEpoch);
+        HandedOver?.Invoke(partition);
     }
 
     private bool Decide(MetadataImage image, TopicIdPartition id, ReplicaWithdrawal replica, long nowMs)

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
-/// <summary>Log events of <see cref="ReplicaWithdrawals"/>.</summary>
+/// <summary>Log events of <see cref="ReplicaWithdrawals"/> and <see cref="StalledDirectories"/>.</summary>
 internal static partial class WithdrawalLog
 {
     [LoggerMessage(260, LogLevel.Warning, "The replica of {Partition} on broker {BrokerId} has left leadership and the ISR: {Faults}")]
@@ -16,4 +16,14 @@ internal static partial class WithdrawalLog
     [LoggerMessage(262, LogLevel.Warning,
         "The replica of {Partition} on broker {BrokerId} rejoins the ISR despite {Faults}: too few other replicas are in sync")]
     public static partial void ReturnsDespiteFaults(ILogger logger, TopicPartition partition, int brokerId, ReplicaFaults faults);
+
+    [LoggerMessage(263, LogLevel.Error,
+        "Log directory {Directory} has completed no write for log.dir.stall.timeout.ms; its replicas leave the ISR where others suffice")]
+    public static partial void Stalled(ILogger logger, string directory);
+
+    [LoggerMessage(264, LogLevel.Information, "Log directory {Directory} completes writes again")]
+    public static partial void StallEnded(ILogger logger, string directory);
+
+    [LoggerMessage(265, LogLevel.Warning, "The log of {Partition} is created later: its log directory does not respond")]
+    public static partial void CreationDelayed(ILogger logger, TopicPartition partition);
 }

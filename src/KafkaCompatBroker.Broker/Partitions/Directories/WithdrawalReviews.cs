@@ -5,7 +5,7 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// Reviews <see cref="ReplicaWithdrawals"/> once a second while there are any, and clears the fault of replicas whose disk has room again.
+/// Reviews <see cref="ReplicaWithdrawals"/> once a second while there are any, and clears the faults of disks that are healthy again.
 /// A healthy broker runs nothing here.
 /// </summary>
 internal sealed class WithdrawalReviews(PartitionHost host, LogStore logs, TimeProvider time)
@@ -30,17 +30,23 @@ internal sealed class WithdrawalReviews(PartitionHost host, LogStore logs, TimeP
     /// <summary>One review; asks the file systems for their free space.</summary>
     public void Review()
     {
-        Dictionary<LogDirectory, bool> hasRoom = [];
-        foreach (TopicIdPartition id in host.Withdrawals.WithFault(ReplicaFaults.DiskFull))
+        ClearWhere(ReplicaFaults.DiskStalled, static directory => !directory.Disk.IsStalled);
+        ClearWhere(ReplicaFaults.DiskFull, directory => !directory.Disk.IsStalled && logs.HasRoom(directory));
+        host.Withdrawals.Review();
+    }
+
+    private void ClearWhere(ReplicaFaults fault, Predicate<LogDirectory> isHealthy)
+    {
+        Dictionary<LogDirectory, bool> judged = [];
+        foreach (TopicIdPartition id in host.Withdrawals.WithFault(fault))
         {
+            // A replica whose log could not be created keeps its fault until it has one.
             host.Find(id.TopicId, id.Partition, out Partition? partition);
             if (partition is null) continue;
             LogDirectory directory = logs.DirectoryOf(partition.Log);
-            if (!hasRoom.ContainsKey(directory)) hasRoom[directory] = logs.HasRoom(directory);
-            if (hasRoom[directory]) host.Withdrawals.Clear(id, ReplicaFaults.DiskFull);
+            if (!judged.ContainsKey(directory)) judged[directory] = isHealthy(directory);
+            if (judged[directory]) host.Withdrawals.Clear(id, fault);
         }
-
-        host.Withdrawals.Review();
     }
 
     private async Task RunAsync(CancellationToken token)

@@ -1,0 +1,95 @@
+using System.Diagnostics;
+using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Policies;
+
+namespace KafkaCompatBroker.Broker.Partitions.Directories;
+
+/// <summary>
+/// The thread that notices a slow disk. Appends run on the thread of their request, which is fastest while the page cache takes them. When
+/// one overruns, its directory is marked slow, so that later ones go to that directory's threads, and the threads that it has caught are
+/// replaced. The watcher sleeps while nothing is written.
+/// </summary>
+internal sealed class DiskWatcher : IDisposable
+{
+    // A write overruns when two samples see it. Each sample costs a wake-up.
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(25);
+
+    private readonly (LogDirectory Directory, DiskHealth Health)[] _directories;
+    private readonly NetworkServer _network;
+    private readonly StalledDirectories _stalls;
+    private readonly BlockedPoolThreads _pool = new();
+    private readonly AutoResetEvent _wake = new(initialState: false);
+    private readonly ManualResetEvent _stopping = new(initialState: false);
+    private readonly Thread _thread;
+
+    /// <param name="directories">The log directories.</param>
+    /// <param name="stallTimeoutMs">log.dir.stall.timeout.ms.</param>
+    /// <param name="network">Has the threads that serve sockets.</param>
+    /// <param name="stalls">Acts on directories that have stalled.</param>
+    public DiskWatcher(IReadOnlyList<LogDirectory> directories, long stallTimeoutMs, NetworkServer network, StalledDirectories stalls)
+    {
+        _directories = [.. directories.Select(directory => (directory, new DiskHealth(stallTimeoutMs)))];
+        _network = network;
+        _stalls = stalls;
+        foreach (LogDirectory directory in directories) directory.Disk.IsWatched = true;
+        _thread = new Thread(Run) { IsBackground = true, Name = "disk watcher" };
+        _thread.Start();
+    }
+
+    // The events are left to the finalizer: a write that begins now may still signal one.
+    public void Dispose()
+    {
+        _stopping.Set();
+        _wake.Set();
+        _thread.Join();
+    }
+
+    private void Run()
+    {
+        Action wake = () => _wake.Set();
+        do
+        {
+            foreach ((LogDirectory directory, _) in _directories) directory.Disk.WakeOnNextCall(wake);
+            _wake.WaitOne();
+        }
+        while (SampleWhileBusy());
+
+        _pool.Compensate(0);
+    }
+
+    // False when the broker stops.
+    private bool SampleWhileBusy()
+    {
+        long sampledTicks = Stopwatch.GetTimestamp();
+        while (!_stopping.WaitOne(Interval))
+        {
+            long nowTicks = Stopwatch.GetTimestamp();
+            if (!Sample((long)Stopwatch.GetElapsedTime(sampledTicks, nowTicks).TotalMilliseconds)) return true;
+            sampledTicks = nowTicks;
+        }
+
+        return false;
+    }
+
+    // False when no directory needs another sample.
+    private bool Sample(long elapsedMs)
+    {
+        bool isBusy = false;
+        int blockedWrites = 0;
+        foreach ((LogDirectory directory, DiskHealth health) in _directories)
+        {
+            DiskActivity disk = directory.Disk;
+            (CallSample writes, CallSample syncs) = (disk.Writes.Sample(), disk.Syncs.Sample());
+            health.Update(writes, syncs, disk.TakeLongWrites(), elapsedMs);
+            disk.IsSlow = health.IsSlow;
+            if (health.IsStalled || disk.IsStalled) _stalls.Update(directory, health.IsStalled);
+            blockedWrites += writes.HasOverrun ? writes.Count : 0;
+            isBusy |= health.IsSlow || writes.Count + syncs.Count > 0 || writes.HasProgress || syncs.HasProgress;
+        }
+
+        if (blockedWrites > 0) _network.ReplaceBlockedThreads(Interval);
+        _pool.Compensate(blockedWrites);
+        return isBusy;
+    }
+}

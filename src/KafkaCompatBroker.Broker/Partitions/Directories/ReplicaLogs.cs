@@ -1,0 +1,57 @@
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Files;
+
+namespace KafkaCompatBroker.Broker.Partitions.Directories;
+
+/// <summary>
+/// Creates and deletes the logs of replicas for the thread that applies the metadata, which must not hang in one log directory: work on
+/// a directory that does not respond is left for later. One thread at a time.
+/// </summary>
+internal sealed class ReplicaLogs(LogStore logs)
+{
+    private readonly HashSet<TopicPartition> _undeleted = [];
+
+    /// <summary>The log of a replica, created if it is not there; null when its directory does not respond.</summary>
+    /// <exception cref="StorageException">The directory has failed.</exception>
+    /// <exception cref="DiskFullException">There is no room for another log.</exception>
+    public PartitionLog? Open(MetadataImage image, TopicImage topic, int index, LogConfig config, DirectoryChoice choice)
+    {
+        TopicPartition name = new(topic.Name, index);
+        if (_undeleted.Contains(name) && !TryDelete(name)) return null;
+
+        // A log of that name which belongs to another topic, or to none, is deleted or changed.
+        PartitionLog? present = logs.Find(name);
+        if (present is not null && present.TopicId != topic.Id && !logs.DirectoryOf(present).IsResponsive()) return null;
+
+        bool isThere = present is not null && (present.TopicId == topic.Id || present.TopicId == Uuid.Zero);
+        LogDirectory? directory = isThere ? null : choice.For(image, name, topic.Partitions[index]);
+        if (directory is not null && !directory.IsResponsive()) return null;
+
+        PartitionLog log = logs.GetOrCreate(name, topic.Id, config, directory);
+        log.Config = config;
+        return log;
+    }
+
+    /// <summary>Deletes a log, now or with a later <see cref="DeleteLeftovers"/>; false in that case.</summary>
+    public bool TryDelete(TopicPartition name)
+    {
+        if (logs.Find(name) is { } log && !logs.DirectoryOf(log).IsResponsive())
+        {
+            _undeleted.Add(name);
+            return false;
+        }
+
+        _undeleted.Remove(name);
+        logs.Delete(name);
+        return true;
+    }
+
+    /// <summary>Deletes the logs whose directories did not respond; false when some still do not.</summary>
+    public bool DeleteLeftovers()
+    {
+        foreach (TopicPartition name in _undeleted.ToArray()) TryDelete(name);
+        return _undeleted.Count == 0;
+    }
+}
