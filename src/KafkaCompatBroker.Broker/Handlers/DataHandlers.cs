@@ -14,16 +14,14 @@ namespace KafkaCompatBroker.Broker.Handlers;
 public sealed class DataHandlers(
     PartitionHost host, LogStore logs, ClusterView cluster, TimerQueue timers, TransactionVerifier verifier, FetchSessions sessions)
 {
-    private readonly DiskReadThreads _disk = new();
-
     /// <summary>The fetches that wait for records.</summary>
-    public WaitingFetches WaitingFetches { get; } = new(timers);
+    public WaitingFetches WaitingFetches { get; } = new(timers, new DiskReadThreads(timers));
 
     /// <summary>Registers what clients of brokers may ask.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
-        .Add(new ProduceHandler(host, timers, verifier, _disk))
-        .Add(new FetchHandler(host, sessions, WaitingFetches, cluster.BrokerValues().Int("fetch.max.bytes")) { ColdReads = _disk })
-        .Add(new ListOffsetsHandler(host))
+        .Add(new ProduceHandler(host, timers, verifier, WaitingFetches.Disk))
+        .Add(new FetchHandler(host, sessions, WaitingFetches, cluster.BrokerValues().Int("fetch.max.bytes")))
+        .Add(new ListOffsetsHandler(host, WaitingFetches.Disk))
         .Add(new OffsetForLeaderEpochHandler(host))
         .Add(new DeleteRecordsHandler(host, timers))
         .Add(new DescribeProducersHandler(host))

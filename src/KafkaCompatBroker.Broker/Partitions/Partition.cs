@@ -337,10 +337,10 @@ public sealed class Partition
     }
 
     /// <summary>Parks one partition of a fetch. False when bytes came since it looked: it should read again.</summary>
-    public bool TryPark(FetchWait wait, long seenBytes, long missingBytes)
+    public bool TryPark(FetchWait wait, long seenBytes)
     {
         lock (_lock)
-            return _leader.TryPark(wait, seenBytes, missingBytes);
+            return _leader.TryPark(wait, seenBytes);
     }
 
     /// <summary>Parks a follower from fetch to fetch. False unless it is in sync, has everything, and the reading is still true.</summary>
@@ -350,7 +350,7 @@ public sealed class Partition
         {
             return _state.Abandoned == ErrorCode.None && _leader.LeaderEpoch == read.Asked.CurrentLeaderEpoch
                 && _leader.Assignment.Isr.Contains(replicaId) && _leader.LogEndOffset == read.Asked.FetchOffset
-                && _leader.LogStartOffset == read.LogStartOffset && _leader.TryPark(wait, read.ReadableBytes, missingBytes: 1);
+                && _leader.LogStartOffset == read.LogStartOffset && _leader.TryPark(wait, read.ReadableBytes);
         }
     }
 

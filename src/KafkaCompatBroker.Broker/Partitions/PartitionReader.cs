@@ -10,51 +10,97 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// <summary>Reads one partition for a fetch: checks, offsets, the slice of the log, aborted transactions. Stateless.</summary>
 internal static class PartitionReader
 {
-    public static void Read(ref FetchRead read, in FetchParameters parameters, int bytesMax, bool needsBatch, bool notesProgress)
+    /// <summary>Fills a <paramref name="read"/> that was cleared. Blocks only if the parameters allow it.</summary>
+    public static void Read(ref FetchRead read, in FetchParameters parameters, ReadBudget budget, bool notesProgress)
     {
+        if (!Check(ref read, parameters, notesProgress, out PartitionView view)) return;
+
+        if (parameters.Limit == ReadLimit.LastStableOffset) read.AbortedTransactions = [];
+        if (IsHeldBack(read.Partition!, view, parameters)) return;
+
+        LogSlice slice = budget is { BytesMax: 0, NeedsBatch: false } ? default : Slice(ref read, view, budget, parameters);
+        if (parameters.BytesMin > 1) CheckSegment(ref read, view, slice);
+        if (slice.Length == 0) return;
+
+        read.Records = slice.File is { } file ? new FileBytes(file, slice.Position, slice.Length).Bytes : slice.Memory;
+        read.Lease = slice.Lease;
+        if (parameters.Limit == ReadLimit.LastStableOffset) read.AbortedTransactions = AbortedIn(read, slice, parameters);
+    }
+
+    /// <summary>Updates a <paramref name="read"/> that holds no records after its partition has changed, and reads no records.</summary>
+    public static void Recount(ref FetchRead read, in FetchParameters parameters)
+    {
+        (int available, long readable) = (read.AvailableBytes, read.ReadableBytes);
+        bool wasStable = read.LastStableOffset == read.HighWatermark;
+        read.Clear();
+        if (!Check(ref read, parameters, notesProgress: false, out PartitionView view) || IsHeldBack(read.Partition!, view, parameters))
+        {
+            return;
+        }
+
+        CheckSegment(ref read, view, slice: default);
+        if (parameters.Limit != ReadLimit.LastStableOffset || (wasStable && view.LastStableOffset == view.HighWatermark))
+        {
+            read.AvailableBytes = (int)Math.Max(available, Math.Min(available + view.ReadableBytes - readable, read.Asked.BytesMax));
+        }
+        else
+        {
+            // The running totals do not know where an open transaction begins; the batch headers do.
+            Slice(ref read, view, new ReadBudget(0, NeedsBatch: false), parameters);
+        }
+    }
+
+    /// <summary>Notes the offsets; false when the response is an error or a hint instead of records.</summary>
+    private static bool Check(ref FetchRead read, in FetchParameters parameters, bool notesProgress, out PartitionView view)
+    {
+        view = default;
         if (read.Partition is not { } partition)
         {
             read.Error = read.LookupError;
             read.Leader = read.Elsewhere?.Leader ?? -1;
             read.LeaderEpoch = read.Elsewhere?.LeaderEpoch ?? -1;
-            return;
+            return false;
         }
 
         FetchedPartition asked = read.Asked;
-        PartitionView view = partition.View(
+        view = partition.View(
             asked.CurrentLeaderEpoch, parameters.MustLead, parameters.Limit, parameters.ReplicaId, (parameters.Nearby, asked.FetchOffset));
         read.ReadableBytes = view.ReadableBytes;
         if (view.Error != ErrorCode.None)
         {
             Refuse(ref read, view, view.Error);
-            return;
+            return false;
         }
 
         read.HighWatermark = view.HighWatermark;
         read.LastStableOffset = view.LastStableOffset;
         read.LogStartOffset = view.LogStartOffset;
-        if (asked.LastFetchedEpoch >= 0 && !Agrees(ref read, partition, view))
-            return;
+        if (asked.LastFetchedEpoch >= 0 && !Agrees(ref read, partition, view)) return false;
         if (asked.FetchOffset < view.LogStartOffset || asked.FetchOffset > view.LogEndOffset)
         {
             Refuse(ref read, view, ErrorCode.OffsetOutOfRange);
-            return;
+            return false;
         }
 
         if (parameters.IsFollower && notesProgress && NoteProgress(ref read, partition, parameters) is not ErrorCode.None and var refusal)
         {
             Refuse(ref read, view, refusal);
-            return;
+            return false;
         }
 
         read.PreferredReplica = view.NearestReplica;
-        if (read.PreferredReplica >= 0)
-            return;
+        read.CannotGrow = asked.FetchOffset > view.EndOffset;
+        return read.PreferredReplica < 0;
+    }
 
-        if (!IsHeldBack(partition, view, parameters))
-            Slice(ref read, partition, view, bytesMax, needsBatch, parameters);
-        if (parameters.Limit == ReadLimit.LastStableOffset)
-            read.AbortedTransactions ??= [];
+    /// <summary>A read stays within one segment, so it cannot reach the minimum size once a later segment has records.</summary>
+    private static void CheckSegment(ref FetchRead read, in PartitionView view, in LogSlice slice)
+    {
+        if (read.IsCold) return;
+
+        (PartitionLog log, long offset) = (read.Partition!.Log, read.Asked.FetchOffset);
+        read.SegmentOffset ??= slice.Length > 0 ? slice.SegmentBaseOffset : Math.Min(offset, log.ActiveSegmentBaseOffset);
+        read.CannotGrow |= offset < view.EndOffset && log.UpperBoundAt(read.SegmentOffset.Value) < view.EndOffset;
     }
 
     /// <summary>Replicas that are in sync stay so whatever the throttle (KIP-73).</summary>
@@ -98,26 +144,17 @@ internal static class PartitionReader
         return false;
     }
 
-    private static void Slice(
-        ref FetchRead read, Partition partition, in PartitionView view, int bytesMax, bool needsBatch, in FetchParameters parameters)
+    private static LogSlice Slice(ref FetchRead read, in PartitionView view, ReadBudget budget, in FetchParameters parameters)
     {
-        if (read.Asked.FetchOffset >= view.EndOffset)
-            return;
+        if (read.Asked.FetchOffset >= view.EndOffset) return default;
 
-        LogSlice slice = partition.Log.Read(
-            read.Asked.FetchOffset, Math.Max(bytesMax, 0), view.EndOffset, needsBatch, isToSend: !parameters.LooksInside,
-            parameters.IsHurried);
+        LogSlice slice = read.Partition!.Log.Read(
+            read.Asked.FetchOffset, budget.BytesMax, view.EndOffset, budget.NeedsBatch, isToSend: !parameters.LooksInside,
+            !parameters.MayBlock);
         read.IsCold = slice.Status == ReadStatus.Cold;
-        if (slice.Status is not (ReadStatus.Ok or ReadStatus.Cold))
-        {
-            Refuse(ref read, view, ErrorOf(slice.Status));
-            return;
-        }
-
-        read.Records = slice.File is { } file ? new FileBytes(file, slice.Position, slice.Length).Bytes : slice.Memory;
-        read.Lease = slice.Lease;
-        if (parameters.Limit == ReadLimit.LastStableOffset && slice.Length > 0)
-            read.AbortedTransactions = AbortedIn(partition.Log, read.Asked.FetchOffset, slice.SegmentBaseOffset);
+        read.AvailableBytes = Math.Max(slice.Length, Math.Min(slice.AvailableBytes, read.Asked.BytesMax));
+        if (slice.Status is not (ReadStatus.Ok or ReadStatus.Cold)) Refuse(ref read, view, ErrorOf(slice.Status));
+        return slice;
     }
 
     private static ErrorCode ErrorOf(ReadStatus status) => status switch
@@ -131,6 +168,7 @@ internal static class PartitionReader
     private static void Refuse(ref FetchRead read, in PartitionView view, ErrorCode error)
     {
         read.Error = error;
+        read.AbortedTransactions = null;
         read.Leader = view.Leader;
         read.LeaderEpoch = view.LeaderEpoch;
         read.HighWatermark = -1;
@@ -138,9 +176,9 @@ internal static class PartitionReader
         read.LogStartOffset = -1;
     }
 
-    /// <summary>As Kafka does it: all to the end of the segment, in order of their markers. Clients look for their own.</summary>
-    private static FetchResponse.AbortedTransaction[] AbortedIn(PartitionLog log, long offset, long segmentBaseOffset) =>
-        [.. log.AbortedTransactions(offset, log.UpperBoundAt(segmentBaseOffset))
+    /// <summary>In the order of their markers. As in Kafka, a few may begin behind the slice; clients look for those they need.</summary>
+    private static FetchResponse.AbortedTransaction[] AbortedIn(in FetchRead read, in LogSlice slice, in FetchParameters parameters) =>
+        [.. read.Partition!.Log.AbortedTransactions(read.Asked.FetchOffset, slice.UpperBound(onlyCached: !parameters.MayBlock))
             .Select(aborted =>
                 new FetchResponse.AbortedTransaction { ProducerId = aborted.ProducerId, FirstOffset = aborted.FirstOffset })];
 }

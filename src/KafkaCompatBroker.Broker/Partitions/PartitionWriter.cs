@@ -48,7 +48,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
             outcome = state.Log.Append(records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true });
             lock (state.Lock)
             {
-                needsSync = TakeOverLogEnd(records.Length);
+                needsSync = TakeOverLogEnd(outcome.RebuiltBytes > 0 ? outcome.RebuiltBytes : records.Length);
                 state.PublishOffsets();
                 after = state.View(ErrorCode.None, ReadLimit.HighWatermark);
                 ready = Replica.TakeReady();

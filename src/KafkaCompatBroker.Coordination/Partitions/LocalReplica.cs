@@ -329,21 +329,19 @@ public sealed class LocalReplica(int localId)
         return false;
     }
 
-    /// <summary>Parks a fetch, or renews what a parked one misses, unless the bytes have come since it looked.</summary>
+    /// <summary>Parks a fetch until the next change that concerns it, unless there was one since it looked.</summary>
     /// <param name="wait">The fetch.</param>
     /// <param name="seenBytes">The value of <see cref="ReadableBytes"/> when it looked.</param>
-    /// <param name="missingBytes">How many more bytes must become readable before it is worth looking again; at least 1.</param>
     /// <returns>False when it should look again at once; it is not parked then.</returns>
-    public bool TryPark(FetchWait wait, long seenBytes, long missingBytes)
+    public bool TryPark(FetchWait wait, long seenBytes)
     {
-        if (_readable.Of(wait.Limit) - seenBytes >= missingBytes || wait.KnownHighWatermark < HighWatermark)
+        if (_readable.Of(wait.Limit) != seenBytes || wait.KnownHighWatermark < HighWatermark)
         {
             _waits.Remove(wait);
             return false;
         }
 
         wait.SeenBytes = seenBytes;
-        wait.MissingBytes = missingBytes;
         if (!wait.IsChained)
             _waits.Add(wait);
         return true;
@@ -370,7 +368,12 @@ public sealed class LocalReplica(int localId)
 
     /// <summary>Unlinks every wait, because the partition is led by somebody else, offline or deleted.</summary>
     /// <param name="result">What the produces are answered.</param>
-    public ReadyWaits TakeAll(ErrorCode result) => new(_waits.TakeProduces(long.MaxValue, result), _waits.TakeAllFetches());
+    public ReadyWaits TakeAll(ErrorCode result)
+    {
+        // A fetch that has looked already and parks after this must not miss it.
+        _readable.AllConcerned();
+        return new(_waits.TakeProduces(long.MaxValue, result), _waits.TakeFetches(_readable, HighWatermark));
+    }
 
     private ErrorCode CommitResult => _inSync.MaximalCount >= InSyncRequired ? ErrorCode.None : ErrorCode.NotEnoughReplicasAfterAppend;
 

@@ -33,7 +33,6 @@ public abstract class ProduceWait : ChainLink<ProduceWait>
 public abstract class FetchWait : ChainLink<FetchWait>
 {
     internal long SeenBytes;
-    internal long MissingBytes;
 
     /// <summary>Up to where this reader may see the partition.</summary>
     public ReadLimit Limit { get; init; }

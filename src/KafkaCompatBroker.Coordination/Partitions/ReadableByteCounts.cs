@@ -67,6 +67,12 @@ internal struct ReadableByteCounts
     {
         _aboveHighWatermark?.Clear();
         _aboveEntries = 0;
+        AllConcerned();
+    }
+
+    /// <summary>Every reader looks again.</summary>
+    public void AllConcerned()
+    {
         _logEnd++;
         _highWatermark++;
         _stable++;

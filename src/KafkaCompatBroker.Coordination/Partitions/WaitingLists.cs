@@ -46,7 +46,7 @@ internal sealed class WaitingLists
         return first;
     }
 
-    /// <summary>Unlinks the fetches that miss no more bytes, or know an old high watermark only.</summary>
+    /// <summary>Unlinks the fetches that have more bytes to read, or know an old high watermark only.</summary>
     public FetchWait? TakeFetches(in ReadableByteCounts readable, long highWatermark)
     {
         FetchWait? ready = null;
@@ -54,22 +54,9 @@ internal sealed class WaitingLists
         for (FetchWait? wait = _fetches.First; wait is not null; wait = next)
         {
             next = wait.Next;
-            if (readable.Of(wait.Limit) - wait.SeenBytes < wait.MissingBytes && wait.KnownHighWatermark >= highWatermark)
+            if (readable.Of(wait.Limit) == wait.SeenBytes && wait.KnownHighWatermark >= highWatermark)
                 continue;
 
-            Remove(wait);
-            wait.NextReady = ready;
-            ready = wait;
-        }
-
-        return ready;
-    }
-
-    public FetchWait? TakeAllFetches()
-    {
-        FetchWait? ready = null;
-        while (_fetches.First is { } wait)
-        {
             Remove(wait);
             wait.NextReady = ready;
             ready = wait;

@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Handlers.Data;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Tests.Metadata;
+using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -137,7 +139,8 @@ public sealed class PartitionHostTests : IDisposable
                 Topics =
                     [new() { Name = "t", Partitions = [new() { PartitionIndex = 0, CurrentLeaderEpoch = -1, Timestamp = timestamp }] }],
             };
-        ListOffsetsResponse answer = await new ListOffsetsHandler(_host)
+        using TimerQueue timers = new(TimeProvider.System);
+        ListOffsetsResponse answer = await new ListOffsetsHandler(_host, new DiskReadThreads(timers))
             .HandleAsync(AdministrationFixture.Context(ApiKey.ListOffsets, 7), request, default);
         ListOffsetsResponse.ListOffsetsPartitionResponse found = answer.Topics[0].Partitions[0];
         return (found.ErrorCode, found.Offset);

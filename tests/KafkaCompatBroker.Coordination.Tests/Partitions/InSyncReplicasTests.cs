@@ -275,13 +275,13 @@ public sealed class InSyncReplicasTests
         leader.Appended(10, 100);
         Fetch(leader, 2, 10, 1);
         Wait wait = new() { Limit = ReadLimit.LogEnd, KnownHighWatermark = 0 };
-        Assert.True(leader.TryPark(wait, leader.ReadableBytes(ReadLimit.LogEnd), 1));
+        Assert.True(leader.TryPark(wait, leader.ReadableBytes(ReadLimit.LogEnd)));
         Assert.True(leader.TakeReady().IsEmpty);
 
         Fetch(leader, 3, 10, 1);
 
         Assert.Same(wait, leader.TakeReady().Fetches);
-        Assert.False(leader.TryPark(wait, leader.ReadableBytes(ReadLimit.LogEnd), 1));
+        Assert.False(leader.TryPark(wait, leader.ReadableBytes(ReadLimit.LogEnd)));
     }
 
     [Theory]

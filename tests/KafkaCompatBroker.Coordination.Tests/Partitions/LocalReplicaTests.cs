@@ -167,7 +167,7 @@ public sealed class LocalReplicaTests
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
         Produce produce = Park(leader, 3);
         Fetch fetch = new();
-        Assert.True(leader.TryPark(fetch, 0, 1));
+        Assert.True(leader.TryPark(fetch, 0));
 
         Assert.True(leader.Assign(new(2, 1, 1, [Local, 2], [Local, 2]), 1));
         ReadyWaits ready = leader.TakeAll(ErrorCode.NotLeaderOrFollower);
@@ -193,11 +193,10 @@ public sealed class LocalReplicaTests
     {
         LocalReplica leader = Leader([Local], [Local]);
         Fetch wait = new();
-        Assert.True(leader.TryPark(wait, 0, 150));
+        Assert.True(leader.TryPark(wait, 0));
 
-        leader.Appended(1, 100);
         Assert.True(leader.TakeReady().IsEmpty);
-        leader.Appended(2, 100);
+        leader.Appended(1, 100);
 
         Assert.Same(wait, leader.TakeReady().Fetches);
         Assert.False(leader.Unpark(wait));
@@ -211,22 +210,18 @@ public sealed class LocalReplicaTests
         long seenBytes = leader.ReadableBytes(ReadLimit.HighWatermark);
         leader.Appended(1, 100);
 
-        Assert.False(leader.TryPark(wait, seenBytes, 1));
+        Assert.False(leader.TryPark(wait, seenBytes));
         Assert.True(leader.TakeReady().IsEmpty);
     }
 
     [Fact]
-    public void Parked_fetch_may_renew_what_it_misses()
+    public void Fetch_is_not_parked_when_the_waits_were_ended_since_it_looked()
     {
         LocalReplica leader = Leader([Local], [Local]);
-        Fetch wait = new();
-        Assert.True(leader.TryPark(wait, 0, 10));
-        Assert.True(leader.TryPark(wait, 0, 1000));
-        leader.Appended(1, 100);
-        Assert.True(leader.TakeReady().IsEmpty);
+        long seenBytes = leader.ReadableBytes(ReadLimit.HighWatermark);
+        leader.TakeAll(ErrorCode.NotLeaderOrFollower);
 
-        Assert.False(leader.TryPark(wait, 0, 100));
-        Assert.False(leader.Unpark(wait));
+        Assert.False(leader.TryPark(new Fetch(), seenBytes));
     }
 
     [Fact]
@@ -235,8 +230,8 @@ public sealed class LocalReplicaTests
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
         Fetch consumer = new();
         Fetch follower = new() { Limit = ReadLimit.LogEnd };
-        leader.TryPark(consumer, 0, 1);
-        leader.TryPark(follower, 0, 1);
+        leader.TryPark(consumer, 0);
+        leader.TryPark(follower, 0);
 
         leader.Appended(1, 100);
         ReadyWaits ready = leader.TakeReady();
@@ -279,7 +274,7 @@ public sealed class LocalReplicaTests
     {
         LocalReplica leader = Leader([Local], [Local]);
         Fetch wait = new() { Limit = ReadLimit.LastStableOffset };
-        leader.TryPark(wait, 0, 1);
+        leader.TryPark(wait, 0);
 
         leader.Appended(5, 100);
         Assert.True(leader.TakeReady().IsEmpty);
@@ -294,7 +289,7 @@ public sealed class LocalReplicaTests
         LocalReplica leader = Leader([Local], [Local]);
         Fetch[] waits = [new(), new(), new()];
         foreach (Fetch wait in waits)
-            leader.TryPark(wait, 0, 1);
+            leader.TryPark(wait, 0);
 
         Assert.True(leader.Unpark(waits[1]));
         leader.Appended(1, 1);

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.SharedPartitions;
@@ -46,7 +47,8 @@ public sealed class ShareServices : CoordinatorServices<ShareStateShard>
         PeerConnections peers = Connect("shares");
         EndOffsets = new EndOffsets(site.Partitions, peers, RequestTimeout);
         States = new ShareStates(cluster, runtime, peers, creation, _attempts);
-        Delivery = new ShareDelivery(site, States, new DeadLetterQueue(site, Connect("dead-letters"), creation, _attempts));
+        DeadLetterQueue deadLetters = new(site, Connect("dead-letters"), creation, _attempts);
+        Delivery = new ShareDelivery(site, States, deadLetters, new DiskReadThreads(site.Timers));
     }
 
     /// <summary>Ends of partitions, on whichever broker leads them.</summary>

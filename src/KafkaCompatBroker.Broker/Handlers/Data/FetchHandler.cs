@@ -26,9 +26,6 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
     private readonly ConcurrentDictionary<long, FollowerConnection> _followers = new();
 
-    /// <summary>Who waits for the disk; null where the thread of a request may.</summary>
-    internal IDiskReads? ColdReads { get; init; }
-
     public bool MayOverlap => true;
 
     // A session remembers its partitions, so each is authorized when it is read.
@@ -53,8 +50,8 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         operation.Read();
         if (plan.IsIncremental && parameters.BytesMin <= 1) follower?.LetRest(plan.Session!, operation, parameters);
 
-        int waitMsMax = plan is { Session: null, Partitions.Length: 0 } ? 0 : request.MaxWaitMs;
-        return !operation.IsCold && (operation.IsSatisfied || waitMsMax <= 0)
+        int waitMsMax = plan.Partitions.Length == 0 && (plan.Session is null || follower is null) ? 0 : request.MaxWaitMs;
+        return operation.IsComplete(waitMsMax)
             ? new(Answer(context, parameters, plan, operation))
             : WaitAsync(context, parameters, plan, operation, follower, waitMsMax, token);
     }
@@ -96,26 +93,12 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         int waitMsMax, CancellationToken token)
     {
         follower?.Waits(operation);
-        if (operation.IsCold) await ReadFromDiskAsync(operation);
-        if (!operation.IsSatisfied && waitMsMax > 0) await operation.WaitAsync(waitMsMax, token);
-
-        // What came to a partition that rested goes with this answer, unless that has records already.
-        if (operation.SizeBytes == 0 && follower?.AwakeIfRoused(plan.Session) is { } awake)
-        {
-            operation.Reads = Locate(context, awake, plan.Session!.UsesTopicIds, isFollower: true);
-            operation.Read();
-        }
-
-        if (operation.IsCold) await ReadFromDiskAsync(operation);
+        await operation.WaitAsync(waitMsMax, follower is null ? null : ChangedPartitions(context, follower, plan.Session), token);
         return Answer(context, parameters, plan, operation);
     }
 
-    private Task<bool> ReadFromDiskAsync(FetchOperation operation) =>
-        ColdReads!.RunAsync(Array.Find(operation.Reads, read => read.IsCold).Partition!.Log.LogDirectory, () =>
-        {
-            operation.ReadFromDisk();
-            return true;
-        });
+    private Func<FetchRead[]?> ChangedPartitions(RequestContext context, FollowerConnection follower, FetchSession? session) =>
+        () => follower.AwakeIfRoused(session) is { } awake ? Locate(context, awake, session!.UsesTopicIds, isFollower: true) : null;
 
     private FetchParameters Parameters(RequestContext context, FetchRequest request)
     {
@@ -131,7 +114,6 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         return new(replicaId, limit, mustLead, Math.Min(request.MinBytes, most), most, context.NowMs)
         {
             ReplicaEpoch = replicaEpoch,
-            IsHurried = ColdReads is not null,
             Throttle = replicaId >= 0 ? host.Throttles.Leaders : null,
             Nearby = replicaId < 0 && host.PrefersNearbyReplicas && !string.IsNullOrEmpty(request.RackId)
                 ? Nearby(request.RackId, context.ListenerName) : null,

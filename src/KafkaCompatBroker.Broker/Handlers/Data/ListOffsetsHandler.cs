@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Partitions;
@@ -15,9 +16,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 /// ListOffsets (key 2), v1-v11: offsets by time or by a special timestamp. v2 isolation level (KIP-98), v4 current leader epoch (KIP-320),
 /// v5 OFFSET_NOT_AVAILABLE (KIP-207), v7 -3 largest timestamp (KIP-734), v8 -4 earliest local (KIP-405), v9 -5 latest tiered (KIP-1005),
 /// v10 timeout (KIP-1075), v11 -6 earliest not yet tiered (KIP-1023). Without tiered storage everything is local. KAFKA_STORAGE_ERROR or
-/// CORRUPT_MESSAGE when a search by time cannot read the log.
+/// CORRUPT_MESSAGE when a search by time cannot read the log. Such searches run on the read threads of their directories.
 /// </summary>
-public sealed class ListOffsetsHandler(PartitionHost host) : IRequestHandler<ListOffsetsRequest, ListOffsetsResponse>
+public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IRequestHandler<ListOffsetsRequest, ListOffsetsResponse>
 {
     private const int ConsumerReplicaId = -1;
     private const int DebuggingReplicaId = -2;
@@ -47,7 +48,7 @@ public sealed class ListOffsetsHandler(PartitionHost host) : IRequestHandler<Lis
         ]);
     }
 
-    public ValueTask<ListOffsetsResponse> HandleAsync(RequestContext context, ListOffsetsRequest request, CancellationToken token)
+    public async ValueTask<ListOffsetsResponse> HandleAsync(RequestContext context, ListOffsetsRequest request, CancellationToken token)
     {
         HashSet<TopicPartition> once = [];
         HashSet<TopicPartition> twice = [];
@@ -60,7 +61,8 @@ public sealed class ListOffsetsHandler(PartitionHost host) : IRequestHandler<Lis
             }
         }
 
-        return new(new ListOffsetsResponse
+        List<Search> searches = [];
+        ListOffsetsResponse response = new()
         {
             Topics = [.. request.Topics.Select(topic => new ListOffsetsResponse.ListOffsetsTopicResponse
             {
@@ -68,13 +70,27 @@ public sealed class ListOffsetsHandler(PartitionHost host) : IRequestHandler<Lis
                 Partitions = [.. topic.Partitions.DistinctBy(partition => partition.PartitionIndex).Select(partition =>
                     twice.Contains(new(topic.Name, partition.PartitionIndex))
                         ? Refuse(partition, ErrorCode.InvalidRequest)
-                        : Find(context.ApiVersion, request, topic.Name, partition))],
+                        : Find(context.ApiVersion, request, topic.Name, partition, searches))],
             })],
-        });
+        };
+        if (searches.Count > 0)
+        {
+            await Task.WhenAll(searches.GroupBy(static search => search.Log.LogDirectory).Select(SearchOnDiskAsync)).ConfigureAwait(false);
+        }
+
+        return response;
+    }
+
+    private Task SearchOnDiskAsync(IGrouping<string, Search> directory)
+    {
+        if (!disk.IsStalled(directory.Key)) return disk.RunAsync(directory.Key, () => directory.Select(Run).ToArray());
+
+        foreach (Search search in directory) search.Response.ErrorCode = ErrorCode.KafkaStorageError;
+        return Task.CompletedTask;
     }
 
     private ListOffsetsResponse.ListOffsetsPartitionResponse Find(
-        short version, ListOffsetsRequest request, string topic, ListOffsetsRequest.ListOffsetsPartition asked)
+        short version, ListOffsetsRequest request, string topic, ListOffsetsRequest.ListOffsetsPartition asked, List<Search> searches)
     {
         ErrorCode error = host.Find(topic, asked.PartitionIndex, out Partition? partition);
         if (partition is null)
@@ -91,36 +107,37 @@ public sealed class ListOffsetsHandler(PartitionHost host) : IRequestHandler<Lis
         if (!view.IsHighWatermarkKnown && OffsetSearch.DependsOnEnd(asked.Timestamp) && limit != ReadLimit.LogEnd)
             return Refuse(asked, version >= OffsetNotAvailableVersion ? ErrorCode.OffsetNotAvailable : ErrorCode.LeaderNotAvailable);
 
-        error = TryFind(partition, view, asked.Timestamp, out FoundOffset found);
-        return error != ErrorCode.None ? Refuse(asked, error) : new()
-        {
-            PartitionIndex = asked.PartitionIndex,
-            Timestamp = found.TimestampMs,
-            Offset = found.Offset,
-            LeaderEpoch = version >= LeaderEpochVersion ? found.LeaderEpoch : -1,
-        };
+        Search search = new(partition.Log, view, asked.Timestamp, version, Refuse(asked, ErrorCode.None));
+        if (OffsetSearch.ReadsLog(asked.Timestamp)) searches.Add(search);
+        else Run(search);
+        return search.Response;
     }
 
-    // A search by time reads the log.
-    private static ErrorCode TryFind(Partition partition, in PartitionView view, long timestamp, out FoundOffset found)
+    private static ListOffsetsResponse.ListOffsetsPartitionResponse Run(Search search)
     {
-        found = FoundOffset.None;
+        ListOffsetsResponse.ListOffsetsPartitionResponse response = search.Response;
         try
         {
-            found = OffsetSearch.Find(partition.Log, view, timestamp);
-            return ErrorCode.None;
+            FoundOffset found = OffsetSearch.Find(search.Log, search.View, search.Timestamp);
+            (response.Timestamp, response.Offset) = (found.TimestampMs, found.Offset);
+            response.LeaderEpoch = search.Version >= LeaderEpochVersion ? found.LeaderEpoch : -1;
         }
         catch (StorageException)
         {
-            return ErrorCode.KafkaStorageError;
+            response.ErrorCode = ErrorCode.KafkaStorageError;
         }
         catch (RecordFormatException)
         {
-            return ErrorCode.CorruptMessage;
+            response.ErrorCode = ErrorCode.CorruptMessage;
         }
+
+        return response;
     }
 
     private static ListOffsetsResponse.ListOffsetsPartitionResponse Refuse(
         ListOffsetsRequest.ListOffsetsPartition asked, ErrorCode error) =>
         new() { PartitionIndex = asked.PartitionIndex, ErrorCode = error, Timestamp = -1, Offset = -1, LeaderEpoch = -1 };
+
+    private readonly record struct Search(
+        PartitionLog Log, PartitionView View, long Timestamp, short Version, ListOffsetsResponse.ListOffsetsPartitionResponse Response);
 }

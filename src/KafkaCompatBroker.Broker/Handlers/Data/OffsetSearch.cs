@@ -33,6 +33,9 @@ internal static class OffsetSearch
     /// <summary>Whether the answer needs to know what is committed.</summary>
     public static bool DependsOnEnd(long timestamp) => timestamp >= 0 || timestamp == Latest;
 
+    /// <summary>Whether <see cref="Find"/> reads the log, and so may wait for the disk.</summary>
+    public static bool ReadsLog(long timestamp) => timestamp is >= 0 or LargestTimestamp;
+
     public static FoundOffset Find(PartitionLog log, in PartitionView view, long timestamp)
     {
         switch (timestamp)

@@ -1,28 +1,41 @@
 using System.Collections.Concurrent;
+using KafkaCompatBroker.Broker.Timing;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
 /// <summary>Each log directory has its own read threads. They exist only while there are reads. Any thread.</summary>
-internal sealed class DiskReadThreads : IDiskReads
+internal sealed class DiskReadThreads(TimerQueue clock) : IDiskReads
 {
     private readonly ConcurrentDictionary<string, DirectoryThreads> _directories = new();
 
     public Task<T> RunAsync<T>(string logDirectory, Func<T> read)
     {
         Task<T> task = new(read);
-        _directories.GetOrAdd(logDirectory, static _ => new DirectoryThreads()).Add(task);
+        _directories.GetOrAdd(logDirectory, static (_, clock) => new DirectoryThreads(clock), clock).Add(task);
         return task;
     }
 
-    private sealed class DirectoryThreads
+    public bool IsStalled(string logDirectory) => _directories.GetValueOrDefault(logDirectory)?.IsStalled == true;
+
+    private sealed class DirectoryThreads(TimerQueue clock)
     {
         // As many reads at once as Apache Kafka's request threads make by default.
         private const int ThreadsMax = 8;
+        private const int StalledMs = 1_000;
         private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(5);
 
         private readonly Queue<Task> _reads = new();
         private int _threads;
         private int _idleThreads;
+        private long _lastStartMs;
+
+        public bool IsStalled
+        {
+            get
+            {
+                lock (_reads) return _threads == ThreadsMax && _idleThreads == 0 && clock.NowMs - _lastStartMs >= StalledMs;
+            }
+        }
 
         public void Add(Task read)
         {
@@ -34,6 +47,7 @@ internal sealed class DiskReadThreads : IDiskReads
                 {
                     new Thread(Work) { IsBackground = true, Name = "disk-reads" }.UnsafeStart();
                     _threads++;
+                    _lastStartMs = clock.NowMs;
                 }
             }
         }
@@ -54,6 +68,7 @@ internal sealed class DiskReadThreads : IDiskReads
 
                 _idleThreads--;
                 if (!_reads.TryDequeue(out Task? read)) _threads--;
+                _lastStartMs = clock.NowMs;
                 return read;
             }
         }

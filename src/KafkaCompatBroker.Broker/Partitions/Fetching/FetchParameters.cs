@@ -26,9 +26,12 @@ public readonly record struct FetchParameters(int ReplicaId, ReadLimit Limit, bo
     /// <summary>Whether the broker looks at the batches before it sends them; they are all whole then, and in memory.</summary>
     public bool LooksInside { get; init; }
 
-    /// <summary>Whether the thread that reads serves other connections too, and must not wait for a disk.</summary>
-    public bool IsHurried { get; init; }
+    /// <summary>True on the threads of <see cref="IDiskReads"/>; all others read only from the page cache.</summary>
+    public bool MayBlock { get; init; }
 
     /// <summary>What the metadata says about a follower.</summary>
     public FollowerStanding Follower { get; init; }
+
+    /// <summary>A high watermark above this one is worth a response without records; that holds for followers only.</summary>
+    public long KnownHighWatermark(FetchedPartition asked) => IsFollower ? asked.KnownHighWatermark : long.MaxValue;
 }

@@ -51,10 +51,24 @@ public struct FetchRead
     /// <summary>Running total of readable bytes at the reading, for parking.</summary>
     public long ReadableBytes;
 
+    /// <summary>What counts towards the minimum size of the fetch: the bytes that are there, up to the limit of the partition.</summary>
+    public int AvailableBytes;
+
+    /// <summary>An offset in the segment where the first read of a fetch with a minimum size began; null before.</summary>
+    public long? SegmentOffset;
+
+    /// <summary>Waiting would add nothing: the segment that is read has ended, or the offset is above what the fetcher may see.</summary>
+    public bool CannotGrow;
+
     public readonly FetchedPartitionAnswer Answer =>
         new(Error != ErrorCode.None, DivergingEpoch >= 0, Records.Length, HighWatermark,
             LogStartOffset)
         { NamesAnotherReplica = PreferredReplica >= 0 };
+
+    /// <summary>Whether the fetch completes because of this partition, however few bytes there are.</summary>
+    public readonly bool EndsWait(in FetchParameters parameters) =>
+        Error != ErrorCode.None || DivergingEpoch >= 0 || PreferredReplica >= 0 || CannotGrow
+        || parameters.KnownHighWatermark(Asked) < HighWatermark || (parameters.IsFollower && Asked.KnownLogStartOffset < LogStartOffset);
 
     /// <summary>Forgets the last reading; its bytes must not be touched any more.</summary>
     public void Clear()
@@ -62,7 +76,8 @@ public struct FetchRead
         Lease?.Dispose();
         Lease = null;
         Records = default;
-        IsCold = false;
+        IsCold = CannotGrow = false;
+        AvailableBytes = 0;
         AbortedTransactions = null;
         Error = ErrorCode.None;
         HighWatermark = -1;

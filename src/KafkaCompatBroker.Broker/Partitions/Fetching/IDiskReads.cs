@@ -6,4 +6,7 @@ public interface IDiskReads
     /// <param name="logDirectory">The entry of log.dirs that is read. A directory that stalls delays only its own reads.</param>
     /// <param name="read">May block.</param>
     Task<T> RunAsync<T>(string logDirectory, Func<T> read);
+
+    /// <summary>Whether a read of the directory would only queue behind others that make no progress.</summary>
+    bool IsStalled(string logDirectory);
 }

@@ -3,17 +3,21 @@ using KafkaCompatBroker.Broker.Timing;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
-/// <summary>The fetches that are parked, for their deadlines and for those who count them.</summary>
-public sealed class WaitingFetches(TimerQueue timers)
+/// <summary>The fetches that wait, and what they wait with: deadlines and the read threads of the directories.</summary>
+public sealed class WaitingFetches(TimerQueue timers, IDiskReads disk)
 {
     private int _count;
 
     public int Count => Volatile.Read(ref _count);
 
+    internal TimerQueue Timers => timers;
+
+    internal IDiskReads Disk => disk;
+
     internal void Add(FetchOperation fetch, long waitMsMax)
     {
         Interlocked.Increment(ref _count);
-        timers.Add(fetch, waitMsMax);
+        if (waitMsMax > 0) timers.Add(fetch, waitMsMax);
     }
 
     internal void Remove(FetchOperation fetch)

@@ -24,11 +24,11 @@ internal sealed class BrokerRequests(BrokerProcess broker)
     private static readonly ListenerIdentity Listener = new("PLAINTEXT", ApiListeners.Broker, "PLAINTEXT");
     private static readonly IPEndPoint Address = new(IPAddress.Loopback, 0);
 
-    private readonly ListOffsetsHandler _offsets = new(broker.Host);
+    private readonly ListOffsetsHandler _offsets = new(broker.Host, new InstantDiskReads());
     private readonly FetchHandler _fetches = new(
         broker.Host,
         new FetchSessions(slots: broker.Random.Pick([1, 100, 100]), FetchSessions.EvictionMs, broker.Random.Fork()),
-        new WaitingFetches(broker.Timers),
+        new WaitingFetches(broker.Timers, new InstantDiskReads()),
         bytesMax: 8_000);
 
     // The verifier reaches coordinators by sockets: records of transactions go another way here.

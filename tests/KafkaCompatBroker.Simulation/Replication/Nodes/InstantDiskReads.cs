@@ -6,4 +6,6 @@ namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 internal sealed class InstantDiskReads : IDiskReads
 {
     public Task<T> RunAsync<T>(string logDirectory, Func<T> read) => Task.FromResult(read());
+
+    public bool IsStalled(string logDirectory) => false;
 }

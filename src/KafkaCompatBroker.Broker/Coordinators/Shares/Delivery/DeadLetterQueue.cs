@@ -52,8 +52,9 @@ public sealed class DeadLetterQueue(CoordinatorSite site, PeerConnections peers,
             image.ConfigsOf(new(ConfigResourceType.Topic, name)), image.DynamicConfigsOf(site.Cluster.NodeId));
         if (!values.Boolean(TakesDeadLetters)) return new(ErrorCode.InvalidConfig, $"it does not have {TakesDeadLetters}=true");
 
-        RecordBatchBuilder batch = new DeadLetterBatch(groupId, log.Replica, values.Int("max.message.bytes"))
-            .Build(letters, log.Settings.CopiesDeadLetters, NowMs);
+        DeadLetterBatch builder = new(groupId, log.Replica, values.Int("max.message.bytes"));
+        RecordBatchBuilder batch = await log.OnReadThreadAsync(() => builder.Build(letters, log.Settings.CopiesDeadLetters, NowMs))
+            .ConfigureAwait(false);
         int count = batch.RecordCount, index = log.Replica.Name.Partition % topic.Partitions.Length;
         ErrorCode error = topic.Partitions[index].Leader == site.Cluster.NodeId
             ? await AppendAsync(topic, index, batch.BuildInPlace()).ConfigureAwait(false)

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
@@ -10,7 +11,7 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 /// Gives records of the partitions that this broker leads to the members of share groups (KIP-932): their sessions, and a window for each
 /// group and partition as long as the group has a session here. Any thread.
 /// </summary>
-public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, DeadLetterQueue deadLetters)
+public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, DeadLetterQueue deadLetters, IDiskReads disk)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, SharedGroup> _groups = new(StringComparer.Ordinal);
@@ -182,7 +183,7 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
             if (!_groups.TryGetValue(key.GroupId, out SharedGroup? group)) _groups.Add(key.GroupId, group = new SharedGroup());
             if (group.Partitions.TryGetValue((key.TopicId, key.Partition), out shared) && shared.IsOf(replica, leaderEpoch)) return shared;
             shared?.Close(ErrorCode.NotLeaderOrFollower);
-            shared = new SharedPartition(key, new SharedLog(replica, leaderEpoch, settings), this);
+            shared = new SharedPartition(key, new SharedLog(replica, leaderEpoch, settings, disk), this);
             group.Partitions[(key.TopicId, key.Partition)] = shared;
         }
 

@@ -14,7 +14,7 @@ internal sealed class ShareFetchOperation : TimerEntry
     private readonly ShareSession _session;
     private readonly ShareFetchLimits _asked;
     private readonly SharedRead[] _reads;
-    private TaskCompletionSource _woken = new();
+    private readonly Wakeup _wakeup = new();
     private volatile bool _isDue;
 
     public ShareFetchOperation(
@@ -47,10 +47,7 @@ internal sealed class ShareFetchOperation : TimerEntry
             bool isLast;
             do
             {
-                if (TryRest()) await _woken.Task.ConfigureAwait(false);
-
-                // What wakes from here on is seen by the reading, or makes the next one.
-                Interlocked.Exchange(ref _woken, new());
+                if (TryRest()) await _wakeup.WaitAsync().ConfigureAwait(false);
                 isLast = _isDue;
             }
             while (!closed.IsCancellationRequested && !TryRead() && !isLast);
@@ -72,7 +69,7 @@ internal sealed class ShareFetchOperation : TimerEntry
     }
 
     /// <summary>There may be something to read: it is read and answered on this thread, which must hold no lock.</summary>
-    internal void Wake() => Volatile.Read(ref _woken).TrySetResult();
+    internal void Wake() => _wakeup.Signal();
 
     /// <summary>The same on another thread.</summary>
     internal void WakeAside() => ThreadPool.UnsafeQueueUserWorkItem(static fetch => fetch.Wake(), this, preferLocal: false);
@@ -115,5 +112,5 @@ internal sealed class ShareFetchOperation : TimerEntry
 
     /// <summary>Waits in every partition. False when something came since the last reading.</summary>
     private bool TryRest() => Array.TrueForAll(
-        _reads, static read => read.Replica is not { } replica || replica.TryPark(read, read.ReadableBytes, missingBytes: 1));
+        _reads, static read => read.Replica is not { } replica || replica.TryPark(read, read.ReadableBytes));
 }

@@ -7,13 +7,17 @@ using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
-/// <summary>The log of a partition as one share group reads it while this broker leads it in one epoch. One reader at a time.</summary>
-internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSettings settings)
+/// <summary>
+/// The log of a partition as one share group reads it while this broker leads it in one epoch. One reader at a time; only the read threads
+/// wait for the disk.
+/// </summary>
+internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSettings settings, IDiskReads disk)
 {
     private const int ReadBytesMin = 4096;
 
     // Members ask for records, the log is read by bytes: about as many as it took of late.
     private long _readBytes = ReadBytesMin;
+    private Task<Loaded>? _load;
 
     public Partition Replica => replica;
 
@@ -24,15 +28,74 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
     /// <summary>What the group may see now; an error once the epoch is over.</summary>
     public PartitionView View() => replica.View(leaderEpoch, mustLead: true, settings.ReadLimit);
 
-    /// <summary>Reads whole batches with some offsets, as far as they fit; the first one always does.</summary>
-    public BatchesRead Read(long first, long last, int bytesMax, out FetchRead found)
+    /// <summary>
+    /// Reads whole batches with some offsets, as far as they fit; the first one always does. Records that are not in the page cache are
+    /// loaded for a later call: the result is empty now, and <paramref name="loaded"/> is called when they are there.
+    /// </summary>
+    public BatchesRead Read(long first, long last, int bytesMax, Action loaded, out FetchRead found)
     {
+        if (_load is { IsCompleted: true } load)
+        {
+            _load = null;
+            (long from, BatchesRead ready, found) = load.GetAwaiter().GetResult();
+            if (from == first && (found.Records.Length <= bytesMax || ready.Batches.Count == 1)) return ready;
+            found.Clear();
+        }
+
+        BatchesRead batches = Read(first, last, bytesMax, mayBlock: false, out found);
+        if (found.IsCold && _load is null)
+        {
+            _load = OnReadThreadAsync(() => new Loaded(first, Read(first, last, bytesMax, mayBlock: true, out FetchRead read), read));
+
+            // Never on this thread, whose caller holds a lock.
+            _ = _load.ContinueWith(_ => loaded(), TaskScheduler.Default);
+        }
+
+        return batches;
+    }
+
+    /// <summary>Runs a read of this log that may wait for the disk.</summary>
+    public Task<T> OnReadThreadAsync<T>(Func<T> read) => disk.RunAsync(replica.Log.LogDirectory, read);
+
+    /// <summary>About how many bytes there are from an offset on, counted up to <paramref name="enough"/>.</summary>
+    public int SizeFrom(long first, long endOffset, int enough)
+    {
+        BatchesRead batches = Read(first, endOffset - 1, enough, mayBlock: false, out FetchRead found);
+        found.Lease?.Dispose();
+        return batches.BytesUpTo(endOffset - 1) ?? enough;
+    }
+
+    /// <summary>Where a group begins that has read nothing; see <see cref="ShareGroupSettings.Beginning"/>.</summary>
+    public async Task<(ErrorCode Error, long Offset)> FindBeginningAsync(long beginning)
+    {
+        PartitionView view = View();
+        if (view.Error == ErrorCode.None && !view.IsHighWatermarkKnown) return (ErrorCode.NotLeaderOrFollower, -1);
+        if (view.Error != ErrorCode.None || beginning == ShareGroupSettings.End) return (view.Error, view.EndOffset);
+        if (beginning == ShareGroupSettings.Start) return (ErrorCode.None, view.LogStartOffset);
+        try
+        {
+            TimestampedOffset? found = await OnReadThreadAsync(() => replica.Log.FindByTimestamp(beginning)).ConfigureAwait(false);
+            return (ErrorCode.None, Math.Min(found?.Offset ?? view.EndOffset, view.EndOffset));
+        }
+        catch (StorageException)
+        {
+            return (ErrorCode.KafkaStorageError, -1);
+        }
+        catch (RecordFormatException)
+        {
+            return (ErrorCode.CorruptMessage, -1);
+        }
+    }
+
+    private BatchesRead Read(long first, long last, int bytesMax, bool mayBlock, out FetchRead found)
+    {
+        FetchParameters parameters =
+            new(-1, settings.ReadLimit, MustLead: true, 1, bytesMax, 0) { LooksInside = true, MayBlock = mayBlock };
         for (long bytes = _readBytes; ; bytes *= 4)
         {
             FetchedPartition asked = new(new(replica.TopicId, "", replica.Name.Partition)) { FetchOffset = first, BytesMax = bytesMax };
             found = new FetchRead { Asked = asked, Partition = replica };
-            FetchParameters parameters = new(-1, settings.ReadLimit, MustLead: true, 1, bytesMax, 0) { LooksInside = true };
-            PartitionReader.Read(ref found, parameters, (int)Math.Min(bytes, bytesMax), needsBatch: true, notesProgress: false);
+            PartitionReader.Read(ref found, parameters, new((int)Math.Min(bytes, bytesMax), NeedsBatch: true), notesProgress: false);
             BatchesRead batches = BatchesRead.In(found.Records.Span, first, found.AbortedTransactions);
             int? needed = batches.BytesUpTo(last);
             if (needed is not null || found.Records.IsEmpty || bytes >= bytesMax)
@@ -45,26 +108,6 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
         }
     }
 
-    /// <summary>Where a group begins that has read nothing; see <see cref="ShareGroupSettings.Beginning"/>.</summary>
-    public ErrorCode FindBeginning(long beginning, out long offset)
-    {
-        PartitionView view = View();
-        offset = view.EndOffset;
-        if (view.Error == ErrorCode.None && !view.IsHighWatermarkKnown) return ErrorCode.NotLeaderOrFollower;
-        if (view.Error != ErrorCode.None || beginning == ShareGroupSettings.End) return view.Error;
-        try
-        {
-            offset = beginning == ShareGroupSettings.Start ? view.LogStartOffset
-                : Math.Min(replica.Log.FindByTimestamp(beginning)?.Offset ?? view.EndOffset, view.EndOffset);
-            return ErrorCode.None;
-        }
-        catch (StorageException)
-        {
-            return ErrorCode.KafkaStorageError;
-        }
-        catch (RecordFormatException)
-        {
-            return ErrorCode.CorruptMessage;
-        }
-    }
+    // Its records are in memory, not in an open file, so one that nobody takes needs no release.
+    private sealed record Loaded(long First, BatchesRead Batches, FetchRead Read);
 }

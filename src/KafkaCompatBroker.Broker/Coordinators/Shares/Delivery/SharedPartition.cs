@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
 /// <summary>
 /// A partition as one share group reads it while this broker leads it in one epoch: the pure <see cref="DeliveryWindow"/> and the lock that
-/// guards it. Nobody is awaited inside the lock; reading the log inside of it keeps members from reading the same records.
+/// guards it. Nobody is awaited inside the lock; reading the page cache inside of it keeps members from reading the same records.
 /// </summary>
 internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, ShareDelivery delivery) : TimerEntry
 {
@@ -56,7 +56,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         if (error == ErrorCode.None && startOffset < 0)
         {
             long beginning = log.Settings.Beginning(delivery.Site.Time.GetUtcNow().ToUnixTimeMilliseconds());
-            error = log.FindBeginning(beginning, out startOffset);
+            (error, startOffset) = await log.FindBeginningAsync(beginning).ConfigureAwait(false);
 
             // The next leader would begin later, and leave out what came in between.
             if (error == ErrorCode.None && beginning != ShareGroupSettings.Start)
@@ -103,10 +103,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
     {
         lock (_lock)
         {
-            if (NextOffset(endOffset) is not { } next) return 0;
-            BatchesRead batches = log.Read(next, endOffset - 1, enough, out FetchRead found);
-            found.Lease?.Dispose();
-            return batches.BytesUpTo(endOffset - 1) ?? enough;
+            return NextOffset(endOffset) is { } next ? log.SizeFrom(next, endOffset, enough) : 0;
         }
     }
 
@@ -174,7 +171,8 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         for (long before = -1; NextOffset(read.EndOffset) is { } next && next != before; before = next)
         {
             long last = Math.Min(window.LastOffsetFor(asked.Demand.RecordsMax, limits), read.EndOffset - 1);
-            BatchesRead batches = log.Read(next, last, asked.BytesMax, out FetchRead found);
+            BatchesRead batches = log.Read(next, last, asked.BytesMax, GoOn, out FetchRead found);
+            if (found.IsCold) return;
             if (found.Error != ErrorCode.OffsetOutOfRange) read.Error = found.Error;
             DeliveryChange aborted = new();
             read.Acquired = window.Acquire(asked.Demand, next, batches.Batches, limits, Timers.NowMs, aborted);

@@ -1,0 +1,118 @@
+using KafkaCompatBroker.Broker.Timing;
+
+namespace KafkaCompatBroker.Broker.Partitions.Fetching;
+
+/// <summary>
+/// Reads the partitions of a fetch whose records are not in the page cache, on the read threads of their directories. A fetch that also has
+/// partitions elsewhere does not depend on such a directory: it waits a second for it, and not at all when the directory has stalled.
+/// </summary>
+internal sealed class ColdFetch : TimerEntry, IDisposable
+{
+    private const int WaitMsMax = 1_000;
+
+    private readonly Dictionary<int, ColdRead> _reads = [];
+    private readonly List<Task> _loads = [];
+    private readonly TimerQueue _timers;
+    private readonly Wakeup _wakeup;
+    private volatile bool _isLate;
+
+    /// <summary>Starts to load the partitions that the last read found cold.</summary>
+    public ColdFetch(FetchRead[] reads, FetchParameters parameters, WaitingFetches waiting, Wakeup wakeup)
+    {
+        (_timers, _wakeup) = (waiting.Timers, wakeup);
+        Dictionary<string, List<ColdRead>> directories = ByDirectory(reads);
+
+        // A follower's session may have more partitions than this read.
+        bool hasOthers = parameters.IsFollower || directories.Count > 1
+            || Array.Exists(reads, read => read.Partition is { } partition && !directories.ContainsKey(partition.Log.LogDirectory));
+        foreach ((string directory, List<ColdRead> cold) in directories)
+        {
+            if (hasOthers && waiting.Disk.IsStalled(directory)) continue;
+
+            Task load = waiting.Disk.RunAsync(directory, () => Load(cold, parameters with { MayBlock = true }));
+            _loads.Add(load);
+            foreach (ColdRead read in cold) (_reads[read.Index] = read).Load = load;
+            if (!load.IsCompleted) load.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(wakeup.Signal);
+        }
+
+        if (hasOthers) _timers.Add(this, WaitMsMax);
+    }
+
+    /// <summary>Whether the fetch has given up waiting.</summary>
+    public bool IsLate => _isLate;
+
+    public bool IsOver => _isLate || _loads.TrueForAll(static load => load.IsCompleted);
+
+    /// <summary>Moves what was loaded for a partition into <paramref name="read"/>, if it is there and fits.</summary>
+    public bool TryTake(int index, ReadBudget budget, ref FetchRead read)
+    {
+        if (_reads.GetValueOrDefault(index) is not { Load.IsCompleted: true } loaded) return false;
+
+        loaded.Load.GetAwaiter().GetResult();
+        if (!budget.Allows(loaded.Read.Records.Length)) return false;
+
+        read = loaded.Read;
+        _reads.Remove(index);
+        return true;
+    }
+
+    /// <summary>Releases what was not taken, now or when it arrives.</summary>
+    public void Dispose()
+    {
+        _timers.Cancel(this);
+        foreach (ColdRead left in _reads.Values)
+        {
+            _ = left.Load!.ContinueWith(
+                _ => left.Read.Clear(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        }
+    }
+
+    protected internal override void OnDue()
+    {
+        _isLate = true;
+        _wakeup.Signal();
+    }
+
+    private static Dictionary<string, List<ColdRead>> ByDirectory(FetchRead[] reads)
+    {
+        Dictionary<string, List<ColdRead>> directories = [];
+        long cachedBytes = 0;
+        for (int index = 0; index < reads.Length; index++)
+        {
+            cachedBytes += reads[index].Records.Length;
+            if (!reads[index].IsCold) continue;
+
+            string directory = reads[index].Partition!.Log.LogDirectory;
+            if (!directories.TryGetValue(directory, out List<ColdRead>? cold)) directories[directory] = cold = [];
+            cold.Add(new ColdRead(index, cachedBytes) { Read = reads[index] });
+        }
+
+        return directories;
+    }
+
+    private static long Load(List<ColdRead> reads, in FetchParameters parameters)
+    {
+        long loadedBytes = 0;
+        foreach (ColdRead cold in reads)
+        {
+            cold.Read.Clear();
+            ReadBudget budget = ReadBudget.After(cold.CachedBytesBefore + loadedBytes, cold.Read.Asked, parameters);
+            PartitionReader.Read(ref cold.Read, parameters, budget, notesProgress: false);
+            loadedBytes += cold.Read.Records.Length;
+        }
+
+        return loadedBytes;
+    }
+
+    /// <summary>A copy of one partition of the fetch. It belongs to the read thread until <see cref="Load"/> has completed.</summary>
+    private sealed class ColdRead(int index, long cachedBytesBefore)
+    {
+        public FetchRead Read;
+
+        public int Index => index;
+
+        public long CachedBytesBefore => cachedBytesBefore;
+
+        public Task? Load { get; set; }
+    }
+}

@@ -1,0 +1,101 @@
+using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Coordination.Partitions;
+
+namespace KafkaCompatBroker.Broker.Partitions.Fetching;
+
+/// <summary>
+/// A fetch that waits in each of its partitions for more records. It counts the bytes that arrive and looks only at partitions that have
+/// changed, so a produce costs the same however many partitions the fetch has. Partitions wake it from any thread; all else is called by
+/// the fetch, one thread at a time.
+/// </summary>
+internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters, Wakeup wakeup)
+{
+    private readonly Part?[] _parts = new Part?[reads.Length];
+    private Part? _changed;
+    private long _availableBytes;
+
+    /// <summary>Waits for what comes after the last read.</summary>
+    public void Park()
+    {
+        _availableBytes = 0;
+        for (int index = 0; index < reads.Length; index++)
+        {
+            // A lease would keep a segment that is deleted meanwhile.
+            ref FetchRead read = ref reads[index];
+            read.Lease?.Dispose();
+            (read.Lease, read.Records) = (null, default);
+            _availableBytes += read.AvailableBytes;
+            Part part = _parts[index] ??=
+                new Part(this, index) { Limit = parameters.Limit, KnownHighWatermark = parameters.KnownHighWatermark(read.Asked) };
+            if (!part.IsParked) Park(part);
+        }
+    }
+
+    /// <summary>Takes in the changes since the last call; true when a read would probably complete the fetch.</summary>
+    public bool IsWorthReading()
+    {
+        bool isWorthIt = false;
+        while (!isWorthIt && Interlocked.Exchange(ref _changed, null) is { } first)
+        {
+            for (Part? part = first, next; part is not null; part = next)
+            {
+                (next, part.IsParked) = (part.NextChanged, false);
+                isWorthIt = isWorthIt || parameters.BytesMin <= 1 || Recount(ref reads[part.Index]);
+                if (!isWorthIt) Park(part);
+            }
+        }
+
+        return isWorthIt;
+    }
+
+    public void Leave()
+    {
+        foreach (Part? part in _parts)
+        {
+            if (part is { IsParked: true }) reads[part.Index].Partition!.Unpark(part);
+        }
+    }
+
+    private bool Recount(ref FetchRead read)
+    {
+        _availableBytes -= read.AvailableBytes;
+        PartitionReader.Recount(ref read, parameters);
+        _availableBytes += read.AvailableBytes;
+        return read.IsCold || read.EndsWait(parameters) || _availableBytes >= parameters.BytesMin;
+    }
+
+    private void Park(Part part)
+    {
+        part.IsParked = true;
+        ref FetchRead read = ref reads[part.Index];
+        if (!read.Partition!.TryPark(part, read.ReadableBytes)) AddChanged(part);
+    }
+
+    private void AddChanged(Part part)
+    {
+        Part? first;
+        do
+        {
+            part.NextChanged = first = Volatile.Read(ref _changed);
+        }
+        while (Interlocked.CompareExchange(ref _changed, part, first) != first);
+    }
+
+    private void Wake(Part part)
+    {
+        AddChanged(part);
+        wakeup.Signal();
+    }
+
+    private sealed class Part(ParkedFetch owner, int index) : FetchWait
+    {
+        public int Index => index;
+
+        /// <summary>It is in its partition's list, in the list of changed parts, or on the way there. It is never in both.</summary>
+        public bool IsParked { get; set; }
+
+        public Part? NextChanged { get; set; }
+
+        public override void Wake() => owner.Wake(this);
+    }
+}

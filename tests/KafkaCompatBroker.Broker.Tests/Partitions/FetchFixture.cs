@@ -1,0 +1,114 @@
+using KafkaCompatBroker.Broker.Handlers.Data;
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Tests.Metadata;
+using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace KafkaCompatBroker.Broker.Tests.Partitions;
+
+/// <summary>The read handlers of a broker whose time the test moves. Topic "t" has two partitions, in two directories.</summary>
+internal sealed class FetchFixture : TimeProvider, IDisposable
+{
+    private static readonly Uuid TopicId = new(5, 5);
+    private static readonly Uuid Any = new(9, 9);
+
+    private readonly string _root = Directory.CreateTempSubdirectory("fetch-").FullName;
+    private readonly Dictionary<string, FaultyFileStore> _files;
+    private readonly LogStore _logs;
+    private readonly PartitionHost _host;
+    private readonly TimerQueue _timers;
+    private readonly FetchHandler _fetches;
+    private readonly ListOffsetsHandler _offsets;
+    private long _nowMs;
+
+    public FetchFixture()
+    {
+        string[] directories = [Directory.CreateDirectory($"{_root}/a").FullName, Directory.CreateDirectory($"{_root}/b").FullName];
+        _files = directories.ToDictionary(static path => path, static path => new FaultyFileStore(path));
+        _logs = LogStore.Open(new LogStoreOptions { Directories = directories }, System, NullLogger.Instance, path => _files[path]);
+        _host = new PartitionHost(ImageSource.Config(string.Join(',', directories)), _logs, System, NullLogger.Instance);
+        ImageSource images = new();
+        _host.Follow(images.Publisher);
+        images.Publish(new TopicRecord { Name = "t", TopicId = TopicId }, Led(0), Led(1));
+        Assert.NotSame(Files(0), Files(1));
+        _timers = new TimerQueue(this, static _ => { });
+        DiskReadThreads disk = new(_timers);
+        FetchSessions sessions = new(10, FetchSessions.EvictionMs, new Random(1));
+        _fetches = new FetchHandler(_host, sessions, new WaitingFetches(_timers, disk), bytesMax: 1 << 20);
+        _offsets = new ListOffsetsHandler(_host, disk);
+    }
+
+    public override long TimestampFrequency => 1_000;
+
+    public override long GetTimestamp() => Volatile.Read(ref _nowMs);
+
+    public void Advance(long ms)
+    {
+        Interlocked.Add(ref _nowMs, ms);
+        _timers.RunDue();
+    }
+
+    public Partition Partition(int index)
+    {
+        Assert.Equal(ErrorCode.None, _host.Find("t", index, out Partition? partition));
+        return partition!;
+    }
+
+    public FaultyFileStore Files(int index) => _files[Partition(index).Log.LogDirectory];
+
+    public void Append(int index, byte[] batch) =>
+        Assert.Equal(ErrorCode.None, Partition(index).Append(batch, acks: 1, Batches.TimestampMs, allowsZstd: true, out _).Error);
+
+    public static FetchRequest Request(int bytesMin, params int[] partitions) => new()
+    {
+        MinBytes = bytesMin,
+        MaxBytes = 1 << 20,
+        MaxWaitMs = 60_000,
+        Topics =
+        [
+            new()
+            {
+                Topic = "t",
+                Partitions =
+                    [.. partitions.Select(index => new FetchRequest.FetchPartition { Partition = index, PartitionMaxBytes = 1 << 20 })],
+            },
+        ],
+    };
+
+    /// <summary>Turns a request that never completes into a failure.</summary>
+    public static Task<T> WithinAsync<T>(Task<T> request) => request.WaitAsync(TimeSpan.FromMinutes(1));
+
+    /// <summary>The bytes of records of each partition. A fetch that needs no disk completes on the thread that ends its wait.</summary>
+    public async Task<int[]> FetchAsync(FetchRequest request)
+    {
+        RequestContext context = AdministrationFixture.Context(ApiKey.Fetch, 12);
+        FetchResponse response = await _fetches.HandleAsync(context, request, CancellationToken.None).ConfigureAwait(false);
+        context.DisposeLeases();
+        FetchResponse.PartitionData[] partitions = [.. response.Responses.SelectMany(static topic => topic.Partitions)];
+        return Array.ConvertAll(partitions, static found => found.ErrorCode == ErrorCode.None ? found.Records?.Length ?? 0 : -1);
+    }
+
+    public async Task<(ErrorCode Error, long Offset)> SearchAsync(int index, long timestampMs)
+    {
+        ListOffsetsRequest.ListOffsetsPartition asked = new() { PartitionIndex = index, Timestamp = timestampMs };
+        ListOffsetsRequest request = new() { ReplicaId = -1, Topics = [new() { Name = "t", Partitions = [asked] }] };
+        ListOffsetsResponse response = await _offsets.HandleAsync(AdministrationFixture.Context(ApiKey.ListOffsets, 7), request, default);
+        return (response.Topics[0].Partitions[0].ErrorCode, response.Topics[0].Partitions[0].Offset);
+    }
+
+    public void Dispose()
+    {
+        _timers.Dispose();
+        _logs.Dispose();
+        Directory.Delete(_root, recursive: true);
+    }
+
+    private static PartitionRecord Led(int index) =>
+        new() { TopicId = TopicId, PartitionId = index, Replicas = [1], Isr = [1], Leader = 1, LeaderEpoch = 0, Directories = [Any] };
+}
