@@ -22,7 +22,7 @@ internal static class Program
             KerberosLibrary.Configure(realms);
         try
         {
-            return arguments is [var name, .. var rest] && Toolbox.Run(name, rest, () => ToolStreams.Open(ReadProperties)) is { } exitCode
+            return arguments is [var name, .. var rest] && Toolbox.Run(name, rest, ToolStreams.Open) is { } exitCode
                 ? exitCode : Run(HostOptions.Parse(arguments));
         }
         catch (Exception problem)

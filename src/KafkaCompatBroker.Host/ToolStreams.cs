@@ -1,6 +1,6 @@
+using System.Collections;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Tools;
-using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Host;
 
@@ -11,25 +11,22 @@ internal static class ToolStreams
     private const int StandardOutput = 1;
     private const int StandardError = 2;
 
-    public static ToolContext Open(Func<string, IReadOnlyDictionary<string, string>> readProperties)
+    public static ToolContext Open()
     {
-        // The console's streams put escape sequences before the first line on a terminal, which `docker exec -t` hands to scripts, and are
-        // silent when nobody reads a pipe any more. A file stream that can seek would write over what others append.
-        FileStream output = Plain(StandardOutput, FileAccess.Write);
         bool isTerminal = !Console.IsOutputRedirected;
+        StandardStream? output = OperatingSystem.IsWindows() ? null : new(StandardOutput, ignoresErrors: false);
+        IDictionary environment = Environment.GetEnvironmentVariables();
         return new ToolContext(
-            Console.IsInputRedirected ? Console.OpenStandardInput() : Plain(StandardInput, FileAccess.Read),
-            output.CanSeek ? Console.OpenStandardOutput() : output,
-            Console.IsErrorRedirected ? Console.OpenStandardError() : Plain(StandardError, FileAccess.Write),
-            readProperties)
+            output is null ? Console.OpenStandardInput() : new StandardStream(StandardInput, ignoresErrors: false),
+            output ?? Console.OpenStandardOutput(),
+            output is null ? Console.OpenStandardError() : new StandardStream(StandardError, ignoresErrors: true),
+            environment)
         {
             IsInteractive = isTerminal && !Console.IsInputRedirected,
             IsTerminal = isTerminal,
-            ShowsProgress = (isTerminal || output.CanSeek) && !Console.IsErrorRedirected,
-            SystemProperties = JavaOptions.ForSecurity(Environment.GetEnvironmentVariables(), isServer: false),
+            ShowsProgress = (isTerminal || output is { IsFile: true }) && !Console.IsErrorRedirected,
+            HasLostReader = output is null ? null : output.HasLostReader,
+            SystemProperties = JavaOptions.ForSecurity(environment, isServer: false),
         };
     }
-
-    private static FileStream Plain(int descriptor, FileAccess access) =>
-        new(new SafeFileHandle(descriptor, ownsHandle: false), access, bufferSize: 0);
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools;
@@ -34,11 +35,12 @@ internal static class ClientProperties
 
     /// <summary>The properties of a client: those of a file, if one is named, and over them <c>key=value</c> arguments.</summary>
     public static Dictionary<string, string> Read(ToolContext context, string? file, params IEnumerable<string> pairs) =>
-        Resolve(context, PropertyArguments.Read(context, file, pairs));
+        Resolve(context, PropertyArguments.Read(file, pairs));
 
     /// <summary>Takes values from config providers, and trims all values as Apache Kafka's clients do.</summary>
     public static Dictionary<string, string> Resolve(ToolContext context, IReadOnlyDictionary<string, string> properties) =>
-        properties.ToDictionary(static property => property.Key, static property => property.Value.Trim());
+        ConfigProviders.Resolve(properties, context.Environment)
+            .ToDictionary(static property => property.Key, static property => property.Value.Trim());
 
     /// <summary>A property that is one of some words, in any case; the first is the default.</summary>
     /// <exception cref="ToolFailure">It is another.</exception>

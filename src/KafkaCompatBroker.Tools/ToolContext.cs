@@ -1,10 +1,11 @@
+using System.Collections;
 using System.Globalization;
 using System.Text;
 using KafkaCompatBroker.Client;
 
 namespace KafkaCompatBroker.Tools;
 
-/// <summary>What surrounds a tool: its streams, files and clock.</summary>
+/// <summary>What surrounds a tool: its streams, environment and clock.</summary>
 public sealed class ToolContext : IDisposable
 {
     private const int BufferBytes = 16 * 1024;
@@ -17,13 +18,13 @@ public sealed class ToolContext : IDisposable
     /// <param name="input">Standard input.</param>
     /// <param name="output">Standard output.</param>
     /// <param name="error">Standard error.</param>
-    /// <param name="readProperties">Reads a file in Java properties syntax.</param>
-    public ToolContext(Stream input, Stream output, Stream error, Func<string, IReadOnlyDictionary<string, string>> readProperties)
+    /// <param name="environment">The environment variables, for config providers.</param>
+    public ToolContext(Stream input, Stream output, Stream error, IDictionary environment)
     {
         UTF8Encoding text = new(encoderShouldEmitUTF8Identifier: false);
         Input = input;
         Output = output;
-        ReadProperties = readProperties;
+        Environment = environment;
         _pipe = new QuietPipe(output);
         _out = new StreamWriter(_pipe, text, BufferBytes) { NewLine = "\n" };
         _error = new StreamWriter(error, text) { NewLine = "\n", AutoFlush = true };
@@ -39,7 +40,7 @@ public sealed class ToolContext : IDisposable
 
     public TextWriter Error => _error;
 
-    public Func<string, IReadOnlyDictionary<string, string>> ReadProperties { get; }
+    public IDictionary Environment { get; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
@@ -54,6 +55,9 @@ public sealed class ToolContext : IDisposable
 
     /// <summary>Ends a tool that runs until it is stopped, as a signal does.</summary>
     public CancellationToken Stop { get; init; }
+
+    /// <summary>Asks the system whether the reader of standard output has ended; null where only a failed write can tell.</summary>
+    public Func<bool>? HasLostReader { get; init; }
 
     /// <summary>True once nobody reads <see cref="Out"/> any more.</summary>
     public bool IsOutClosed => _pipe.IsClosed;

@@ -75,6 +75,22 @@ public sealed class ClientPropertyTests(ToolCluster cluster) : IDisposable
     }
 
     [Fact]
+    public async Task Client_properties_come_from_config_providers_and_are_trimmed()
+    {
+        string topic = await cluster.NewTopicAsync("a\n");
+        _files.Write("group", $"{topic}\n");
+        string file = _files.Write("client.properties", $$"""
+            config.providers=dir,env
+            config.providers.dir.class=org.apache.kafka.common.config.provider.DirectoryConfigProvider
+            config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider
+            group.id=${dir:{{_files.Path}}:group}
+            """);
+        string read = $"console-consumer --topic {topic} --group {topic} --from-beginning --max-messages 1 --command-config {file} "
+            + "--command-property isolation.level=${env:LEVEL} --formatter-property line.separator=\t";
+        Assert.Equal("a\t", await cluster.RunAsync(read));
+    }
+
+    [Fact]
     public async Task A_payload_delimiter_is_a_regular_expression()
     {
         string topic = await cluster.NewTopicAsync();

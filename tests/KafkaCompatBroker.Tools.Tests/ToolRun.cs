@@ -1,12 +1,12 @@
 using System.Text;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
-using KafkaCompatBroker.Storage.Checkpoints;
-
 namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>One of the folder's tools on a thread of this process; stopped when disposed.</summary>
 internal sealed class ToolRun : IAsyncDisposable
 {
+    private static readonly Dictionary<string, string> Variables = new() { ["LEVEL"] = "read_committed " };
+
     private readonly CancellationTokenSource _stop = new();
     private readonly MemoryStream _output = new();
     private readonly Task<CommandResult> _result;
@@ -19,7 +19,7 @@ internal sealed class ToolRun : IAsyncDisposable
     {
         Stream guarded = Stream.Synchronized(_output);
         MemoryStream errors = new();
-        ToolContext context = new(new MemoryStream(Encoding.UTF8.GetBytes(input)), guarded, errors, JavaProperties.ReadFile)
+        ToolContext context = new(new MemoryStream(Encoding.UTF8.GetBytes(input)), guarded, errors, Variables)
         {
             Stop = _stop.Token,
             IsTerminal = isTerminal,
@@ -42,7 +42,7 @@ internal sealed class ToolRun : IAsyncDisposable
         }
     }
 
-    public static ToolContext Context(Stream input, Stream output, Stream errors) => new(input, output, errors, JavaProperties.ReadFile);
+    public static ToolContext Context(Stream input, Stream output, Stream errors) => new(input, output, errors, Variables);
 
     public static async Task<CommandResult> ToEndAsync(string line, string input = "", bool isTerminal = false, TimeProvider? time = null)
     {

@@ -117,7 +117,7 @@ internal static class MetadataQuorumTool
     {
         string file = given.Value(ClusterOptions.Config.Name) ?? throw new ToolFailure(
             "You must supply the configuration file of the controller you are adding when using add-controller.");
-        JoiningController joining = JoiningController.Read(context.ReadProperties(file));
+        JoiningController joining = JoiningController.Read(ClientProperties.Read(context, file));
         string places =
             string.Join(", ", joining.Listeners.Select(static listener => $"{listener.Name}://{listener.Host}:{listener.Port}"));
         string text = $"controller {joining.Id} with directory id {joining.DirectoryId} and endpoints: {places}";

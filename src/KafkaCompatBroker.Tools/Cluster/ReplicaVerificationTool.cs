@@ -40,7 +40,7 @@ internal static class ReplicaVerificationTool
         long everyMs = given.Long("report-interval-ms") ?? 30_000;
         using StopSignals signals = new(context.Stop);
         Say(context, "verification process is started");
-        for (long reportedMs = context.NowMs; !signals.HaveCome;)
+        for (long reportedMs = context.NowMs; !signals.HaveCome && !context.IsOutClosed;)
         {
             ILookup<TopicPartition, Copy> copies = Fetch(client, replicas, offsets, given.Int("fetch-size") ?? 1024 * 1024);
             long before = offsets.Values.Sum();

@@ -51,7 +51,7 @@ internal static class ConfigsTool
             throw new ToolFailure("One of the required --bootstrap-server or --bootstrap-controller arguments must be specified");
         }
 
-        ConfigChange? change = given.Has("alter") ? ReadChange(context, given) : null;
+        ConfigChange? change = given.Has("alter") ? ReadChange(given) : null;
         bool isQuota = entities.Type is ConfigEntities.Users or ConfigEntities.Clients or ConfigEntities.Ips;
         if (isQuota && change is not null) ClientQuotas.Check(entities, change);
         try
@@ -81,7 +81,7 @@ internal static class ConfigsTool
         return 0;
     }
 
-    private static ConfigChange ReadChange(ToolContext context, GivenOptions given)
+    private static ConfigChange ReadChange(GivenOptions given)
     {
         if (given.Has("add-config") && given.Has("add-config-file"))
         {
@@ -93,7 +93,8 @@ internal static class ConfigsTool
             throw new ToolFailure("At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter");
         }
 
-        Dictionary<string, string> added = PropertyArguments.Read(context, given.Value("add-config-file"));
+        // References to config providers are sent as they are: the broker resolves them.
+        Dictionary<string, string> added = PropertyArguments.Read(given.Value("add-config-file"));
         foreach (string pair in Split(given.Value("add-config")?.TrimEnd(',') ?? "", ','))
         {
             List<string> parts = [.. Split(pair, '=')];

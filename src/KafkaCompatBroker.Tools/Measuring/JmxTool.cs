@@ -42,7 +42,7 @@ internal static class JmxTool
                 ? now.ToString(layout.Replace('S', 'f'), CultureInfo.InvariantCulture) : $"{now.ToUnixTimeMilliseconds()}";
             context.Out.WriteLine(string.Join(isTable ? ',' : '\n', keys.Select(key => Cell(format, key, values.GetValueOrDefault(key)))));
             context.Out.Flush();
-            if (intervalMs < 0) return 0;
+            if (intervalMs < 0 || context.IsOutClosed) return 0;
             Thread.Sleep(intervalMs);
             values = Read(node, given, needsAll: false);
         }

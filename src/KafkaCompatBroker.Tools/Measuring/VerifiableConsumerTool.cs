@@ -62,11 +62,11 @@ internal static class VerifiableConsumerTool
         context.Event("startup_complete");
         context.LogFailure("Error during processing, terminating consumer process", () =>
         {
-            while (left > 0 && !signals.HaveCome) left -= Poll(context, given, source, left);
+            while (left > 0 && !signals.HaveCome && !context.IsOutClosed) left -= Poll(context, given, source, left);
         });
         bool wasStopped = signals.HaveCome;
         if (wasStopped) context.Event("shutdown_requested");
-        context.LogFailure("The group could not be left", () => source.Leave());
+        context.LogFailure("The group could not be left", () => source.Leave(!context.IsOutClosed));
         context.Event("shutdown_complete");
         if (!wasStopped) context.Event("shutdown_requested");
         return signals.ExitCode;
@@ -100,7 +100,7 @@ internal static class VerifiableConsumerTool
             $"{EventLines.Place(range.Key)},\"count\":{range.Value.Count},"
             + $"\"minOffset\":{range.Value.First},\"maxOffset\":{range.Value.Last}")));
         context.Out.Flush();
-        if (given.Has("enable-autocommit")) return count;
+        if (given.Has("enable-autocommit") || context.IsOutClosed) return count;
         string? error =
             source.Commit(taken.ToDictionary(static range => range.Key, static range => new CommittedOffset(range.Value.Last + 1)));
         IEnumerable<string> offsets = taken.Select(static range => $"{EventLines.Place(range.Key)},\"offset\":{range.Value.Last + 1}");

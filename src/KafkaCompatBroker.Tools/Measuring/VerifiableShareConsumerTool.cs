@@ -49,7 +49,7 @@ internal static class VerifiableShareConsumerTool
                 context.Event("offset_reset_strategy_set", $"\"offsetResetStrategy\":{Json.Quote(strategy)}");
             }
 
-            while (left > 0 && !signals.HaveCome) left -= Poll(context, reader, pattern, given.Has("verbose"));
+            while (left > 0 && !signals.HaveCome && !context.IsOutClosed) left -= Poll(context, reader, pattern, given.Has("verbose"));
         });
         context.LogFailure("The group could not be left", reader.Leave);
         context.Event("shutdown_complete");
@@ -70,6 +70,7 @@ internal static class VerifiableShareConsumerTool
         });
         if (taken.Count > 0) context.Event("records_consumed", Summary(taken));
         context.Out.Flush();
+        if (context.IsOutClosed) return 0;
         Dictionary<int, ErrorCode> errors = reader.Acknowledge();
         var byError = taken.ToLookup(delivery => errors.GetValueOrDefault(delivery.Partition.Partition));
         foreach (var records in byError)

@@ -56,7 +56,7 @@ internal static class ConsoleProducerTool
         string? file = given.Value(renamed.Name("command-config", "producer.config"));
         Dictionary<string, string> properties = ClientProperties.Read(context, file, pairs);
         LineParser parser = new(
-            PropertyArguments.Read(context, given.Value("reader-config"), given.Values(renamed.Name("reader-property", "property"))));
+            PropertyArguments.Read(given.Value("reader-config"), given.Values(renamed.Name("reader-property", "property"))));
         if (given.Has("max-partition-memory-bytes"))
         {
             context.Out.WriteLine(
@@ -83,9 +83,11 @@ internal static class ConsoleProducerTool
         RecordSender sender = new(client, topic, settings) { Failed = Refuse };
         long count = 0;
         using ProgressLine progress = new(context, isWanted: context.IsTerminal && !context.IsInteractive);
+        using SignalGrace grace = new();
         LineSource lines = new(context.Input, () =>
         {
             sender.Flush();
+            grace.SetIdle();
             if (progress.IsDue) progress.Show($"{count:N0} lines read");
             if (context.IsInteractive) context.Output.Write(">"u8);
         });
@@ -95,6 +97,7 @@ internal static class ConsoleProducerTool
             {
                 (ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, RecordHeader[] headers) = parser.Parse(line);
                 sender.Add(context.NowMs, key, value, headers);
+                if (sender.HasStarted) grace.SetBusy();
                 if (isSync) sender.Flush();
             }
         }

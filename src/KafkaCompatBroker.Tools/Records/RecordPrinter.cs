@@ -58,13 +58,13 @@ internal sealed class RecordPrinter
         _timeoutMs = given.Long("timeout-ms") is { } timeout and >= 0 ? timeout : long.MaxValue;
         RenamedOptions renamed = new(context, given, RenamedOptions.OfConsumers);
         IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "consumer-property"));
-        Dictionary<string, string> ofFile = PropertyArguments.Read(context, given.Value(renamed.Name("command-config", oldConfig)));
+        Dictionary<string, string> ofFile = PropertyArguments.Read(given.Value(renamed.Name("command-config", oldConfig)));
         Properties = ClientProperties.Resolve(context, PropertyArguments.Merge(ofFile, pairs));
         if (ofFile.ContainsKey("group.id")) SetGroup(ClientProperties.Resolve(context, ofFile)["group.id"]);
         SetGroup(given.Value("group"));
 
         Dictionary<string, string> form =
-            PropertyArguments.Read(context, given.Value("formatter-config"), given.Values(renamed.Name("formatter-property", "property")));
+            PropertyArguments.Read(given.Value("formatter-config"), given.Values(renamed.Name("formatter-property", "property")));
         if (given.Value("key-deserializer") is { } key) form["key.deserializer"] = key;
         if (given.Value("value-deserializer") is { } value) form["value.deserializer"] = value;
         _formatter = Formatters.Find(context, given.Value("formatter"), form);
@@ -107,11 +107,13 @@ internal sealed class RecordPrinter
         }
         catch (IOException)
         {
-            _context.Error.WriteLine("Unable to write to standard out, closing consumer.");
-            IsOutputOpen = false;
+            CloseOutput();
         }
 
         _text.ResetWrittenCount();
+
+        // A pipe takes more than its reader wants: head may end with records unread, and no later write may come to show that.
+        if (WantsMore && _context.HasLostReader?.Invoke() == true) CloseOutput();
     }
 
     /// <summary>Polls, with the time to wait at most, then leaves; the exit code. What a cluster refuses is a log line and 0.</summary>
@@ -126,6 +128,12 @@ internal sealed class RecordPrinter
         _context.Error.WriteLine($"Processed a total of {_count} messages");
         if (_given.Has("enable-systest-events")) _context.Out.WriteLine("shutdown_complete");
         return _hasFailed ? 1 : signals.ExitCode;
+    }
+
+    private void CloseOutput()
+    {
+        _context.Error.WriteLine("Unable to write to standard out, closing consumer.");
+        IsOutputOpen = false;
     }
 
     private void SetGroup(string? group)

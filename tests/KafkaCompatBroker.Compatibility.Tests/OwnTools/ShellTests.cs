@@ -29,6 +29,61 @@ public sealed class ShellTests(ToolCluster cluster)
             """));
 
     [BrokerExecutableFact]
+    public async Task A_consumer_ends_with_its_reader_and_commits_no_record_that_stayed_in_the_pipe()
+    {
+        string topic = await cluster.NewTopicAsync("1\n2\n3\n");
+        Assert.Equal("1\n1\n2\n3\n", await BashAsync($$"""
+            read="kafka-console-consumer.sh --bootstrap-server $B --topic {{topic}} --group {{topic}} --from-beginning"
+            $read --command-property auto.commit.interval.ms=600000 | head -n 1
+            $read --max-messages 2 | head -n 2
+            $read --max-messages 1
+            """));
+    }
+
+    [BrokerExecutableFact]
+    public async Task Tools_run_without_an_environment_without_bash_and_with_closed_descriptors()
+    {
+        string topic = await cluster.NewTopicAsync("a\n");
+        Assert.Equal($"{topic}\n22\nsent\nclosed\na\n", await BashAsync($$"""
+            cd "$FOLDER/bin"
+            env -i PATH=/usr/bin:/bin DOTNET_ROOT="$DOTNET_ROOT" sh kafka-topics.sh --bootstrap-server $B --list --topic {{topic}}
+            sh kafka-storage.sh random-uuid | tr -d '\n' | wc -c
+            kafka-console-producer.sh --bootstrap-server $B --topic {{topic}} <&- && echo sent
+            read="kafka-console-consumer.sh --bootstrap-server $B --topic {{topic}} --group {{topic}} --from-beginning"
+            $read >&- 2>&- && echo closed
+            $read --max-messages 1 2> /dev/full
+            """));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_pipe_that_does_not_block_loses_nothing()
+    {
+        string topic = await cluster.NewTopicAsync(new string('x', 499_999) + "\n");
+        Assert.Equal("500000\n", await BashAsync($$"""
+            {
+              perl -MFcntl -e 'fcntl(STDOUT, F_SETFL, O_NONBLOCK)'
+              kafka-console-consumer.sh --bootstrap-server $B --topic {{topic}} --from-beginning --max-messages 1
+            } | dd bs=1 status=none | wc -c
+            """));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_producer_that_is_terminated_sends_the_lines_that_it_has_read()
+    {
+        string topic = await cluster.NewTopicAsync();
+        Assert.Equal($"143\n{topic}:0:400\n", await BashAsync($$"""
+            end() { kafka-get-offsets.sh --bootstrap-server $B --topic {{topic}}; }
+            exec 3< <(seq 400; exec tail --pid=$$ -f /dev/null 2>&-)
+            {{cluster.Line("kafka-configs.sh")}} --alter --client slow --add-config producer_byte_rate=2000 > /dev/null
+            kafka-console-producer.sh --bootstrap-server $B --topic {{topic}} --sync --command-property client.id=slow <&3 &
+            until [ "$(end | cut -d: -f3)" -gt 1 ]; do :; done
+            kill $!
+            wait $! || echo $?
+            end
+            """));
+    }
+
+    [BrokerExecutableFact]
     public async Task Bash_completes_tools_commands_options_and_topics()
     {
         await cluster.NewTopicAsync(name: "completed");

@@ -2,12 +2,12 @@
 # Starts the node that a properties file describes; stands where Apache Kafka's script of this name stood.
 #   kafka-server-start.sh [-daemon] server.properties [--override property=value]...
 # With -daemon the node runs in the background and its output goes to $LOG_DIR/kafkaServer.out (LOG_DIR: the folder's logs/).
-script=${BASH_SOURCE[0]}
+script=$0
 while [ -L "$script" ]; do
   link=$(readlink "$script")
-  case $link in /*) script=$link ;; *) script=${script%/*}/$link ;; esac
+  case $link in /*) script=$link ;; *) script=$(dirname "$script")/$link ;; esac
 done
-home=$(cd "${script%/*}/.." && pwd)
+home=$(CDPATH='' cd "$(dirname "$script")/.." && pwd)
 
 daemon=
 if [ "$1" = -daemon ]; then daemon=yes; shift; fi
@@ -25,7 +25,8 @@ fi
 # A config/ that was taken over from Kafka keeps its log levels.
 for file in log4j2.yaml log4j2.properties log4j.properties; do
   if [ -z "$KAFKA_LOG4J_OPTS" ] && [ -e "$home/config/$file" ]; then
-    export KAFKA_LOG4J_OPTS=-Dlog4j2.configurationFile=file:${home// /%20}/config/$file
+    KAFKA_LOG4J_OPTS=-Dlog4j2.configurationFile=file:$(printf %s "$home" | sed 's/ /%20/g')/config/$file
+    export KAFKA_LOG4J_OPTS
   fi
 done
 

@@ -1,11 +1,11 @@
 #!/bin/bash
 # Formats and describes data directories: format | info | random-uuid | version-mapping | feature-dependencies; --help tells more.
-script=${BASH_SOURCE[0]}
+script=$0
 while [ -L "$script" ]; do
   link=$(readlink "$script")
-  case $link in /*) script=$link ;; *) script=${script%/*}/$link ;; esac
+  case $link in /*) script=$link ;; *) script=$(dirname "$script")/$link ;; esac
 done
-home=$(cd "${script%/*}/.." && pwd)
+home=$(CDPATH='' cd "$(dirname "$script")/.." && pwd)
 
 # The runtime finds itself in the usual places; a dotnet that is only on the PATH needs this.
 if [ -z "$DOTNET_ROOT" ] && [ ! -d /usr/share/dotnet ] && [ ! -d /usr/lib/dotnet ] && [ ! -e /etc/dotnet ] && command -v dotnet > /dev/null; then

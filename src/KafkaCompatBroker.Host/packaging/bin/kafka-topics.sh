@@ -1,10 +1,10 @@
 #!/bin/bash
 # The tool of this name: kafka-topics.sh is `kafka-broker topics`. --help tells its options.
-script=${BASH_SOURCE[0]}
+script=$0
 name=${script##*/}
 while [ -L "$script" ]; do
   link=$(readlink "$script")
-  case $link in /*) script=$link ;; *) script=${script%/*}/$link ;; esac
+  case $link in /*) script=$link ;; *) script=$(dirname "$script")/$link ;; esac
 done
 case $name in kafka-*) ;; *) name=${script##*/} ;; esac
 case $script in */*) home=${script%/*}/.. ;; *) home=.. ;; esac

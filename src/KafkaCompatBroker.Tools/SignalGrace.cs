@@ -1,0 +1,42 @@
+using System.Runtime.InteropServices;
+
+namespace KafkaCompatBroker.Tools;
+
+/// <summary>
+/// Delays the end by a signal while a producer still holds lines that it has taken from its input, as the shutdown hook of Apache Kafka's
+/// console producer does. A tool that waits for input ends at once.
+/// </summary>
+internal sealed class SignalGrace : IDisposable
+{
+    private const int LimitMs = 30_000;
+
+    private readonly PosixSignalRegistration[] _registrations;
+    private readonly ManualResetEventSlim _idle = new(initialState: true);
+    private int _signals;
+
+    public SignalGrace() => _registrations =
+    [
+        PosixSignalRegistration.Create(PosixSignal.SIGINT, Wait),
+        PosixSignalRegistration.Create(PosixSignal.SIGTERM, Wait),
+        PosixSignalRegistration.Create(PosixSignal.SIGHUP, Wait),
+    ];
+
+    public void SetBusy()
+    {
+        if (_idle.IsSet && Volatile.Read(ref _signals) == 0) _idle.Reset();
+    }
+
+    public void SetIdle() => _idle.Set();
+
+    public void Dispose()
+    {
+        _idle.Set();
+        foreach (PosixSignalRegistration registration in _registrations) registration.Dispose();
+    }
+
+    // The signal takes its default action when this returns. A second Ctrl-C does not wait.
+    private void Wait(PosixSignalContext context)
+    {
+        if (Interlocked.Increment(ref _signals) == 1 || context.Signal != PosixSignal.SIGINT) _idle.Wait(LimitMs);
+    }
+}
