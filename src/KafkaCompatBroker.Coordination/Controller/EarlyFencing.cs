@@ -47,6 +47,12 @@ internal static class EarlyFencing
         return new(records, records.Count > 0 ? EarlyFencingOutcome.PartitionsMoved : EarlyFencingOutcome.None) { IsAtomic = false };
 
         bool IsLast(PartitionImage partition) =>
-            partition.Isr.Contains(broker.Id) && !partition.Isr.Any(id => id != broker.Id && context.Image.IsActive(id));
+            partition.Isr.Contains(broker.Id) && !partition.Isr.Any(id => id != broker.Id && CanLead(context.Image, partition, id));
+    }
+
+    private static bool CanLead(MetadataImage image, PartitionImage partition, int broker)
+    {
+        int at = Array.IndexOf(partition.Replicas, broker);
+        return image.IsActive(broker) && (at >= partition.Directories.Length || image.HasDirectory(broker, partition.Directories[at]));
     }
 }
