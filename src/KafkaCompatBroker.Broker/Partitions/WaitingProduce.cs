@@ -27,7 +27,15 @@ public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
     public void Add(Task<ErrorCode> sync, ProduceResponse.PartitionProduceResponse answer)
     {
         TakeShare();
-        _ = WaitForSyncAsync(sync, answer);
+
+        // Of several awaits of one task only the first continues on the thread that completes it; the others go through the thread pool.
+        _ = sync.ContinueWith(
+            synced =>
+            {
+                answer.ErrorCode = synced.Result;
+                GiveUpShare();
+            },
+            CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
     protected internal override void OnDue()
@@ -37,12 +45,6 @@ public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
             if (part.Partition.Unpark(part))
                 part.Expired();
         }
-    }
-
-    private async Task WaitForSyncAsync(Task<ErrorCode> sync, ProduceResponse.PartitionProduceResponse answer)
-    {
-        answer.ErrorCode = await sync.ConfigureAwait(false);
-        GiveUpShare();
     }
 }
 
