@@ -61,7 +61,12 @@ internal sealed class MutatedProduct : AssemblyLoadContext
         }
     }
 
-    protected override Assembly? Load(AssemblyName name) => _projects.GetValueOrDefault(name.Name!)?.Value;
+    // Projects without mutants are loaded here too: they must see the same types as those that have some.
+    protected override Assembly? Load(AssemblyName name) =>
+        _projects.TryGetValue(name.Name!, out Lazy<Assembly>? mutated) ? mutated.Value
+        : name.Name!.StartsWith(nameof(KafkaCompatBroker), StringComparison.Ordinal)
+            ? LoadFromAssemblyPath(Default.LoadFromAssemblyName(name).Location)
+        : null;
 
     private Assembly Compile(string project, ILookup<string, Mutant> mutants)
     {
