@@ -73,7 +73,34 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         new("loads_no_markers", "Coordinators/ShardLoader.cs", "ApplyControl(batch);", "{ }"),
     ]);
 
-    internal static readonly Mutant[] Mutants = [.. OfPartitions, .. OfControllerAndCoordinators, .. OfStorage, .. OfBroker];
+    private static readonly Mutant[] OfSickDisks =
+    [
+        .. Mutant.In("Coordination",
+        [
+            new("commits_before_the_sync", Replica, "= (recoveryPoint, logEndOffset);", "= (long.MaxValue, logEndOffset);"),
+            new("stays_withdrawn_for_ever", "Partitions/ReplicaWithdrawal.cs", "Faults &= ~faults;", ""),
+            new("fences_the_last_replica_early", "Controller/EarlyFencing.cs", "topic.Partitions.Any(IsLast)", "false"),
+        ]),
+        .. Mutant.In("Storage",
+        [
+            new("keeps_refusing_when_there_is_room", "DiskReserve.cs", "freeBytes >= _resumeAtFreeBytes", "false"),
+            new("takes_a_full_disk_for_a_broken_one", "LogFlusher.cs", "_producers.Requeue(snapshots);",
+                "_environment.Fence(\"flush\", new IOException());"),
+        ]),
+        .. Mutant.In("Broker",
+        [
+            new("does_not_repeat_a_sync_that_found_no_room", "Partitions/PartitionWriter.cs",
+                "if (!RequireSyncIfDue() && !Replica.AwaitsSync) return;", "if (_syncs is not null || !RequireSyncIfDue()) return;"),
+            new("fetches_before_its_sync", "Partitions/Partition.cs", " && !_leader.AwaitsSync", ""),
+            new("keeps_fetching_nothing_after_its_return", "Partitions/Directories/ReplicaWithdrawals.cs",
+                "partition.IsWithdrawn = false;", ""),
+            new("counts_a_refused_batch_as_appended", "Partitions/PartitionWriter.cs", "long logEndOffset = state.Log.LogEndOffset;",
+                "long logEndOffset = Math.Max(state.Log.LogEndOffset, Replica.LogEndOffset + Math.Sign(bytes));"),
+        ]),
+    ];
+
+    internal static readonly Mutant[] Mutants =
+        [.. OfPartitions, .. OfControllerAndCoordinators, .. OfStorage, .. OfBroker, .. OfSickDisks];
 
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
 

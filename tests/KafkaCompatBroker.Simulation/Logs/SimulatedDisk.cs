@@ -78,7 +78,7 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
 
     public byte[]? ReadAll(string path)
     {
-        Failures.Before(DiskCall.Other, path);
+        Failures.Before(DiskCall.Read, path);
         return Find(path) is { } file ? file.Read(0, file.Length).ToArray() : null;
     }
 

@@ -36,7 +36,7 @@ internal sealed class SimulatedSegmentFile(SimulatedDisk disk, string path) : IS
     public int ReadInto(int position, Span<byte> destination)
     {
         if (_isClosed) return 0;
-        disk.Failures.Before(DiskCall.Other, Path);
+        disk.Failures.Before(DiskCall.Read, Path);
         ReadOnlySpan<byte> bytes = Opened().Read(position, destination.Length).Span;
         bytes.CopyTo(destination);
         return bytes.Length;

@@ -14,10 +14,14 @@ internal sealed class ClusterNemesis(ClusterHistory history, Administrator admin
 
     public void Begin()
     {
+        DiskFaults disks = new(this, TryDoubt);
         Action<BrokerMachine>[] kinds =
-            [Kill, KillWhileWriting, Stop, Pause, CutOff, CutOneWay, Stall, StepClock, Fill, KillController, Reassign, LeaveLastReplica];
+        [
+            Kill, KillWhileWriting, Stop, Pause, CutOff, CutOneWay, Stall, StepClock, KillController, Reassign, LeaveLastReplica,
+            .. disks.Harmless,
+        ];
         _faults.AddRange([Random.Pick(kinds), .. kinds.Where(_ => Random.Chance(400))]);
-        if (Swarm.LosesPower) _faults.AddRange([CutPower, Random.Pick<Action<BrokerMachine>>([CutPower, FailSync, Wipe])]);
+        if (Swarm.LosesPower) _faults.AddRange([CutPower, Random.Pick<Action<BrokerMachine>>([CutPower, Wipe, .. disks.Fatal])]);
         if (Swarm.Brokers > ClusterSwarm.ReplicationFactor) _faults.AddRange([Reassign, Reassign]);
         if (Swarm.DeletesRecords) _faults.AddRange([DeleteRecords, DeleteRecords]);
         After(Random.Next(400), Strike);
@@ -32,7 +36,8 @@ internal sealed class ClusterNemesis(ClusterHistory history, Administrator admin
         History.Quorum.StartAll();
         foreach (BrokerMachine machine in History.Machines)
         {
-            machine.IsStalled = machine.Disk.IsFull = machine.Disk.FailsToSync = false;
+            machine.IsStalled = false;
+            machine.HealDisk();
             machine.Life.DieIn(0);
             machine.Start();
         }
@@ -77,8 +82,6 @@ internal sealed class ClusterNemesis(ClusterHistory history, Administrator admin
         foreach (BrokerMachine each in Swarm.Settings.Flushes && Random.Chance(500) ? History.Machines : [machine])
             if (TryDoubt(each)) each.LosePower(Random.Next(OutageMs));
     }
-
-    private void FailSync(BrokerMachine machine) => machine.Disk.FailsToSync |= machine.Running is not null && TryDoubt(machine);
 
     private void Wipe(BrokerMachine machine)
     {
@@ -129,13 +132,6 @@ internal sealed class ClusterNemesis(ClusterHistory history, Administrator admin
     }
 
     private void StepClock(BrokerMachine machine) => machine.Clock.AheadMs = Random.Next(-1_000, 1_000) * Random.Pick([1, 600]);
-
-    private void Fill(BrokerMachine machine)
-    {
-        if (machine.Running is not { IsServing: true }) return;
-        machine.Disk.IsFull = true;
-        After(Random.Next(OutageMs), () => machine.Disk.IsFull = false);
-    }
 
     private void KillController(BrokerMachine _)
     {

@@ -38,6 +38,9 @@ internal sealed record ClusterSwarm
     /// <summary>Time between two faults, on average.</summary>
     public int CalmMs { get; private init; }
 
+    /// <summary>Time that a sync takes, on average; 0 for none.</summary>
+    public int SyncMs { get; private init; }
+
     public bool LosesPower { get; private init; }
 
     public bool DeletesRecords { get; private init; }
@@ -60,7 +63,7 @@ internal sealed record ClusterSwarm
             Partitions = random.Next(3) == 0 ? 2 : 1,
             IdlePartitions = random.Chance(30) ? 17 : 0,
             Settings = new ClusterSettings(
-                random.Pick([1, 2, 2, 2, 2, 3]), Rolls: random.Chance(300), Flushes: random.Chance(100), ElectsUnclean: kind == 0),
+                random.Pick([1, 2, 2, 2, 2, 3]), Rolls: random.Chance(300), Flushes: random.Chance(150), ElectsUnclean: kind == 0),
             FetchBytes = random.Pick([1, 300, 8_000]),
             DelayMs = random.Pick([2, 10, 30]),
             MetadataDelayMs = Sometimes(200),
@@ -72,6 +75,7 @@ internal sealed record ClusterSwarm
             DeletesRecords = kind == 1,
             HasTransactions = kind is 2 or 3 or 4,
             HasGroups = kind is 4 or 5,
+            SyncMs = random.Pick([0, 5, 40]),
         };
     }
 }

@@ -19,6 +19,8 @@ public enum Situation
     CommittedRecordsLostWithPower,
     SyncFailed,
     AppendRefusedByDisk,
+    DiskStalled,
+    LeaderWithdrew,
     Reassigned,
     ControllerFailedOver,
     DuplicateRecognized,

@@ -9,6 +9,7 @@ internal sealed class Timeline
     private const int EventsMax = 300_000;
 
     private readonly PriorityQueue<Due, long> _due = new();
+    private readonly int _threadId = Environment.CurrentManagedThreadId;
     private uint _added;
 
     public long NowMs { get; private set; }
@@ -20,8 +21,11 @@ internal sealed class Timeline
     /// <summary>The first thing that went wrong.</summary>
     public Exception? Failure { get; set; }
 
-    public void Add(Actor actor, long delayMs, Action work, Task? unless = null) =>
-        _due.Enqueue(new(actor, work, unless), ((NowMs + Math.Max(0, delayMs)) << 32) | _added++);
+    public void Add(Actor actor, long delayMs, Action work, Task? unless = null)
+    {
+        if (Environment.CurrentManagedThreadId != _threadId) Failure ??= new InvariantViolation("OneThread", Environment.StackTrace);
+        else _due.Enqueue(new(actor, work, unless), ((NowMs + Math.Max(0, delayMs)) << 32) | _added++);
+    }
 
     public void RunWhile(Actor director)
     {

@@ -33,12 +33,21 @@ internal sealed class BrokerMachine : Actor
     /// <summary>It may have lost records, or cannot know, and has not caught up since.</summary>
     public bool IsInDoubt { get; set; }
 
+    /// <summary>No sync ends, and no write that has been left to the threads of the log directory.</summary>
+    public bool IsDiskFrozen { get; set; }
+
+    public void HealDisk()
+    {
+        IsDiskFrozen = Disk.IsFull = Disk.FailsToSync = false;
+        Disk.Failures.Heal();
+    }
+
     public void Start()
     {
         if (Running is not null) return;
         Life.Restart();
         Disk.CloseAll();
-        Disk.IsFull = Disk.FailsToSync = false;
+        HealDisk();
         _last = new BrokerProcess(this);
         long named = _last.PreviousEpoch;
         Tell($"starts after epoch {named}");
@@ -66,7 +75,7 @@ internal sealed class BrokerMachine : Actor
     public void Stop(int downMs)
     {
         Life.DieIn(0);
-        Disk.IsFull = Disk.FailsToSync = false;
+        HealDisk();
         Running!.Logs.Close(clean: true, Running.Epoch);
         Kill(downMs);
         _wasStopped = true;

@@ -1,11 +1,11 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Membership;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Directories;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Simulation.Logs;
 using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -35,7 +35,8 @@ internal sealed class BrokerProcess : Actor
         }),
     ];
 
-    private readonly SimulatedLane _lane = new();
+    private readonly DirectoryAssigner _assigner;
+    private readonly WithdrawalReviews _reviews;
     private readonly MetadataPublisher _publisher = new();
     private readonly Dictionary<int, FollowerLane> _followers = [];
     private long _wakeMs;
@@ -47,7 +48,8 @@ internal sealed class BrokerProcess : Actor
     {
         Machine = machine;
         Timers = new TimerQueue(machine.Clock, WakeIn);
-        Logs = LogStore.Open(StoreOptions, machine.Clock, NullLogger.Instance, _ => machine.Disk, _ => _lane);
+        Lane = new DiskLane(this);
+        Logs = LogStore.Open(StoreOptions, machine.Clock, NullLogger.Instance, _ => machine.Disk, _ => Lane);
         Proposer = new IsrProposer(this);
         Host = new(History.Swarm.Settings.OfBroker(Id), Logs, machine.Clock, NullLogger.Instance) { Propose = Proposer.Submit };
         Host.Load(History.Metadata.Image);
@@ -55,11 +57,16 @@ internal sealed class BrokerProcess : Actor
             .PreviousEpoch;
         Coordinators = new BrokerCoordinators(this);
         Requests = new BrokerRequests(this);
+        _assigner = new DirectoryAssigner(this);
+        _reviews = new WithdrawalReviews(Host, Logs, machine.Clock);
+        Host.Withdrawals.Changed += _assigner.Send;
     }
 
     public BrokerMachine Machine { get; }
 
     public TimerQueue Timers { get; }
+
+    public DiskLane Lane { get; }
 
     public LogStore Logs { get; }
 
@@ -105,7 +112,8 @@ internal sealed class BrokerProcess : Actor
         Logs.DirectoryFailed += () =>
         {
             History.Note(Situation.SyncFailed);
-            if (!Machine.Disk.FailsToSync) Fail(Logs.Directories[0].Failure!);
+            if (!Machine.Disk.FailsToSync && !Machine.Disk.Failures.HasDeviceFailed)
+                Fail(new InvariantViolation("OnlyDevicesFail", $"{Logs.Directories[0].Failure}"));
             After(0, () => Machine.LosePower(Random.Next(1_000)));
         };
         Spawn(FollowMetadataAsync);
@@ -136,7 +144,7 @@ internal sealed class BrokerProcess : Actor
             ClusterId = ClusterSettings.ClusterId,
             IncarnationId = History.NextId(),
             Features = Features,
-            LogDirs = [new Uuid(5, (ulong)Id)],
+            LogDirs = [DirectoryAssigner.DirectoryOf(Id)],
             PreviousBrokerEpoch = PreviousEpoch,
         };
         History.Metadata.Registers(request);
@@ -190,18 +198,23 @@ internal sealed class BrokerProcess : Actor
         }
 
         Coordinators.MetadataChanged(changes);
+        Host.Withdrawals.Review();
+        _assigner.CompareWithMetadata();
     }
 
     private void KeepHouse()
     {
         After(Host.LagTimeMaxMs / 2, KeepHouse);
 
-        // The store takes its logs in an order that differs from one run of the simulation to the next: no kill falls in between.
-        Machine.Life.Unharmed(() =>
+        // The store takes its logs in an order that differs from one run of the simulation to the next: no fault falls in between.
+        Machine.Life.Unharmed(() => Machine.Disk.Failures.Suspended(() =>
         {
+            if (Machine.IsDiskFrozen) return;
             Logs.Tick(WallMs);
-            _lane.Run();
-        });
+            Lane.RunBackgroundWork();
+        }));
+        Lane.Watch();
+        _reviews.Review();
         int open = Logs.Directories[0].LogCount;
         Host.OpenOffline();
         if (Logs.Directories[0].LogCount > open) TakeRoles(new MetadataChanges());

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
 
@@ -78,8 +79,13 @@ internal sealed class ControllerProcess : Actor
     }
 
     /// <summary>The connection of a broker breaks, and a new one is refused.</summary>
-    public void NoticeDeath(int broker, long epoch) => After(
-        Random.Exponential(30), () => _commands.Enqueue(() => Propose(_controller.FenceEarly(broker, epoch, NowMs).Records, false)));
+    public void NoticeDeath(int broker, long epoch) => After(Random.Exponential(30), () => _commands.Enqueue(() =>
+    {
+        IReadOnlyList<IMessage> records = _controller.FenceEarly(broker, epoch, NowMs).Records;
+        if (records.OfType<PartitionChangeRecord>().Any(static change => change.Leader == PartitionImage.NoLeader))
+            throw new InvariantViolation("EarlyFencingIsHarmless", $"a partition has no leader without broker {broker}");
+        Propose(records, isAtomic: false);
+    }));
 
     public override void Settle()
     {

@@ -48,7 +48,9 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         _isRunning = true;
         while (_fetches.Count > 0)
         {
-            if (broker.Machine.IsStalled || _fetches.Next(broker.Epoch, broker.WallMs) is not { } request || !await FetchAsync(request))
+            // With flush.messages it is the sync that hangs, and the product has to hold the next fetch back.
+            bool hangs = broker.Machine.IsStalled || (broker.Machine.IsDiskFrozen && !broker.History.Swarm.Settings.Flushes);
+            if (hangs || _fetches.Next(broker.Epoch, broker.WallMs) is not { } request || !await FetchAsync(request))
                 await broker.SleepAsync(BackoffMs);
         }
 

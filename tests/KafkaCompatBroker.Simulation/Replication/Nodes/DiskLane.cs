@@ -1,0 +1,54 @@
+using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Logs;
+using KafkaCompatBroker.Storage;
+
+namespace KafkaCompatBroker.Simulation.Replication.Nodes;
+
+/// <summary>The threads of a broker's log directory. Their work may take time, and none of it ends while the disk is frozen.</summary>
+internal sealed class DiskLane(BrokerProcess broker) : IStorageLane, IDisposable
+{
+    private const int StallMs = 300;
+
+    private readonly SimulatedLane _background = new();
+    private long _frozenSinceMs = -1;
+
+    private long NowMs => broker.History.Timeline.NowMs;
+
+    public void Post(Action work) => _background.Post(work);
+
+    public void Start(Action work)
+    {
+        int syncMs = broker.History.Swarm.SyncMs;
+        if (syncMs == 0 && !broker.Machine.IsDiskFrozen) work();
+        else broker.After(1 + broker.Random.Exponential(Math.Max(1, syncMs)), () => RunWhenThawed(work));
+    }
+
+    public void RunBackgroundWork() => _background.Run();
+
+    /// <summary>Does what the broker does when it finds its disk slow or stalled, and when the disk responds again.</summary>
+    public void Watch()
+    {
+        bool isFrozen = broker.Machine.IsDiskFrozen;
+        _frozenSinceMs = !isFrozen ? -1 : _frozenSinceMs < 0 ? NowMs : _frozenSinceMs;
+        bool isStalled = isFrozen && NowMs - _frozenSinceMs >= StallMs;
+
+        // Not IsStalled too: requests would wait for its end on other threads. So their appends come late, after the hand-over.
+        broker.Logs.Directories[0].Disk.IsSlow = isFrozen;
+        foreach (TopicIdPartition id in broker.Host.Partitions.Select(static partition => partition.Id).OrderBy(static id => $"{id}"))
+        {
+            if (isStalled) broker.Host.Withdrawals.Report(id, ReplicaFaults.DiskStalled);
+            else broker.Host.Withdrawals.Clear(id, ReplicaFaults.DiskStalled);
+        }
+
+        broker.History.Note(Situation.DiskStalled, isStalled);
+    }
+
+    public void Dispose() => _background.Dispose();
+
+    private void RunWhenThawed(Action work)
+    {
+        if (broker.Machine.IsDiskFrozen) broker.After(20, () => RunWhenThawed(work));
+        else work();
+    }
+}
