@@ -9,11 +9,23 @@ namespace KafkaCompatBroker.Network;
 /// </summary>
 public sealed class AuthenticationQueue : INotifyCompletion, IThreadPoolWorkItem
 {
+    // Some tenths of a second of signatures.
+    private const int BacklogSteps = 64;
+
     private readonly int _threadsMax = Math.Max(1, Environment.ProcessorCount / 2);
     private readonly Queue<Action> _steps = [];
     private int _threads;
 
     public bool IsCompleted => false;
+
+    /// <summary>Whether connections are waiting for this node rather than for their peers.</summary>
+    internal bool HasBacklog
+    {
+        get
+        {
+            lock (_steps) return _steps.Count >= BacklogSteps;
+        }
+    }
 
     public AuthenticationQueue GetAwaiter() => this;
 

@@ -87,6 +87,8 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
 
     internal ConnectionOrigin Origin { get; }
 
+    AuthenticationQueue? ITransportEvents.HandshakeQueue => Authentication?.Queue;
+
     /// <inheritdoc cref="ResponseQueue.NewestSlot"/>
     internal ResponseSlot? NewestSlot => _responses.NewestSlot;
 

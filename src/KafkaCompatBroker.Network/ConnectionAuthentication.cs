@@ -26,6 +26,9 @@ public sealed class ConnectionAuthentication
         _usualFrameBytesMax = frames.FrameBytesMax;
     }
 
+    /// <summary>Where the costly steps of authentication run; one for all connections of the listener.</summary>
+    public AuthenticationQueue Queue => _unauthenticated.Queue;
+
     internal bool IsPending => _isPending;
 
     private UnauthenticatedLimits Limits => _unauthenticated.Limits;

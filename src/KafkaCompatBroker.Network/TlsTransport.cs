@@ -35,7 +35,7 @@ internal sealed class TlsTransport : ITransport
         _socket = socket;
         _remote = remote;
         _factory = factory;
-        _wire = new TlsWire(socket, plaintext) { HandshakeQueue = factory.HandshakeQueue };
+        _wire = new TlsWire(socket, plaintext);
         _stream = new SslStream(_wire);
     }
 
@@ -44,6 +44,7 @@ internal sealed class TlsTransport : ITransport
     public void Start(ITransportEvents events)
     {
         _events = events;
+        _wire.HandshakeQueue = events.HandshakeQueue;
         _wire.Start();
         _ = OpenAsync(events);
     }

@@ -22,8 +22,6 @@ public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> opt
     /// <summary>How long a closed connection may take to say so.</summary>
     internal TimeSpan FarewellTimeMax { get; } = TimeSpan.FromSeconds(1);
 
-    internal AuthenticationQueue HandshakeQueue { get; } = new();
-
     internal Func<SslServerAuthenticationOptions> Options { get; } = options;
 
     public ITransport Create(Socket socket, EndPoint remote, Func<ITransport> plaintext) =>

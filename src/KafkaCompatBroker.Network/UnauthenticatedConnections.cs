@@ -22,6 +22,8 @@ internal sealed class UnauthenticatedConnections(UnauthenticatedLimits limits)
     /// <summary>Lends their receive buffers. It never refuses: <see cref="Account"/> closes connections instead of pausing them.</summary>
     public MemoryBudget Memory { get; } = new(long.MaxValue);
 
+    public AuthenticationQueue Queue { get; } = new();
+
     public bool IsFull
     {
         get
@@ -71,6 +73,8 @@ internal sealed class UnauthenticatedConnections(UnauthenticatedLimits limits)
     /// <summary>Closes one connection whose grace is over, to let a new one in. False when there is none.</summary>
     public bool TryEvict(long nowMs)
     {
+        // The oldest are then the closest to being served: closing them would waste their work, and in a crowd nobody would get in.
+        if (Queue.HasBacklog) return false;
         Usage? victim;
         lock (_gate)
         {

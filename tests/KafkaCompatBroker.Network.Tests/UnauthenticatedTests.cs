@@ -60,6 +60,23 @@ public sealed class UnauthenticatedTests
     }
 
     [Fact]
+    public async Task No_connection_gives_way_while_the_node_itself_is_behind()
+    {
+        await using TestServer server = Start(Limits with { ConnectionsMax = 1, GraceMs = 0 });
+        using RawClient first = Call(server.Connect(), 0);
+        AuthenticationQueue queue = server.Handler.Opened.Single().Authentication!.Queue;
+        TaskCompletionSource caughtUp = new();
+        for (int step = 0; step < 100 + Environment.ProcessorCount; step++) queue.OnCompleted(caughtUp.Task.Wait);
+        using RawClient second = server.Connect();
+        await UntilAsync(() => server.Handler.Opened.Count == 2
+            || server.Log.Lines.Any(static line => line.Text.Contains("stops accepting", StringComparison.Ordinal)));
+        int opened = server.Handler.Opened.Count;
+        caughtUp.SetResult();
+        Assert.Equal(1, opened);
+        await AdvanceUntilAsync(0, () => server.Handler.Opened.Count == 2);
+    }
+
+    [Fact]
     public async Task The_address_with_the_most_connections_loses_one_first()
     {
         await using TestServer server = Start(Limits with { ConnectionsMax = 3, GraceMs = 0 });

@@ -26,11 +26,9 @@ public sealed class RequestDispatcher(
     // A parked request must pin its own few bytes, not the receive buffer that it shares with many others.
     private const int CopiedFrameBytesMax = 2 * 1024;
 
-    private readonly AuthenticationQueue _saslSteps = new();
-
     public void OnOpened(Connection connection)
     {
-        SaslLogIn? logIn = listener.Sasl is { } sasl ? new SaslLogIn(sasl, _saslSteps, time) : null;
+        SaslLogIn? logIn = listener.Sasl is { } sasl ? new SaslLogIn(sasl, time) : null;
         connection.State = new ClientSession(connection.Closed) { LogIn = logIn };
     }
 

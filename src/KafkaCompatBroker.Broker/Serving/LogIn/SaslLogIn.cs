@@ -25,7 +25,7 @@ internal enum FrameFate
 /// The log-in of one connection, first and repeated (KIP-43, KIP-152, KIP-368): until it is done only ApiVersions, SaslHandshake and
 /// SaslAuthenticate are served. Touched by one frame at a time.
 /// </summary>
-internal sealed class SaslLogIn(SaslListener listener, AuthenticationQueue queue, TimeProvider time)
+internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
 {
     private const long RepeatPauseMs = 1000;
 
@@ -197,6 +197,7 @@ internal sealed class SaslLogIn(SaslListener listener, AuthenticationQueue queue
     /// <summary>Null when the client has left before its turn.</summary>
     private async Task<SaslStep?> EvaluateInQueueAsync(Connection connection, byte[] message)
     {
+        AuthenticationQueue queue = connection.Authentication!.Queue;
         await queue;
         if (connection.IsClosed) return null;
         Task prepared = listener.PrepareFor(_mechanism!, message);
