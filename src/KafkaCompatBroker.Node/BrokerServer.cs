@@ -307,6 +307,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _stops.Add("spans", _ => spans.Dispose());
         NetworkServer network = new(_config.NetworkOptions(), _time, meter, _loggers.CreateLogger<NetworkServer>());
         _stops.Add("network", isClean => network.StopAsync(isClean ? DrainTime : TimeSpan.Zero));
+        _broker?.WatchDisks(network);
         new ConnectionQuotas(_config, _publisher, network).Start();
         RequestMetrics metrics = _observation.WatchRequests(meter, spans);
         foreach (HandlerTable table in (HandlerTable[])[brokers, controllers])
