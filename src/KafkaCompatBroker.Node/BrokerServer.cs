@@ -169,7 +169,7 @@ public sealed class BrokerServer : IAsyncDisposable
         quotas.Follow(publisher);
         ClusterView cluster = new(NodeId, ClusterId, _config.Resolver, publisher, metadataLog);
 
-        Authorizer authorizer = Authorizer.From(_config.Resolver, publisher, _loggers);
+        Authorizer authorizer = Authorizer.From(_config.Resolver, publisher, () => metadataLog.InitialHighWatermark, _loggers);
         HandlerTable brokers = new(ApiListeners.Broker, authorizer);
         HandlerTable controllers = new(ApiListeners.Controller, authorizer);
         ControllerShell? shell = _config.IsController

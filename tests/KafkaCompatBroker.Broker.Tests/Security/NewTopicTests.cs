@@ -29,7 +29,7 @@ public sealed class NewTopicTests
             RemoteAddress = new IPEndPoint(IPAddress.Loopback, 1),
             LocalAddress = new IPEndPoint(IPAddress.Loopback, 2),
             NowMs = 0,
-            Authorizer = Authorizer.From(properties, publisher, NullLoggerFactory.Instance),
+            Authorizer = Authorizer.From(properties, publisher, static () => null, NullLoggerFactory.Instance),
         };
         ProduceResponse? refusal = new ProduceHandler(null!, null!, null!, null!)
             .Authorize(context, new() { Acks = 1, TopicData = [new() { TopicId = RandomId.Next(), PartitionData = [new()] }] }).Refusal;

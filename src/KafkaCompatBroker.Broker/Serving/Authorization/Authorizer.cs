@@ -2,7 +2,6 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;
@@ -21,12 +20,15 @@ public sealed class Authorizer
 
     private readonly AclAuthorizer? _rules;
     private readonly MetadataPublisher? _publisher;
+    private readonly Func<long?>? _initialHighWatermark;
     private readonly ILogger? _audit;
+    private volatile bool _hasCaughtUp;
 
-    private Authorizer(AclAuthorizer? rules, MetadataPublisher? publisher, ILogger? audit)
+    private Authorizer(AclAuthorizer? rules, MetadataPublisher? publisher, Func<long?>? initialHighWatermark, ILogger? audit)
     {
         _rules = rules;
         _publisher = publisher;
+        _initialHighWatermark = initialHighWatermark;
         _audit = audit;
     }
 
@@ -34,7 +36,7 @@ public sealed class Authorizer
     public static bool Owns(string property) => property is SuperUsers or AllowIfNone;
 
     /// <summary>Everybody may do everything.</summary>
-    public static Authorizer Off { get; } = new(null, null, null);
+    public static Authorizer Off { get; } = new(null, null, null, null);
 
     public bool IsOn => _rules is not null;
 
@@ -45,8 +47,13 @@ public sealed class Authorizer
     internal AclAuthorizer? Rules => _rules;
 
     /// <summary>Reads authorizer.class.name, super.users and allow.everyone.if.no.acl.found.</summary>
+    /// <param name="properties">The properties of the node.</param>
+    /// <param name="publisher">Has the ACLs.</param>
+    /// <param name="initialHighWatermark">How much of the metadata log was committed at this node's start; null while unknown.</param>
+    /// <param name="loggers">For the audit log.</param>
     /// <exception cref="BrokerConfigException">A super user cannot be read.</exception>
-    public static Authorizer From(ConfigResolver properties, MetadataPublisher publisher, ILoggerFactory loggers)
+    public static Authorizer From(
+        ConfigResolver properties, MetadataPublisher publisher, Func<long?> initialHighWatermark, ILoggerFactory loggers)
     {
         IReadOnlyDictionary<string, string> given = properties.StaticConfigs;
         // Which class it is was checked with the other properties: there is one set of rules.
@@ -62,7 +69,8 @@ public sealed class Authorizer
 
         bool allowsUnprotected = string.Equals(
             given.GetValueOrDefault(AllowIfNone, "").Trim(), "true", StringComparison.OrdinalIgnoreCase);
-        return new Authorizer(new AclAuthorizer(superUsers, allowsUnprotected), publisher, loggers.CreateLogger(AuditLogger));
+        return new Authorizer(
+            new AclAuthorizer(superUsers, allowsUnprotected), publisher, initialHighWatermark, loggers.CreateLogger(AuditLogger));
     }
 
     /// <summary>Decides one question and writes it down.</summary>
@@ -86,7 +94,7 @@ public sealed class Authorizer
     public bool AllowsSomewhere(RequestContext context, AclOperation operation, AclResourceType type)
     {
         if (_rules is null) return true;
-        bool isAllowed = _rules.IsAllowedSomewhere(
+        bool isAllowed = MayDecide(_rules, context) && _rules.IsAllowedSomewhere(
             _publisher!.Image.AclIndex, context.Principal.Text, context.ClientAddress, operation, type);
         AclVerdict verdict = new(isAllowed, isAllowed ? "MatchingAcl" : "DefaultDeny", null);
         Write(isAllowed ? LogLevel.Debug : LogLevel.Information, context, verdict, operation, type, AclNames.Wildcard, 1);
@@ -102,13 +110,19 @@ public sealed class Authorizer
         return verdict.IsAllowed;
     }
 
-    /// <summary>As long as nothing of the cluster is known, only super users may do something.</summary>
-    private AclVerdict Decide(AclAuthorizer rules, RequestContext context, AclOperation operation, AclResourceType type, string name)
+    private AclVerdict Decide(AclAuthorizer rules, RequestContext context, AclOperation operation, AclResourceType type, string name) =>
+        MayDecide(rules, context)
+            ? rules.Decide(_publisher!.Image.AclIndex, context.Principal.Text, context.ClientAddress, operation, type, name)
+            : new AclVerdict(false, "AclsNotLoadedYet", null);
+
+    /// <summary>
+    /// Until the node has caught up with the leader, its ACLs are those of its last snapshot and may grant what has been revoked since.
+    /// As in Kafka, only super users are authorized during that time.
+    /// </summary>
+    private bool MayDecide(AclAuthorizer rules, RequestContext context)
     {
-        MetadataImage image = _publisher!.Image;
-        return image.Offset < 0 && !rules.IsSuperUser(context.Principal.Text)
-            ? new AclVerdict(false, "DefaultDeny", null)
-            : rules.Decide(image.AclIndex, context.Principal.Text, context.ClientAddress, operation, type, name);
+        if (!_hasCaughtUp && _publisher!.Image.Offset + 1 >= _initialHighWatermark!()) _hasCaughtUp = true;
+        return _hasCaughtUp || rules.IsSuperUser(context.Principal.Text);
     }
 
     private void Write(
