@@ -188,6 +188,8 @@ public sealed class BrokerServer : IAsyncDisposable
             new QuorumMetrics(metadataLog, transport.Traffic, _config.IsController, _time), new DirectoryMetrics(directories.Logs),
             new QuotaMetrics(quotas));
         BindListeners(site, cluster, metadataLog, quotas, brokers, controllers);
+        IDisposable certificateWatch = _protection.WatchCertificates();
+        _stops.Add("certificate watch", _ => certificateWatch.Dispose());
 
         transport.OwnEndpoints = OwnAddress.Of(_config, Endpoints, endpoints.Find(NodeId));
         ControllerActivation activation = new(
