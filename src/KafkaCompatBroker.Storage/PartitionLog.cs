@@ -141,10 +141,10 @@ public sealed class PartitionLog : IDisposable
     /// <summary>
     /// Whole batches from the one that contains <paramref name="offset"/> on that end before <paramref name="endOffsetExclusive"/>. Those
     /// <paramref name="isToSend"/> to Kafka's clients may end with a part of a batch, and stay in <see cref="LogSlice.File"/> when many.
-    /// Who <paramref name="isHurried"/> gets <see cref="ReadStatus.Cold"/> instead of waiting for the device.
+    /// With <paramref name="onlyCached"/> the result is <see cref="ReadStatus.Cold"/> where the read would wait for the device.
     /// </summary>
     public LogSlice Read(
-        long offset, int bytesMax, long endOffsetExclusive, bool atLeastOneBatch, bool isToSend = false, bool isHurried = false)
+        long offset, int bytesMax, long endOffsetExclusive, bool atLeastOneBatch, bool isToSend = false, bool onlyCached = false)
     {
         long end = LogEndOffset;
         if (offset < LogStartOffset || offset > end)
@@ -160,7 +160,7 @@ public sealed class PartitionLog : IDisposable
         LogSlice slice;
         try
         {
-            slice = _reader.Read(offset, bytesMax, Math.Min(endOffsetExclusive, end), atLeastOneBatch, isToSend, isHurried);
+            slice = _reader.Read(offset, bytesMax, Math.Min(endOffsetExclusive, end), atLeastOneBatch, isToSend, onlyCached);
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {

@@ -27,7 +27,7 @@ public class CachedReadTests
         test.Log.Tick(TestLog.NowMs, idleMs: 1);
         test.Log.Tick(TestLog.NowMs + 10, idleMs: 1);
 
-        Assert.Equal(ReadStatus.Cold, test.Log.Read(0, 1_000, 1, true, true, true).Status);
+        Assert.Equal(ReadStatus.Cold, test.Log.Read(0, 1_000, 1, atLeastOneBatch: true, onlyCached: true).Status);
         Assert.NotEmpty(TestLog.ReadBytes(test.Log, 0, 1_000));
     }
 
