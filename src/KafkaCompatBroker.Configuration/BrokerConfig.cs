@@ -33,6 +33,9 @@ public sealed record BrokerConfig
     /// <summary>The HTTP endpoint for those who watch the node.</summary>
     public required ObservationConfig Observation { get; init; }
 
+    /// <summary>The background scrub and repairs.</summary>
+    public required DamageConfig Damage { get; init; }
+
     /// <summary>What the node does about full disks and dead brokers.</summary>
     public required FailureConfig Failures { get; init; }
 
@@ -73,6 +76,7 @@ public sealed record BrokerConfig
     {
         Dictionary<string, string> given = new(properties, StringComparer.Ordinal);
         ObservationConfig observation = ObservationConfig.Take(given);
+        DamageConfig damage = DamageConfig.Take(given);
         FailureConfig failures = FailureConfig.Take(given);
         // KIP-1232: broker.id is the old name.
         if (!given.ContainsKey("node.id") && given.TryGetValue("broker.id", out string? brokerId))
@@ -101,6 +105,7 @@ public sealed record BrokerConfig
             Listeners = ListenerConfig.Of(values, given),
             LogDirectories = directories,
             Observation = observation,
+            Damage = damage,
             Failures = failures,
             MetadataDirectory = values.Text("metadata.log.dir") is { Length: > 0 } own ? DirectoryPath.Of(own) : directories[0],
         };

@@ -37,6 +37,7 @@ internal sealed class BrokerRole
     private readonly PartitionHost _host;
     private readonly DirectoryAssignments _assignments;
     private readonly CoordinatorRuntime<GroupShard> _groups;
+    private readonly DamageServices _damage;
     private readonly ShareServices _shares;
     private readonly TransactionServices _transactions;
 
@@ -74,6 +75,7 @@ internal sealed class BrokerRole
         LeaderLookups lookups = new(host, cluster, new PeerConnections(peers, $"broker-{NodeId}-leaders", () => host.Image), node.Time);
         host.Withdrawals.Changed += _ => lookups.Start();
         node.Stops.Add("lookups of leaders", _ => lookups.Dispose());
+        _damage = new DamageServices(node, directories.Logs, host, peers, ofReplicas);
         GroupCoordinator groups = new(cluster);
         _groups = groups.CreateRuntime(host, node.Timers, node.Time, node.Loggers.CreateLogger<GroupCoordinator>());
         CoordinatorSite site = new(cluster, host, node.Timers, node.Time, node.Logger);
@@ -153,6 +155,7 @@ internal sealed class BrokerRole
         _assignments.Follow(publisher);
         _node.Stops.Add("directories of replicas", _ => _assignments.Dispose());
         _node.Stops.Add("replica fetchers", _ => _host.Fetchers!.StopAsync());
+        _damage.Start();
         LagKeeper lagKeeper = new(_host, _node.Timers, _node.Time, _node.Logger);
         _node.Stops.Add("lag keeper", _ => lagKeeper.Stop());
         lagKeeper.Start();

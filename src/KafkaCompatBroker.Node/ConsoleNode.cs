@@ -57,6 +57,9 @@ internal sealed class ConsoleNode(
             ClientAddress.Of((session.VisitorAddress ?? (IPEndPoint)connection.RemoteAddress).Address).Text, connection.ListenerName,
             connection.IsMuted);
 
+    public IEnumerable<DamagedRecords> FindDamage() => node.Observation.FindDamage().Select(static range =>
+        new DamagedRecords(range.Partition.Topic, range.Partition.Partition, range.FirstOffset, range.LastOffset, range.IsLost));
+
     public RecentWarnings Warnings => warnings;
 
     public TimeProvider Time => node.Time;

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Repair;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Measuring;
@@ -36,6 +37,9 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
 
     /// <summary>Parts of the node, named before it is opened.</summary>
     public void Watch(params ReadOnlySpan<IMetricsSource> sources) => _sources.AddRange(sources);
+
+    /// <summary>What is damaged or lost in the replicas of this node; nothing on a controller.</summary>
+    public List<DamagedOffsets> FindDamage() => _sources.OfType<DamageMetrics>().FirstOrDefault()?.FindDamage() ?? [];
 
     /// <summary>Gives what measures the requests of the node.</summary>
     public RequestMetrics WatchRequests(Meter meter, ActivitySource spans)

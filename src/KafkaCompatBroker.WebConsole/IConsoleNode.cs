@@ -40,6 +40,9 @@ internal interface IConsoleNode
     /// <summary>One entry for each open connection of a Kafka client.</summary>
     IEnumerable<ConnectedClient> Clients { get; }
 
+    /// <summary>Offsets of this node's replicas that wait for a repair or are lost. May wait for a disk.</summary>
+    IEnumerable<DamagedRecords> FindDamage();
+
     RecentWarnings Warnings { get; }
 
     TimeProvider Time { get; }
@@ -54,6 +57,9 @@ internal interface IConsoleNode
     /// <summary>The latest values that clients have pushed to this node (KIP-714), of the metrics whose names have a prefix.</summary>
     Task<List<PushedMetric>> ReadPushedMetricsAsync(string prefix);
 }
+
+/// <summary>Offsets of a replica that are damaged; both ends are inclusive.</summary>
+internal sealed record DamagedRecords(string Topic, int Partition, long FirstOffset, long LastOffset, bool IsLost);
 
 /// <summary>A connection of a Kafka client, without its port.</summary>
 internal sealed record ConnectedClient(string? ClientId, string? Software, string User, string Host, string Listener, bool IsThrottled);

@@ -232,7 +232,12 @@ internal sealed class ShardHost<TShard> : TimerEntry
             return;
 
         _loading = null;
-        if (loaded.Exception is { } failure)
+        if (loaded.Exception?.InnerException is InvalidDataException)
+        {
+            // The repair logs the damage. Clients keep getting COORDINATOR_LOAD_IN_PROGRESS until it is done.
+            _reloadAtMs = _site.Timers.NowMs + ReloadDelayMs;
+        }
+        else if (loaded.Exception is { } failure)
         {
             BrokerLog.CoordinatorLoadFailed(_site.Logger, failure.InnerException ?? failure, partition.Name);
             _refusal = ErrorCode.NotCoordinator;

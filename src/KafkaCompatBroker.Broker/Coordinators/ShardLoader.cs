@@ -22,7 +22,8 @@ internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordi
     public long UnknownCount { get; private set; }
 
     /// <summary>Loads everything up to an offset; false when <paramref name="isUnwanted"/> said so in between.</summary>
-    /// <exception cref="RecordFormatException">A batch is damaged.</exception>
+    /// <exception cref="RecordFormatException">A batch cannot be parsed.</exception>
+    /// <exception cref="InvalidDataException">The log has damage that waits for a repair.</exception>
     /// <exception cref="IOException">The log's files cannot be opened.</exception>
     /// <exception cref="WireFormatException">A record is damaged, or of a version that only a newer broker knows.</exception>
     public bool Load(Func<bool> isUnwanted, long endOffset = long.MaxValue)
@@ -37,7 +38,7 @@ internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordi
             using (slice.Lease)
             {
                 if (slice.Status == ReadStatus.Corrupt)
-                    throw new RecordFormatException($"The log is damaged at offset {offset}.");
+                    throw new InvalidDataException($"The log is damaged at offset {offset}.");
                 if (slice.Status == ReadStatus.Failed)
                     throw new IOException($"The log cannot be read at offset {offset}.");
                 if (slice.Status == ReadStatus.OutOfRange && log.LogStartOffset > offset)

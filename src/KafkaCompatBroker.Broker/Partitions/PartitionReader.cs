@@ -22,6 +22,7 @@ internal static class PartitionReader
         if (parameters.BytesMin > 1) CheckSegment(ref read, view, slice);
         if (slice.Length == 0) return;
 
+        read.Partition!.Log.Damage.NoteServed(parameters.ReplicaId, read.Asked.FetchOffset, parameters.NowMs);
         read.Records = slice.File is { } file ? new FileBytes(file, slice.Position, slice.Length).Bytes : slice.Memory;
         read.Lease = slice.Lease;
         if (parameters.Limit == ReadLimit.LastStableOffset) read.AbortedTransactions = AbortedIn(read, slice, parameters);
@@ -153,12 +154,14 @@ internal static class PartitionReader
             !parameters.MayBlock);
         read.IsCold = slice.Status == ReadStatus.Cold;
         read.AvailableBytes = Math.Max(slice.Length, Math.Min(slice.AvailableBytes, read.Asked.BytesMax));
-        if (slice.Status is not (ReadStatus.Ok or ReadStatus.Cold)) Refuse(ref read, view, ErrorOf(slice.Status));
+        if (slice.Status is not (ReadStatus.Ok or ReadStatus.Cold)) Refuse(ref read, view, ErrorOf(slice.Status, parameters.ReplicaId));
         return slice;
     }
 
-    private static ErrorCode ErrorOf(ReadStatus status) => status switch
+    private static ErrorCode ErrorOf(ReadStatus status, int replicaId) => status switch
     {
+        // A repair is under way. A consumer retries this error by itself, while it would pass CORRUPT_MESSAGE on to its application.
+        ReadStatus.Corrupt when replicaId == FetchParameters.ConsumerId => ErrorCode.KafkaStorageError,
         ReadStatus.Corrupt => ErrorCode.CorruptMessage,
         ReadStatus.Failed => ErrorCode.KafkaStorageError,
         // Retention or DeleteRecords was faster than this reading.

@@ -10,6 +10,6 @@ internal static class KnownProperties
 {
     public static bool Contains(string name) =>
         BrokerConfigRules.IsKnown(name) || ConfigProviders.Owns(name) || Authorizer.Owns(name) || ObservationConfig.Owns(name)
-        || FailureConfig.Owns(name) || JavaOptions.SecurityNames.Contains(name)
+        || FailureConfig.Owns(name) || DamageConfig.Owns(name) || JavaOptions.SecurityNames.Contains(name)
         || name is InitialQuorum.Property or InitialTopics.Property or InitialTopics.SeparatorProperty;
 }

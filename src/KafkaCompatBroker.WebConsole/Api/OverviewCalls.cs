@@ -11,6 +11,7 @@ namespace KafkaCompatBroker.WebConsole.Api;
 internal static class OverviewCalls
 {
     private const int TopicsNamedMax = 8;
+    private const int DamagedRangesNamedMax = 20;
 
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
@@ -30,6 +31,7 @@ internal static class OverviewCalls
                 ["topics"] = one.Topics.Order(StringComparer.Ordinal).Take(TopicsNamedMax).ToJson(),
                 ["moreTopics"] = Math.Max(0, one.Topics.Length - TopicsNamedMax),
             }),
+            ["damage"] = await Task.Run(() => DescribeDamage(call.Node, survey)).ConfigureAwait(false),
             ["topics"] = survey.Topics.Count(static one => !one.IsInternal),
             ["partitions"] = survey.Topics.Sum(static one => one.IsInternal ? 0 : one.Partitions.Length),
             ["groups"] = survey.Groups.Count,
@@ -46,6 +48,18 @@ internal static class OverviewCalls
             }),
         };
     }
+
+    // Only of topics that the user may see.
+    private static JsonArray DescribeDamage(IConsoleNode node, Survey survey) => node.FindDamage()
+        .Where(range => survey.Topics.Any(topic => topic.Name == range.Topic)).Take(DamagedRangesNamedMax)
+        .ToJson(static range => new JsonObject
+        {
+            ["topic"] = range.Topic,
+            ["partition"] = range.Partition,
+            ["first"] = range.FirstOffset,
+            ["last"] = range.LastOffset,
+            ["isLost"] = range.IsLost,
+        });
 
     private static JsonObject Describe(DescribeClusterResponse.DescribeClusterBroker broker, ClusterPicture picture)
     {

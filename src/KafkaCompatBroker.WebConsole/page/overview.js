@@ -55,11 +55,23 @@ function health(cluster) {
         if (problem.moreTopics) named.push(`+${number(problem.moreTopics)}`);
         return notice(tone, h('strong', sentence), ' ', commas(named), ' · ', t('seen since {0}', clock(problem.since)));
     });
+    notices.unshift(...damageNotices(cluster.damage));
     const away = cluster.voters?.filter(isAway).map(voter => t('Controller {0}', voter.id)) ?? [];
     if (away.length) notices.push(notice('warn', h('strong', t('Controllers that are down:')), ' ', commas(away)));
     if (!cluster.hasController) notices.unshift(notice('bad', h('strong', t('No active controller answers.'))));
     return h('div.stack', notices.length ? notices
         : notice('good', h('strong', t('The cluster is healthy.')), ' ', t('All brokers are up and all replicas are in sync.')));
+}
+
+function damageNotices(ranges) {
+    const describeRange = range => h('span',
+        link(range.topic, 't', range.topic, 'partitions'), ' ',
+        t('partition {0}, offsets {1} to {2}', range.partition, range.first, range.last));
+    return [
+        ['bad', t('Records that this broker has lost to damage:'), ranges.filter(range => range.isLost)],
+        ['warn', t('Damaged records on this broker that wait for a repair:'), ranges.filter(range => !range.isLost)],
+    ].filter(([, , found]) => found.length)
+        .map(([tone, sentence, found]) => notice(tone, h('strong', sentence), ' ', commas(found.map(describeRange))));
 }
 
 function brokers(rows) {

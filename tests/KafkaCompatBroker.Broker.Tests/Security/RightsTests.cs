@@ -48,6 +48,23 @@ public sealed class RightsTests
     }
 
     [Fact]
+    public async Task A_broker_with_only_cluster_action_may_fetch_for_a_repair_but_not_as_a_consumer()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        await broker.CreateTopicAsync("orders");
+        using TestClient ann = await AnnAsync(broker);
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, await FetchAsync(replicaId: -2));
+
+        await broker.AllowAsync("User:ann", AclOperation.ClusterAction, AclResourceType.Cluster, AclNames.Cluster);
+        Assert.Equal(ErrorCode.None, await FetchAsync(replicaId: -2));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, await FetchAsync(replicaId: -1));
+
+        async Task<ErrorCode> FetchAsync(int replicaId) => (await ann.CallAsync<FetchRequest, FetchResponse>(
+            new() { ReplicaId = replicaId, Topics = [new() { Topic = "orders", Partitions = [new()] }] }, 12))
+            .Responses[0].Partitions[0].ErrorCode;
+    }
+
+    [Fact]
     public async Task A_share_session_keeps_the_partitions_that_it_may_not_read_yet()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();

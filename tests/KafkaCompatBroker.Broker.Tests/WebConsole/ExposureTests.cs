@@ -87,6 +87,8 @@ public sealed class ExposureTests
 
         public IEnumerable<ConnectedClient> Clients => [];
 
+        public IEnumerable<DamagedRecords> FindDamage() => [];
+
         public RecentWarnings Warnings => throw new NotSupportedException();
 
         public TimeProvider Time => TimeProvider.System;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Partitions;
@@ -9,21 +10,24 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
 /// The rights of one fetch: followers need CLUSTER_ACTION, consumers READ on each topic. Asked again for each request, since a session
-/// lives longer than a right.
+/// lives longer than a right. A broker repairs its replica as a debugging consumer, for which CLUSTER_ACTION is enough: with that it could
+/// read the same records as a follower.
 /// </summary>
 /// <param name="nameOf">Names topics that are asked for by id; null when they come by name.</param>
 internal sealed class FetchAuthorization(
-    RequestContext context, bool isFollower, FetchedPartition[] partitions, Func<Uuid, string?>? nameOf)
+    RequestContext context, int replicaId, FetchedPartition[] partitions, Func<Uuid, string?>? nameOf)
 {
-    private readonly bool _isOpen = !context.Authorizer.IsOn;
-    private readonly bool _mayFollow = isFollower && context.Authorizer.IsOn && context.MayCluster(AclOperation.ClusterAction);
+    private readonly bool _isOpen = !context.Authorizer.IsOn
+        || (replicaId == FetchParameters.DebuggingConsumerId && context.MayQuietly(AclOperation.ClusterAction, AclResourceType.Cluster));
+
+    private readonly bool _mayFollow = replicaId >= 0 && context.Authorizer.IsOn && context.MayCluster(AclOperation.ClusterAction);
     private Dictionary<string, ErrorCode>? _byTopic;
     private Dictionary<(string, Uuid), int>? _references;
 
     public ErrorCode Judge(FetchedPartitionKey key)
     {
         if (_isOpen) return ErrorCode.None;
-        if (isFollower) return _mayFollow ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;
+        if (replicaId >= 0) return _mayFollow ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;
         if ((nameOf is null ? key.Topic : nameOf(key.TopicId)) is not { } name) return ErrorCode.UnknownTopicId;
         _byTopic ??= new(StringComparer.Ordinal);
         if (_byTopic.TryGetValue(name, out ErrorCode known)) return known;

@@ -20,7 +20,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 {
     private const short TopicIdVersion = 13;
     private const short AnyReplicaVersion = 11;
-    private const int ConsumerReplicaId = -1;
+    private const int ConsumerReplicaId = FetchParameters.ConsumerId;
     private const sbyte ReadCommitted = 1;
     private const int SizePrefixBytes = 4;
 
@@ -46,7 +46,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
         context.IsOfFollower = parameters.IsFollower;
         if (parameters.IsFollower) context.Quota?.ExemptTime();
-        FetchOperation operation = new(delayed, parameters, Locate(context, plan.Partitions, usesTopicIds, parameters.IsFollower));
+        FetchOperation operation = new(delayed, parameters, Locate(context, plan.Partitions, usesTopicIds, parameters.ReplicaId));
         operation.Read();
         if (plan.IsIncremental && parameters.BytesMin <= 1) follower?.LetRest(plan.Session!, operation, parameters);
 
@@ -93,19 +93,20 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         int waitMsMax, CancellationToken token)
     {
         follower?.Waits(operation);
-        await operation.WaitAsync(waitMsMax, follower is null ? null : ChangedPartitions(context, follower, plan.Session), token);
+        Func<FetchRead[]?>? changed = follower is null ? null : ChangedPartitions(context, follower, plan.Session, parameters.ReplicaId);
+        await operation.WaitAsync(waitMsMax, changed, token);
         return Answer(context, parameters, plan, operation);
     }
 
-    private Func<FetchRead[]?> ChangedPartitions(RequestContext context, FollowerConnection follower, FetchSession? session) =>
-        () => follower.AwakeIfRoused(session) is { } awake ? Locate(context, awake, session!.UsesTopicIds, isFollower: true) : null;
+    private Func<FetchRead[]?> ChangedPartitions(
+        RequestContext context, FollowerConnection follower, FetchSession? session, int replicaId) =>
+        () => follower.AwakeIfRoused(session) is { } awake ? Locate(context, awake, session!.UsesTopicIds, replicaId) : null;
 
     private FetchParameters Parameters(RequestContext context, FetchRequest request)
     {
         int replicaId = request.ReplicaId != ConsumerReplicaId ? request.ReplicaId : request.ReplicaState.ReplicaId;
-        ReadLimit limit = replicaId != ConsumerReplicaId
-            ? ReadLimit.LogEnd
-            : request.IsolationLevel == ReadCommitted ? ReadLimit.LastStableOffset : ReadLimit.HighWatermark;
+        ReadLimit limit = replicaId < 0 && request.IsolationLevel == ReadCommitted ? ReadLimit.LastStableOffset
+            : replicaId == ConsumerReplicaId ? ReadLimit.HighWatermark : ReadLimit.LogEnd;
         int most = Math.Min(request.MaxBytes, bytesMax);
         if (replicaId < 0 && context.Quota is { } quota)
             most = Math.Min(most, quota.FetchBytesMax);
@@ -124,9 +125,9 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     private NearbyReader Nearby(string rack, string listener) =>
         new(rack, broker => host.Image.IsAlive(broker) ? host.Endpoints([broker], listener).FirstOrDefault().Rack : null);
 
-    private FetchRead[] Locate(RequestContext context, FetchedPartition[] partitions, bool usesTopicIds, bool isFollower)
+    private FetchRead[] Locate(RequestContext context, FetchedPartition[] partitions, bool usesTopicIds, int replicaId)
     {
-        FetchAuthorization rights = new(context, isFollower, partitions, usesTopicIds ? id => host.Image.Topic(id)?.Name : null);
+        FetchAuthorization rights = new(context, replicaId, partitions, usesTopicIds ? id => host.Image.Topic(id)?.Name : null);
         FetchRead[] reads = new FetchRead[partitions.Length];
         for (int i = 0; i < reads.Length; i++)
         {

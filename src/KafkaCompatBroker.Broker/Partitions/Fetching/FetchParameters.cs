@@ -12,6 +12,11 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 /// <param name="NowMs">When the request came, in milliseconds since 1970.</param>
 public readonly record struct FetchParameters(int ReplicaId, ReadLimit Limit, bool MustLead, int BytesMin, int BytesMax, long NowMs)
 {
+    public const int ConsumerId = -1;
+
+    /// <summary>The replica id of tools that compare replicas, and of repairs.</summary>
+    public const int DebuggingConsumerId = -2;
+
     public bool IsFollower => ReplicaId >= 0;
 
     /// <summary>The broker epoch that a follower names, -1 when it does not (KIP-903).</summary>

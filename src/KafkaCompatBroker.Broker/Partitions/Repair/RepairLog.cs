@@ -1,0 +1,22 @@
+using KafkaCompatBroker.Protocol.Types;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Broker.Partitions.Repair;
+
+/// <summary>Log events of repairs.</summary>
+internal static partial class RepairLog
+{
+    [LoggerMessage(280, LogLevel.Information, "Repaired offsets {FirstOffset} to {LastOffset} of {Partition} from broker {BrokerId}")]
+    public static partial void Repaired(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition, int brokerId);
+
+    [LoggerMessage(281, LogLevel.Error, "Offsets {FirstOffset} to {LastOffset} of {Partition} are lost: they were damaged and no replica "
+        + "delivered a good copy. Consumers and followers skip them. The damaged bytes are kept in {Path}; delete it to clear this alert")]
+    public static partial void Lost(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition, string path);
+
+    [LoggerMessage(282, LogLevel.Warning, "The repair of {Partition} at offset {Offset} waits for replicas that may have a good copy: "
+        + "{Brokers}. Bring them back, reassign the partition without them, or set log.repair.timeout.ms")]
+    public static partial void Waiting(ILogger logger, TopicPartition partition, long offset, string brokers);
+
+    [LoggerMessage(283, LogLevel.Warning, "The repair of {Partition} failed and will be retried: {Reason}")]
+    public static partial void Failed(ILogger logger, TopicPartition partition, string reason);
+}

@@ -1,0 +1,128 @@
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Broker.Partitions.Repair;
+
+/// <summary>Runs the repairs of this broker, one at a time, on a thread that exists only while a replica is damaged.</summary>
+internal sealed class ReplicaRepairs(
+    PartitionHost host, LogStore logs, PeerConnections peers, long timeoutMs, TimeProvider time, ILogger logger) : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Dictionary<TopicPartition, ReplicaRepair> _repairs = [];
+    private Thread? _thread;
+    private bool _hasNews;
+    private bool _isStopped;
+    private long _repairedCount;
+
+    /// <summary>Damaged ranges that were replaced by a good copy since the broker started.</summary>
+    public long RepairedCount => Interlocked.Read(ref _repairedCount);
+
+    /// <summary>To be called when the replicas are open: damage that recovery has found is repaired, too.</summary>
+    public void Start()
+    {
+        foreach (LogDirectory directory in logs.Directories) directory.Damaged.Added += Wake;
+        if (logs.Directories.Any(static directory => !directory.Damaged.IsEmpty)) Wake();
+    }
+
+    public void Dispose()
+    {
+        Thread? thread;
+        lock (_lock) (thread, _isStopped) = (_thread, true);
+        _stopping.Cancel();
+        peers.Dispose();
+        thread?.Join();
+        _stopping.Dispose();
+    }
+
+    private void Wake()
+    {
+        lock (_lock)
+        {
+            _hasNews = true;
+            if (_thread is not null || _isStopped) return;
+            _thread = new Thread(Work) { IsBackground = true, Name = "repair" };
+            _thread.Start();
+        }
+    }
+
+    private void Work()
+    {
+        while (TakeTurn())
+        {
+            foreach (TopicPartition name in logs.Directories.SelectMany(static directory => directory.Damaged.Take()))
+            {
+                if (Find(name) is { } partition && _repairs.GetValueOrDefault(name)?.Partition != partition)
+                {
+                    _repairs[name] = new ReplicaRepair(partition, host.Withdrawals, host.BrokerId, timeoutMs, time, logger);
+                }
+            }
+
+            foreach ((TopicPartition name, ReplicaRepair repair) in _repairs)
+            {
+                if (Find(name) == repair.Partition && !repair.Partition.Log.IsOffline && Attempt(repair)) continue;
+                repair.End();
+                _repairs.Remove(name);
+            }
+
+            _stopping.Token.WaitHandle.WaitOne(Interval);
+        }
+    }
+
+    private bool TakeTurn()
+    {
+        lock (_lock)
+        {
+            bool hasWork = !_isStopped && (_hasNews || _repairs.Count > 0);
+            _hasNews = false;
+            if (!hasWork) _thread = null;
+            return hasWork;
+        }
+    }
+
+    // False when nothing is left to repair.
+    private bool Attempt(ReplicaRepair repair)
+    {
+        int before = repair.RepairedCount;
+        try
+        {
+            foreach (RepairFetch fetch in repair.Attempt())
+            {
+                fetch.Response = Send(fetch);
+
+                // A closed connection says nothing about the other replica.
+                if (_stopping.IsCancellationRequested) break;
+            }
+        }
+        catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or ObjectDisposedException)
+        {
+            repair.Failed(cause);
+        }
+
+        Interlocked.Add(ref _repairedCount, repair.RepairedCount - before);
+        return !repair.IsDone;
+    }
+
+    private FetchResponse? Send(RepairFetch fetch)
+    {
+        try
+        {
+            return peers.CallAsync<FetchRequest, FetchResponse>(fetch.BrokerId, fetch.Request, RequestTimeout).GetAwaiter().GetResult();
+        }
+        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
+        {
+            peers.Drop(fetch.BrokerId);
+            return null;
+        }
+    }
+
+    private Partition? Find(TopicPartition name)
+        => host.Find(name.Topic, name.Partition, out Partition? partition) == ErrorCode.None ? partition : null;
+}

@@ -1,0 +1,133 @@
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using static KafkaCompatBroker.Compatibility.Tests.Fixtures.NodeCluster;
+
+namespace KafkaCompatBroker.Compatibility.Tests.Durability;
+
+/// <summary>A bit flips in an old record of a partition with several replicas.</summary>
+public sealed class RepairTests
+{
+    private const int Continue = 18;
+    private const int Pause = 19;
+
+    private static readonly NodePlan Scrubbing = Ours() with { Properties = ["log.scrub.period.ms=200"] };
+
+    [BrokerExecutableFact]
+    public async Task The_scrub_finds_damage_and_the_leader_hands_over_repairs_and_rejoins()
+    {
+        await using var cluster = await StartAsync(Scrubbing, Ours(), Ours());
+        DamagedTopic topic = new(cluster);
+        await topic.FillAsync([1, 2, 3], ("min.insync.replicas", "2"));
+
+        topic.Flip(1, 50);
+        await topic.UntilLoggedAsync(1, "Repaired offsets 50 to 50 of t-0");
+
+        await topic.UntilInSyncAsync(1, 2, 3);
+        Assert.NotEqual(1, await new ReplicatedTopics(cluster).LeaderAsync(DamagedTopic.Name));
+        Assert.Equal(topic.Bytes(2), topic.Bytes(1));
+        topic.AssertReadable();
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_follower_that_rebuilds_finds_damage_and_gets_the_good_copy()
+    {
+        await using var cluster = await StartAsync(Ours(), Ours(), Ours());
+        DamagedTopic topic = new(cluster);
+        await topic.FillAsync([1, 2, 3], ("min.insync.replicas", "2"));
+        await cluster.StopAsync(3);
+        Directory.Delete(topic.Directory(3), recursive: true);
+
+        topic.Flip(1, 50);
+        await cluster.StartAsync(3);
+
+        await topic.UntilInSyncAsync(1, 2, 3);
+        Assert.Equal(topic.Bytes(2), topic.Bytes(3));
+        Assert.Equal(topic.Bytes(2), topic.Bytes(1));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_repair_waits_for_the_only_good_copy_and_loses_only_what_no_replica_has()
+    {
+        await using var cluster = await StartAsync(Scrubbing, Scrubbing, Ours());
+        DamagedTopic topic = new(cluster);
+        await topic.FillAsync([1, 2, 3]);
+        await cluster.StopAsync(3);
+        Array.ForEach([1, 2], broker => cluster.Node(broker).Signal(Pause));
+        Array.ForEach([1, 2], broker => topic.Flip(broker, 50));
+        Array.ForEach([1, 2, 3], broker => topic.Flip(broker, 150));
+        Array.ForEach([1, 2], broker => cluster.Node(broker).Signal(Continue));
+
+        await topic.UntilLoggedAsync(1, "The repair of t-0 at offset 50 waits for replicas that may have a good copy");
+        await cluster.StartAsync(3);
+
+        foreach (int broker in cluster.RunningBrokers) await topic.UntilLoggedAsync(broker, "Offsets 150 to 150 of t-0 are lost");
+        await topic.UntilInSyncAsync(1, 2, 3);
+        await topic.UntilLoggedAsync(1, "Repaired offsets 50 to 50");
+        await topic.UntilLoggedAsync(2, "Repaired offsets 50 to 50");
+        topic.AssertReadable(lost: 150);
+        Assert.Equal(topic.Bytes(3), topic.Bytes(1));
+        Assert.Equal(topic.Bytes(3), topic.Bytes(2));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_follower_rebuilds_past_a_batch_of_which_no_good_copy_exists()
+    {
+        await using var cluster = await StartAsync(Ours(), Ours(), Ours());
+        DamagedTopic topic = new(cluster);
+        await topic.FillAsync([1, 3]);
+        await cluster.StopAsync(3);
+        Directory.Delete(topic.Directory(3), recursive: true);
+
+        topic.Flip(1, 50);
+        await cluster.StartAsync(3);
+
+        await topic.UntilLoggedAsync(1, "Offsets 50 to 50 of t-0 are lost");
+        await topic.UntilInSyncAsync(1, 3);
+        await cluster.StopAsync(1);
+        topic.AssertReadable(lost: 50);
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_replica_is_repaired_by_offsets_from_one_that_is_compacted_further()
+    {
+        await using var cluster = await StartAsync(
+            Ours() with { Properties = ["log.cleaner.backoff.ms=100"] },
+            Ours() with { Properties = ["log.cleaner.enable=false", .. Scrubbing.Properties] });
+        DamagedTopic topic = new(cluster);
+        await topic.FillAsync([1, 2], ("cleanup.policy", "compact"), ("min.cleanable.dirty.ratio", "0.01"));
+        long active = long.Parse(Path.GetFileNameWithoutExtension(Directory.GetFiles(topic.Directory(1), "*.log").Max()!), null);
+        await topic.UntilLoggedAsync(1, $" to {active}: ");
+
+        // The first has been superseded; the second is the latest of its key below the active segment.
+        topic.Flip(2, 50);
+        topic.Flip(2, active - 10);
+
+        await topic.UntilLoggedAsync(2, "Repaired offsets 50 to 50 of t-0 from broker 1");
+        await topic.UntilLoggedAsync(2, $"Repaired offsets {active - 10} to {active - 10} of t-0 from broker 1");
+        string text = System.Text.Encoding.Latin1.GetString(topic.Bytes(2));
+        int[] missing = [.. Enumerable.Range(0, DamagedTopic.RecordCount)
+            .Where(offset => !text.Contains($"value-{offset:D4}-", StringComparison.Ordinal))];
+        Assert.Equal([50], missing);
+        Assert.Empty(Directory.GetFiles(topic.Directory(2), "*.lost"));
+    }
+
+    [KafkaToolsFact]
+    public async Task Apache_Kafka_serves_the_good_copy_and_follows_past_a_lost_batch()
+    {
+        await using var cluster = await StartAsync(Scrubbing, Real("broker"));
+        DamagedTopic topic = new(cluster);
+        await topic.FillAsync([1, 2]);
+
+        topic.Flip(1, 50);
+        await topic.UntilLoggedAsync(1, "Repaired offsets 50 to 50 of t-0 from broker 2");
+        await topic.UntilInSyncAsync(1, 2);
+        Assert.Equal(topic.Bytes(2), topic.Bytes(1));
+
+        await cluster.StopAsync(2);
+        Directory.Delete(topic.Directory(2), recursive: true);
+        topic.Flip(1, 150);
+        await cluster.StartAsync(2);
+        await topic.UntilLoggedAsync(1, "Offsets 150 to 150 of t-0 are lost");
+        await topic.UntilInSyncAsync(1, 2);
+        Assert.Equal(topic.Bytes(1), topic.Bytes(2));
+    }
+}
