@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
@@ -12,7 +13,7 @@ internal sealed class DelayedDeletions
 
     public void Schedule(Segment[] segments, ProducerLog producers, long dueMs)
     {
-        MarkNow(segments);
+        Array.ForEach(segments, MarkOrDelete);
         producers.RemoveAt(segments.Select(segment => segment.BaseOffset));
         lock (_lock)
         {
@@ -25,7 +26,7 @@ internal sealed class DelayedDeletions
     /// </summary>
     public void ScheduleReplaced(Segment[] segments, ProducerLog producers, long dueMs)
     {
-        MarkNow(segments);
+        Array.ForEach(segments, MarkOrDelete);
         producers.RemoveAt(segments.Skip(1).Select(segment => segment.BaseOffset));
         lock (_lock)
         {
@@ -86,6 +87,19 @@ internal sealed class DelayedDeletions
         lock (_lock)
         {
             _waiting.ForEach(waiting => waiting.Segment.Dispose());
+        }
+    }
+
+    // A longer name may need a block that a full disk does not have, just when deleting is the cure.
+    private static void MarkOrDelete(Segment segment)
+    {
+        try
+        {
+            segment.MarkDeleted();
+        }
+        catch (DiskFullException)
+        {
+            segment.DeleteFiles();
         }
     }
 }

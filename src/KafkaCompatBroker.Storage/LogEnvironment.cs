@@ -93,6 +93,23 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
         }
     }
 
+    /// <summary>
+    /// Runs renames and deletions that cannot be left half done. If one fails, even for lack of space, memory and files no longer agree:
+    /// the directory is fenced, and the next start completes or undoes the change as it does after a crash.
+    /// </summary>
+    /// <exception cref="StorageException">The directory is fenced now.</exception>
+    internal void CompleteOrFence(string operation, Action change)
+    {
+        try
+        {
+            change();
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            throw Fence(operation, cause);
+        }
+    }
+
     /// <summary>Fences the directory: nothing on it is acknowledged any more.</summary>
     public StorageException Fence(string operation, Exception cause)
     {

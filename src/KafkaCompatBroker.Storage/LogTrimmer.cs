@@ -30,9 +30,12 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         log.Flusher.BeforeTruncation(offset);
 
         // From the end backwards and durably: a crash must leave no gap, nor bring old batches back in the place of new ones.
-        Drop(NewestFirst(log.Segments.RemoveAfter(offset)));
-        EndAt(log.Segments.Active.Truncate(offset, nowMs).NextOffset, nowMs);
-        log.Segments.Active.File.Flush();
+        log.Environment.CompleteOrFence("truncate", () =>
+        {
+            Drop(NewestFirst(log.Segments.RemoveAfter(offset)));
+            EndAt(log.Segments.Active.Truncate(offset, nowMs).NextOffset, nowMs);
+            log.Segments.Active.File.Flush();
+        });
 
         // An empty segment behind a gap: no reader or replica would come to the end of the log.
         if (log.Segments.All is [.., { SizeBytes: > 0 } before, { SizeBytes: 0 }]
@@ -46,7 +49,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     public void Restart(long offset, long nowMs)
     {
         Segment[] old = NewestFirst(log.Segments.All.ToArray());
-        DelayedDeletions.MarkNow(old);
+        log.Environment.CompleteOrFence("truncate", () => DelayedDeletions.MarkNow(old));
         try
         {
             log.Segments.Replace([appender.NewSegment(offset, nowMs)]);
@@ -54,17 +57,23 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         catch (DiskFullException)
         {
             // The log goes on as it was, and the next start must find it.
-            foreach (Segment segment in log.Segments.All) segment.Rename(life: "");
+            log.Environment.CompleteOrFence("truncate", () =>
+            {
+                foreach (Segment segment in log.Segments.All) segment.Rename(life: "");
+            });
             throw;
         }
 
-        log.Producers.RemoveAll(offset);
-        log.Epochs.Changed(log.Epochs.History.Clear());
-        log.LogStartOffset = offset;
-        log.LogEndOffset = offset;
-        log.Flusher.TruncatedTo(offset);
-        SettleAfterTruncation(offset);
-        Drop(old);
+        log.Environment.CompleteOrFence("truncate", () =>
+        {
+            log.Producers.RemoveAll(offset);
+            log.Epochs.Changed(log.Epochs.History.Clear());
+            log.LogStartOffset = offset;
+            log.LogEndOffset = offset;
+            log.Flusher.TruncatedTo(offset);
+            SettleAfterTruncation(offset);
+            Drop(old);
+        });
     }
 
     /// <summary>Deletes the segments that are due; returns how many.</summary>
@@ -92,7 +101,8 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
 
         Segment[] removed = log.Segments.RemoveFirst(due);
         MoveStart(log.Segments.First.BaseOffset);
-        Deletions.Schedule(removed, log.Producers, nowMs + log.Config.FileDeleteDelayMs);
+        log.Environment.CompleteOrFence(
+            "delete segments", () => Deletions.Schedule(removed, log.Producers, nowMs + log.Config.FileDeleteDelayMs));
         StorageLog.SegmentsDeleted(log.Environment.Logger, due, log.Directory, log.LogStartOffset);
         return due;
     }

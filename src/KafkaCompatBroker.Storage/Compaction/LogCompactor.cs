@@ -189,7 +189,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
     public bool TryExchange(Segment[] group, Segment cleaned, int truncations, long nowMs)
     {
         bool isDone = false;
-        log.Flusher.Exclusive(() =>
+        log.Flusher.Exclusive(() => log.Environment.CompleteOrFence("compaction", () =>
         {
             // After a truncation the record that supersedes another one may be gone.
             if (log.Truncations != truncations || !StillThere(group))
@@ -209,7 +209,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
 
             log.Environment.Store.SyncDirectory(log.Directory);
             isDone = true;
-        });
+        }));
         return isDone;
     }
 

@@ -13,6 +13,9 @@ internal sealed class SegmentFileSet(IFileStore store, string directory, long ba
 
     private string _life = life;
 
+    // The old names of files that a failed rename has not reached.
+    private string[] _notRenamed = [];
+
     public string PathOf(string kind) => PathIn(_life, kind);
 
     /// <summary>The path of a file at another time of the segment's life.</summary>
@@ -21,7 +24,7 @@ internal sealed class SegmentFileSet(IFileStore store, string directory, long ba
     public void Rename(string life)
     {
         string[] before = [.. Kinds.Select(PathOf)];
-        _life = life;
+        (_life, _notRenamed) = (life, before);
         foreach ((string from, string kind) in before.Zip(Kinds))
         {
             if (store.FileExists(from))
@@ -29,6 +32,8 @@ internal sealed class SegmentFileSet(IFileStore store, string directory, long ba
                 store.Rename(from, PathOf(kind));
             }
         }
+
+        _notRenamed = [];
     }
 
     public void Delete()
@@ -37,5 +42,8 @@ internal sealed class SegmentFileSet(IFileStore store, string directory, long ba
         {
             store.Delete(PathOf(kind));
         }
+
+        Array.ForEach(_notRenamed, store.Delete);
+        _notRenamed = [];
     }
 }

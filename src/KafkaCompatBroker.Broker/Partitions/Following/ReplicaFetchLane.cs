@@ -6,6 +6,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Broker.Partitions.Following;
 
@@ -200,7 +201,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
                 _ => step.Answer.ErrorCode,
             };
         }
-        catch (StorageException cause)
+        catch (IOException cause) when (cause is StorageException or DiskFullException)
         {
             error = ErrorCode.KafkaStorageError;
             reason = cause.Message;

@@ -1,0 +1,38 @@
+using KafkaCompatBroker.Simulation.FailedCalls;
+using KafkaCompatBroker.Simulation.Logs;
+
+namespace KafkaCompatBroker.Simulation.Tests;
+
+/// <summary>Every call to the disk fails in turn, of appends, rolls, truncations, compaction and retention.</summary>
+public sealed class FailedCallTests
+{
+    public static TheoryData<bool, bool, CallFailure> Cases
+    {
+        get
+        {
+            TheoryData<bool, bool, CallFailure> cases = [];
+            foreach (CallFailure failure in Enum.GetValues<CallFailure>())
+            {
+                cases.Add(true, false, failure);
+                cases.Add(true, true, failure);
+                cases.Add(false, false, failure);
+                cases.Add(false, true, failure);
+            }
+
+            return cases;
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Cases))]
+    public void Log_and_replica_agree_after_a_failed_call_and_the_work_succeeds_later(bool isLeader, bool flushes, CallFailure failure)
+    {
+        foreach (Aftermath aftermath in Enum.GetValues<Aftermath>())
+        {
+            (int calls, IReadOnlyList<string> violations) = new FailedCallRun(isLeader, flushes, failure, aftermath).FailEachCall();
+
+            Assert.True(violations.Count == 0, $"{aftermath}, {violations.Count} of {calls}:\n{string.Join('\n', violations)}");
+            Assert.True(calls > 100, $"{calls} calls say little");
+        }
+    }
+}
