@@ -36,6 +36,7 @@ internal sealed class ReplicaChecks(ClusterHistory history)
             long known = committed.End;
             foreach (BatchFacts batch in BatchFacts.In(log, Math.Max(seen.HighWatermark, log.LogStartOffset), log.HighWatermark))
                 committed.Confirm(broker.Id, batch);
+            if (committed.End > known && history.Swarm.Settings.Flushes) CheckDurable(name);
             if (committed.End > known || seen.Truncations != log.Truncations) CheckCandidates(name);
         }
     }
@@ -107,6 +108,16 @@ internal sealed class ReplicaChecks(ClusterHistory history)
                 if (log.LogStartOffset > 0 && !history.Swarm.DeletesRecords) throw new InvariantViolation("Lost", Picture(broker, log));
                 foreach (BatchFacts batch in CheckDerivedState(broker, log)) Committed(name).Confirm(broker.Id, batch);
             }
+        }
+    }
+
+    // With flush.messages=1 a batch is committed only when it is on the devices of all in-sync replicas.
+    private void CheckDurable(TopicPartition name)
+    {
+        foreach (int id in history.Metadata.Placement(name).Isr)
+        {
+            if (history.Metadata.Registered(id)?.Logs.Find(name)?.RecoveryPoint < Committed(name).End)
+                throw new InvariantViolation("Durable", $"{name} is committed to {Committed(name).End}, but not synced on {id}");
         }
     }
 
