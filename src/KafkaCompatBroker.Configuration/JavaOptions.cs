@@ -31,6 +31,10 @@ public static partial class JavaOptions
         .SelectMany(static option => option is ['@', .. var path] ? ReadArgumentFile(path) : [option])
         .LastOrDefault(option => option.StartsWith($"-D{name}=", StringComparison.Ordinal))?[$"-D{name}=".Length..];
 
+    /// <summary>Every option that the Java virtual machine of a server would get, each once.</summary>
+    public static IEnumerable<string> OfServer(IDictionary environment) =>
+        Variables.SelectMany(name => Split(environment[name] as string ?? "")).Distinct();
+
     /// <summary>Those of <see cref="SecurityNames"/> that are set in an environment.</summary>
     /// <param name="environment">Variables by name.</param>
     /// <param name="isServer">False for tools, whose scripts do not read EXTRA_ARGS.</param>

@@ -15,6 +15,9 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     /// <summary>HOST:PORT of the endpoint; nothing ends it.</summary>
     public const string ListenerProperty = "http.listener";
 
+    /// <summary>HOST:PORT of a further endpoint that serves only /metrics, as the JMX exporter's does.</summary>
+    public const string MetricsListenerProperty = "metrics.listener";
+
     /// <summary>Most series of one metric.</summary>
     public const string SeriesProperty = "metrics.series.max";
 
@@ -28,6 +31,9 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     public const string SourceName = "KafkaCompatBroker";
 
     private const int SeriesMaxDefault = 50_000;
+
+    /// <summary>The endpoint that serves only /metrics; the port is null when there is none.</summary>
+    public (string Host, int? Port) MetricsListener { get; private init; } = ("", null);
 
     /// <summary>Whether the executable writes its log as JSON.</summary>
     public bool IsLogJson { get; private init; }
@@ -56,7 +62,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     /// <summary>Whether a property is one of these. Those of OpenTelemetry are read by the executable.</summary>
     public static bool Owns(string property) => property.StartsWith("otel.", StringComparison.Ordinal) || ConsoleConfig.Owns(property)
         || property is ListenerProperty or SeriesProperty or LevelsProperty or "log.format" or "log.slow.request.ms"
-            or MetricsLogInProperty or "metrics.labels" or "metrics.jvm.names"
+            or MetricsListenerProperty or MetricsLogInProperty or "metrics.labels" or "metrics.jvm.names"
             or "metrics.topics.include" or "metrics.topics.exclude" or "metrics.groups.include" or "metrics.groups.exclude";
 
     /// <summary>Whether Prometheus accepts a text as the name of a label.</summary>
@@ -70,6 +76,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
         (string host, int? port) = Read(ListenerProperty, Address, ("", null));
         ObservationConfig config = new(host, port, Read(SeriesProperty, static text => Number(text, 1), SeriesMaxDefault))
         {
+            MetricsListener = Read(MetricsListenerProperty, Address, ("", null)),
             IsLogJson = Read("log.format", static text => IsFirst(text, "json", "text"), false),
             Levels = Read(LevelsProperty, static text => Array.ConvertAll(Pairs(text), Level), []),
             SlowRequest = Read<TimeSpan?>("log.slow.request.ms", static text => TimeSpan.FromMilliseconds(Number(text, 0)), null),

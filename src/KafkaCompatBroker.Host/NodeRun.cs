@@ -13,6 +13,8 @@ namespace KafkaCompatBroker.Host;
 /// <summary>One node from its properties to the end of its controlled shutdown.</summary>
 internal sealed class NodeRun(HostOptions options, IDictionary environment, TimeProvider time)
 {
+    public const string DefaultHttpListener = "127.0.0.1:9404";
+
     public async Task RunAsync()
     {
         using var signals = new ShutdownSignals();
@@ -20,7 +22,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         var properties = NodeProperties.Load(options, environment, findings);
         InitialTopics topics = new(properties, findings);
         if (findings.Refusals is [var refusal, ..]) throw new BrokerConfigException(refusal);
-        properties.TryAdd(ObservationConfig.ListenerProperty, "127.0.0.1:9404");
+        properties.TryAdd(ObservationConfig.ListenerProperty, DefaultHttpListener);
         var config = BrokerConfig.From(properties);
         PrepareDirectories(new DataDirectories(config, properties), properties);
 

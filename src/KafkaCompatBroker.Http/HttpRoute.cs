@@ -36,6 +36,9 @@ public sealed record HttpRoute
         _segments = template.Split('/');
     }
 
+    /// <summary>The path, with its parameters in braces.</summary>
+    public string Template => string.Join('/', _segments);
+
     /// <summary>Leaves other requests to later routes. Runs on the socket callback.</summary>
     public Func<HttpRequest, bool>? When { get; init; }
 

@@ -11,16 +11,19 @@ internal static partial class HttpExposure
 {
     /// <param name="node">With its listeners bound.</param>
     /// <param name="endpoints">Where it serves HTTP.</param>
-    public static void Warn(IConsoleNode node, IEnumerable<IPEndPoint> endpoints)
+    /// <param name="metricsOnly">Where it serves nothing but metrics, or null.</param>
+    public static void Warn(IConsoleNode node, IEnumerable<IPEndPoint> endpoints, IPEndPoint? metricsOnly = null)
     {
-        string reachable = string.Join(", ", endpoints.Where(static endpoint => !IPAddress.IsLoopback(endpoint.Address)));
-        if (reachable.Length == 0) return;
-        if (MessageAccess.IsOpenToAll(node)) MessagesExposed(node.Logger, reachable);
-        if (node.Authorizer is not null && node.Config.Observation.MetricsNeedLogIn is null)
+        if (Reachable(endpoints) is { Length: > 0 } console && MessageAccess.IsOpenToAll(node)) MessagesExposed(node.Logger, console);
+        if (node.Authorizer is not null && node.Config.Observation.MetricsNeedLogIn is null
+            && Reachable(endpoints.Append(metricsOnly).OfType<IPEndPoint>()) is { Length: > 0 } reachable)
         {
             NamesExposed(node.Logger, reachable, ObservationConfig.MetricsLogInProperty);
         }
     }
+
+    private static string Reachable(IEnumerable<IPEndPoint> endpoints) =>
+        string.Join(", ", endpoints.Where(static endpoint => !IPAddress.IsLoopback(endpoint.Address)));
 
     [LoggerMessage(
         660, LogLevel.Warning,

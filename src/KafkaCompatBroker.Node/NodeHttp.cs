@@ -24,7 +24,7 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
     /// <summary>The port of its own; null when there is none.</summary>
     public IPEndPoint? Endpoint { get; private set; }
 
-    public bool IsWanted => Config.Port is not null || Config.Console.IsOnKafkaListeners;
+    public bool IsWanted => Config.Port is not null || Config.MetricsListener.Port is not null || Config.Console.IsOnKafkaListeners;
 
     private ObservationConfig Config => node.Config.Observation;
 
@@ -57,7 +57,7 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
         _server = new([.. health, .. metrics, .. _console.CreateRoutes(), index], node.Time, node.Logger);
         if (Config.Port is { } port) Listen(port, _server);
         IEnumerable<IPEndPoint> shared = OpenListeners().Where(open => IsShared(open.Listener)).Select(static open => open.Endpoint);
-        HttpExposure.Warn(node, Endpoint is null ? shared : shared.Prepend(Endpoint));
+        HttpExposure.Warn(node, Endpoint is null ? shared : shared.Prepend(Endpoint), ListenForScrapes(metrics));
     }
 
     public void Dispose() => _console?.Dispose();
@@ -88,6 +88,23 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
         catch (SocketException cause)
         {
             NodeLog.NotObservable(node.Logger, ObservationConfig.ListenerProperty, $"{Config.Host}:{port}", cause.Message);
+        }
+    }
+
+    private IPEndPoint? ListenForScrapes(HttpRoute[] metrics)
+    {
+        if (Config.MetricsListener is not (var host, { } port)) return null;
+        HttpServer server = new([.. metrics.Where(static route => route.Template == "/metrics")], node.Time, node.Logger);
+        try
+        {
+            TcpListenerLoop loop = network.Bind(HttpServer.ListenerOf("HTTP-METRICS", host, port), server);
+            loop.Start();
+            return loop.LocalEndPoint;
+        }
+        catch (SocketException cause)
+        {
+            NodeLog.NotObservable(node.Logger, ObservationConfig.MetricsListenerProperty, $"{host}:{port}", cause.Message);
+            return null;
         }
     }
 

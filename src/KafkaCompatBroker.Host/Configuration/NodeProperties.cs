@@ -44,6 +44,7 @@ internal static class NodeProperties
         bitnami.Apply(properties, findings);
         BitnamiTls.Apply(bitnami, properties, strongerNames, findings);
         new BitnamiUsers(bitnami, properties).Apply(findings);
+        JavaAgents.Apply(properties, environment, findings);
         return properties;
     }
 
