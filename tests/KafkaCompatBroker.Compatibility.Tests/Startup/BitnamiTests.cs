@@ -57,6 +57,22 @@ public sealed class BitnamiTests : IDisposable
     }
 
     [BrokerExecutableFact]
+    public async Task A_mounted_key_store_and_JAAS_file_are_found_by_their_names()
+    {
+        await MakeCertificatesAsync();
+        _image.Write(
+            $"{Config}/kafka_jaas.conf", "KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_a=b; };");
+        await using BrokerProcess broker = await _image.StartAsync(
+            [.. _image.Bitnami("SASL_SSL"), "KAFKA_CERTIFICATE_PASSWORD=changeit", "KAFKA_CFG_SASL_ENABLED_MECHANISMS=PLAIN"]);
+
+        Assert.True(await IsServedAsync(
+        [
+            .. User("PLAIN", "a", "b"), "security.protocol=SASL_SSL", "ssl.truststore.type=PEM",
+            $"ssl.truststore.location={_image[$"{Config}/certs/kafka.truststore.pem"]}",
+        ]));
+    }
+
+    [BrokerExecutableFact]
     public async Task A_variable_reaches_a_listener_whose_name_has_an_underscore()
     {
         await using BrokerProcess broker = await _image.StartAsync(
@@ -124,6 +140,7 @@ public sealed class BitnamiTests : IDisposable
             issue() { new -CA kafka.truststore.pem -CAkey ca.key -addext basicConstraints=CA:FALSE "$@"; }
             issue -subj /CN=localhost -addext subjectAltName=DNS:localhost -keyout kafka.keystore.key -out kafka.keystore.pem
             issue -subj /CN=client -keyout client.key -out client.crt
+            openssl pkcs12 -export -in kafka.keystore.pem -inkey kafka.keystore.key -passout pass:changeit -out kafka.keystore.jks
             cat client.key client.crt > client.pem
             """,
         ],
