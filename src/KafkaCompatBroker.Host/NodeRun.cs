@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Host;
 
 /// <summary>One node from its properties to the end of its controlled shutdown.</summary>
-internal sealed class NodeRun(HostOptions options, IDictionary environment, TimeProvider time)
+internal sealed class NodeRun(HostOptions options, IDictionary environment, TimeProvider time, ServerLogFile? logFile)
 {
     public const string DefaultHttpListener = "127.0.0.1:9404";
 
@@ -28,7 +28,11 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
 
         // Not a FileStream: that one writes at positions of its own, over what others put into the same file.
         using var output = Console.OpenStandardOutput();
-        using var log = new ConsoleLog(output, time, LogLevel.Trace) { JsonNodeId = config.Observation.IsLogJson ? config.NodeId : null };
+        using var log = new ConsoleLog(output, time, LogLevel.Trace)
+        {
+            JsonNodeId = config.Observation.IsLogJson ? config.NodeId : null,
+            File = logFile,
+        };
         var otlp = new OtlpSettings(properties, environment);
         using var export = otlp.IsOn ? new OtlpExport(otlp, config, log) : null;
         var logger = log.CreateLogger("kafka.server.KafkaRaftServer");

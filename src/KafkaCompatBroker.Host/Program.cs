@@ -1,10 +1,12 @@
 using System.Reflection;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Security.Kerberos;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools;
 using KafkaCompatBroker.Tools.Formatting;
+using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host;
 
@@ -49,8 +51,24 @@ internal static class Program
             case HostVerb.Check:
                 return CheckRun.Run(options, Environment.GetEnvironmentVariables(), Console.Out) ? Success : Failure;
             default:
-                new NodeRun(options, Environment.GetEnvironmentVariables(), TimeProvider.System).RunAsync().GetAwaiter().GetResult();
+                RunNode(options);
                 return Success;
+        }
+    }
+
+    private static void RunNode(HostOptions options)
+    {
+        ServerLogFile? logFile = ServerLogFile.In(Environment.GetEnvironmentVariable("LOG_DIR"));
+        try
+        {
+            new NodeRun(options, Environment.GetEnvironmentVariables(), TimeProvider.System, logFile).RunAsync().GetAwaiter().GetResult();
+        }
+        catch (Exception problem) when (logFile is { HasLines: false })
+        {
+            // The node's log has not begun, and a service manager may discard standard error.
+            LogLine line = new(LogLevel.Error, "kafka.Kafka$", default, OperatorMessage.Of(problem), Cause: null);
+            logFile.Append(line.ToText(TimeProvider.System.GetLocalNow()));
+            throw;
         }
     }
 

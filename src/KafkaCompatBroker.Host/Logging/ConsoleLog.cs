@@ -14,6 +14,9 @@ internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowe
     /// <summary>Makes the lines JSON, each with this id of the node; null for Kafka's layout.</summary>
     public int? JsonNodeId { get; init; }
 
+    /// <summary>Gets the same lines; null without LOG_DIR.</summary>
+    public ServerLogFile? File { get; init; }
+
     /// <summary>Gets the events, too, of loggers that are made from now on; null for nobody.</summary>
     public ILoggerFactory? Copy { get; set; }
 
@@ -29,14 +32,14 @@ internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowe
 
     private void Write(LogLine line, object? state)
     {
-        var bytes = JsonNodeId is { } nodeId
-            ? line.ToJson(time.GetUtcNow(), nodeId, state as IEnumerable<KeyValuePair<string, object?>> ?? [])
-            : line.ToText(time.GetLocalNow());
+        var bytes = Format(line, state);
         lock (_writing)
         {
+            var problem = File?.Append(bytes);
             try
             {
                 output.Write(bytes);
+                if (problem is not null) output.Write(Format(new LogLine(LogLevel.Warning, "kafka.Kafka$", default, problem, null), null));
             }
             catch (IOException)
             {
@@ -44,6 +47,10 @@ internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowe
             }
         }
     }
+
+    private byte[] Format(LogLine line, object? state) => JsonNodeId is { } nodeId
+        ? line.ToJson(time.GetUtcNow(), nodeId, state as IEnumerable<KeyValuePair<string, object?>> ?? [])
+        : line.ToText(time.GetLocalNow());
 
     private sealed class NamedLogger(ConsoleLog log, string name, LogLevel lowest, ILogger? copy) : ILogger
     {

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Starts the node that a properties file describes; stands where Apache Kafka's script of this name stood.
 #   kafka-server-start.sh [-daemon] server.properties [--override property=value]...
+# With LOG_DIR set, the node also logs to $LOG_DIR/server.log.
 # With -daemon the node runs in the background and its output goes to $LOG_DIR/kafkaServer.out (LOG_DIR: the folder's logs/).
 script=$0
 while [ -L "$script" ]; do
@@ -31,6 +32,6 @@ for file in log4j2.yaml log4j2.properties log4j.properties; do
 done
 
 if [ -z "$daemon" ]; then exec "$home/kafka-broker" start "$@"; fi
-logs=${LOG_DIR:-$home/logs}
-mkdir -p "$logs" || exit 1
-nohup "$home/kafka-broker" start "$@" > "$logs/kafkaServer.out" 2>&1 < /dev/null &
+export LOG_DIR="${LOG_DIR:-$home/logs}"
+mkdir -p "$LOG_DIR" || exit 1
+nohup "$home/kafka-broker" start "$@" > "$LOG_DIR/kafkaServer.out" 2>&1 < /dev/null &
