@@ -60,7 +60,11 @@ internal sealed class IndexDump(ToolContext context, bool isCheck, bool isQuiet)
             {
                 mismatches.Add($"Indexed offset: {offset}, found log offset: {(batch.Bytes.IsEmpty ? -1 : batch.LastOffset)}");
             }
-            else if (batch.MaxTimestamp != time) mismatches.Add($"  Index timestamp: {time}, log timestamp: {batch.MaxTimestamp}");
+            else if (batch.MaxTimestamp != time)
+            {
+                mismatches.Add($"  Index timestamp: {time}, log timestamp: {batch.MaxTimestamp}");
+            }
+
             if (!isQuiet) context.Out.WriteLine($"timestamp: {time} offset: {offset}");
         }
 

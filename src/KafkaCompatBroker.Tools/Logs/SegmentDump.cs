@@ -54,8 +54,14 @@ internal sealed class SegmentDump(ToolContext context, IRecordDecoder decoder)
     private void PrintHead(string file)
     {
         string name = Path.GetFileNameWithoutExtension(file);
-        if (Path.GetExtension(file) == ".log") context.Out.WriteLine($"Log starting offset: {DumpLogTool.BaseOffset(file)}");
-        else if (name == "bootstrap") context.Out.WriteLine("KRaft bootstrap snapshot");
+        if (Path.GetExtension(file) == ".log")
+        {
+            context.Out.WriteLine($"Log starting offset: {DumpLogTool.BaseOffset(file)}");
+        }
+        else if (name == "bootstrap")
+        {
+            context.Out.WriteLine("KRaft bootstrap snapshot");
+        }
         else if (name.Split('-') is [var offset, var epoch] && long.TryParse(offset, out long end) && int.TryParse(epoch, out int term))
         {
             context.Out.WriteLine($"Snapshot end offset: {end}, epoch: {term}");

@@ -9,6 +9,7 @@ namespace KafkaCompatBroker.Tools.Security;
 /// <summary>kafka-acls.sh: lists, adds and removes ACLs.</summary>
 internal static class AclsTool
 {
+    private static readonly string[] Permissions = ["allow", "deny"];
     private static readonly string[] Actions = ["list", "add", "remove"];
 
     private static readonly OptionTable Options = new(
@@ -101,7 +102,7 @@ internal static class AclsTool
     {
         bool hasPrincipal = given.Has("allow-principal") || given.Has("deny-principal");
         if (given.Has("add") && !hasPrincipal) return;
-        foreach (string side in new[] { "allow", "deny" }.Where(side => given.Has($"{side}-host") && !given.Has($"{side}-principal")))
+        foreach (string side in Permissions.Where(side => given.Has($"{side}-host") && !given.Has($"{side}-principal")))
         {
             throw given.Refuse($"The --{side}-host option is only available if --{side}-principal is set");
         }
