@@ -12,12 +12,13 @@ internal sealed class DiskProbe(IFileStore store, DiskActivity disk)
     private const string FileName = ".kafka_probe";
 
     // Thousands of logs may be created at once.
-    private static readonly TimeSpan ValidFor = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan ValidFor = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
     private Task _probe = Task.CompletedTask;
     private long _startedTicks;
+    private long _endedTicks;
 
     /// <summary>False when the directory is stalled or a probe hangs. Waits for two seconds at most, and only once for each hang.</summary>
     public bool IsResponsive()
@@ -28,7 +29,7 @@ internal sealed class DiskProbe(IFileStore store, DiskActivity disk)
         TimeSpan left;
         lock (_lock)
         {
-            if (_probe.IsCompleted && Stopwatch.GetElapsedTime(_startedTicks) > ValidFor)
+            if (_probe.IsCompleted && Stopwatch.GetElapsedTime(_endedTicks) > ValidFor)
             {
                 TaskCompletionSource done = new();
                 (_probe, _startedTicks) = (done.Task, Stopwatch.GetTimestamp());
@@ -55,6 +56,7 @@ internal sealed class DiskProbe(IFileStore store, DiskActivity disk)
             // An error is a response too; the work that follows meets it and deals with it.
         }
 
+        _endedTicks = Stopwatch.GetTimestamp();
         done.SetResult();
     }
 }

@@ -29,14 +29,17 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
     /// <summary>Whether an append would be refused now whatever its records are.</summary>
     public ErrorCode Check(int leaderEpoch, short acks)
     {
-        lock (state.Lock) return LockedCheck(leaderEpoch, acks);
+        lock (state.Lock) return LockedCheck(leaderEpoch, acks, refusesStalled: true);
     }
 
     /// <summary>Appends as the leader.</summary>
     public AppendOutcome Append(ReadOnlyMemory<byte> records, short acks, in AppendContext context, out PartitionView after)
     {
         DiskActivity disk = state.Log.Disk;
-        if (disk.IsSlow && Admit(context.LeaderEpoch, acks, out after) is not ErrorCode.None and var early) return Refused(early);
+        if (disk.IsSlow && Admit(context.LeaderEpoch, acks, refusesStalled: true, out after) is not ErrorCode.None and var early)
+        {
+            return Refused(early);
+        }
 
         AppendOutcome outcome;
         ReadyWaits ready;
@@ -44,7 +47,9 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         using (disk.BeginWrite())
         lock (_writeLock)
         {
-            if (Admit(context.LeaderEpoch, acks, out after) is not ErrorCode.None and var refusal) return Refused(refusal);
+            // An append that has waited for this lock through a stall gets it before the watcher sees that the stall is over.
+            ErrorCode refusal = Admit(context.LeaderEpoch, acks, refusesStalled: false, out after);
+            if (refusal != ErrorCode.None) return Refused(refusal);
             outcome = state.Log.Append(records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true });
             lock (state.Lock)
             {
@@ -152,21 +157,21 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
 
     private static AppendOutcome Refused(ErrorCode error) => new(error, null, [], -1, -1, -1, -1, IsDuplicate: false);
 
-    private ErrorCode Admit(int leaderEpoch, short acks, out PartitionView view)
+    private ErrorCode Admit(int leaderEpoch, short acks, bool refusesStalled, out PartitionView view)
     {
         lock (state.Lock)
         {
-            ErrorCode error = LockedCheck(leaderEpoch, acks);
+            ErrorCode error = LockedCheck(leaderEpoch, acks, refusesStalled);
             view = error == ErrorCode.None ? default : state.View(error, ReadLimit.HighWatermark);
             return error;
         }
     }
 
-    private ErrorCode LockedCheck(int leaderEpoch, short acks) =>
+    private ErrorCode LockedCheck(int leaderEpoch, short acks, bool refusesStalled) =>
         state.Refusal is not ErrorCode.None and var refusal ? refusal
         : leaderEpoch != AnyEpoch && leaderEpoch != Replica.LeaderEpoch ? ErrorCode.NotLeaderOrFollower
         : Replica.CheckProduce(acks) is not ErrorCode.None and var error ? error
-        : state.Log.Disk.IsStalled ? ErrorCode.RequestTimedOut
+        : refusesStalled && state.Log.Disk.IsStalled ? ErrorCode.RequestTimedOut
         : ErrorCode.None;
 
     private bool IsFollowing(int leaderEpoch)

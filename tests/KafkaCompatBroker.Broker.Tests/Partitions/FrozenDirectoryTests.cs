@@ -14,8 +14,8 @@ public sealed class FrozenDirectoryTests
     {
         using PowerCutDisk disk = new();
         string frozen = Path.Combine(disk.Directory, "data");
-        await using TestBroker broker = await TestBroker.StartAsync(
-            WatchedNode.Properties($"log.dirs={{directory}}/data,{frozen}", "log.dir.stall.timeout.ms=1000", "file.delete.delay.ms=0"));
+        await using TestBroker broker = await TestBroker.StartAsync(WatchedNode.Properties(
+            $"log.dirs={{directory}}/data,{frozen}", "log.dir.stall.timeout.ms=1000", "log.segment.delete.delay.ms=0"));
         await broker.CreateTopicAsync("t", partitions: 2);
         await broker.CreateTopicAsync("old", partitions: 2);
         int stuck = Directory.Exists(Path.Combine(frozen, "t-0")) ? 0 : 1;
