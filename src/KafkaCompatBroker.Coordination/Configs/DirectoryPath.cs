@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Configs;
 
-/// <summary>Directories as operators write them, brought into one form: however a path is spelled, it is equal to itself.</summary>
+/// <summary>Normalizes directory paths from the configuration, so that different spellings of one path compare equal.</summary>
 public static class DirectoryPath
 {
     /// <summary>The absolute path without a slash at its end.</summary>

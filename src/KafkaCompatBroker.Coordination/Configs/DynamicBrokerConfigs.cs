@@ -1,12 +1,12 @@
 namespace KafkaCompatBroker.Coordination.Configs;
 
-/// <summary>Dynamic broker properties: those of one broker and those of all (KIP-226).</summary>
+/// <summary>Dynamic broker configs (KIP-226): the per-broker ones and the cluster-wide defaults.</summary>
 public sealed record DynamicBrokerConfigs(IReadOnlyDictionary<string, string> OfBroker, IReadOnlyDictionary<string, string> OfCluster)
 {
     private static readonly Dictionary<string, string> Nothing = [];
 
     public static DynamicBrokerConfigs None { get; } = new(Nothing, Nothing);
 
-    /// <summary>Those from which a change for one broker, or for all, sets out.</summary>
+    /// <summary>The configs that a per-broker or a cluster-wide change starts from.</summary>
     public DynamicBrokerConfigs AtLevel(bool isOneBroker) => isOneBroker ? this : this with { OfBroker = Nothing };
 }

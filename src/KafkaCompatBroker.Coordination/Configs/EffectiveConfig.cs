@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Coordination.Configs;
 /// <param name="Type">Its type.</param>
 /// <param name="Source">Where the value comes from.</param>
 /// <param name="IsReadOnly">Whether only the properties file can change it.</param>
-/// <param name="Synonyms">All places that give it a value, the strongest first.</param>
+/// <param name="Synonyms">Every source that sets a value, in order of precedence.</param>
 /// <param name="Documentation">One line about it.</param>
 public sealed record EffectiveConfig(
     string Name,

@@ -1,11 +1,11 @@
 namespace KafkaCompatBroker.Coordination.Configs;
 
-/// <summary>What a group's properties must obey: the broker sets the bounds.</summary>
+/// <summary>Validates group configs against the bounds that the broker's configs set.</summary>
 public static class GroupConfigRules
 {
     private const string TaskOffsetInterval = "streams.task.offset.interval.ms";
 
-    // Property, then the broker's properties that bound it from below and above.
+    // Each group config, followed by the broker configs that hold its minimum and maximum.
     private static readonly (string Name, string Least, string Most)[] Bounds =
     [
         ("consumer.heartbeat.interval.ms", "group.consumer.min.heartbeat.interval.ms", "group.consumer.max.heartbeat.interval.ms"),
@@ -35,7 +35,7 @@ public static class GroupConfigRules
         ("streams.heartbeat.interval.ms", "streams.session.timeout.ms"),
     ];
 
-    /// <summary>Checks the broker's defaults of groups against its own bounds.</summary>
+    /// <summary>Checks the broker's group defaults against its own bounds.</summary>
     /// <returns>Null when they agree, else the reason in one line.</returns>
     public static string? CheckBroker(ConfigValues broker)
     {

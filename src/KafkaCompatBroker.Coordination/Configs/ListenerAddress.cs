@@ -12,7 +12,7 @@ public sealed record ListenerAddress(string Name, string Host, int Port)
 
     /// <summary>Reads a list of listeners.</summary>
     /// <param name="texts">The items.</param>
-    /// <param name="areBound">Whether they are bound on this machine, where no two can have the same port.</param>
+    /// <param name="areBound">Whether the listeners are bound on this machine, in which case no two can share a port.</param>
     /// <param name="addresses">The listeners, as many as could be read.</param>
     /// <returns>Null when all are good, else the reason in Apache Kafka's words.</returns>
     public static string? TryParse(IReadOnlyList<string> texts, bool areBound, out List<ListenerAddress> addresses)
@@ -38,7 +38,7 @@ public sealed record ListenerAddress(string Name, string Host, int Port)
         return null;
     }
 
-    /// <summary>The text of a refusal, naming all listeners and the reason.</summary>
+    /// <summary>The error message for invalid listeners, naming all of them and the reason.</summary>
     public static string Refusal(IReadOnlyList<string> texts, string reason) =>
         $"Error creating broker listeners from '[{string.Join(", ", texts)}]': {reason}";
 }

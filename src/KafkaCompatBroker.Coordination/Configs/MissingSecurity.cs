@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Configs;
 
 /// <summary>
-/// Properties that name a Java class which protects a cluster. The work of Kafka's own classes is built in; whoever names another is
-/// refused, for a cluster must not be open whose owner believes it closed.
+/// Checks properties that name a Java security plugin. The behavior of Kafka's own classes is built in. Any other class is rejected,
+/// because the operator would otherwise believe that an unprotected cluster is protected.
 /// </summary>
 public static class MissingSecurity
 {
@@ -51,7 +51,7 @@ public static class MissingSecurity
             (ByStores, [Security + "ssl.DefaultSslEngineFactory", Security + "ssl.CommonNameLoggingSslEngineFactory"]),
     };
 
-    /// <summary>Finds the first property that names a class which is not built in, with whichever prefix.</summary>
+    /// <summary>Finds the first property, with or without a listener prefix, that names a class that is not built in.</summary>
     /// <returns>Null when there is none, else one line that names it and what to use instead.</returns>
     public static string? Find(IReadOnlyDictionary<string, string> configs)
     {

@@ -1,11 +1,11 @@
 namespace KafkaCompatBroker.Coordination.Configs;
 
-/// <summary>The protocols that listeners may speak, and listener.security.protocol.map, which gives each its own.</summary>
+/// <summary>The security protocols, and the parser of listener.security.protocol.map, which assigns one to each listener.</summary>
 public static class SecurityProtocolMap
 {
     private const string Property = "listener.security.protocol.map";
 
-    /// <summary>Names of the protocols; the place of each is its number on the wire.</summary>
+    /// <summary>Names of the protocols; the index of each is its id on the wire.</summary>
     public static IReadOnlyList<string> Protocols { get; } = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
     /// <summary>Reads <c>NAME:PROTOCOL,NAME:PROTOCOL</c>.</summary>

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Configs;
 
-/// <summary>What a topic's properties must obey as a whole, beyond each value's own range.</summary>
+/// <summary>Validates a topic's configs as a whole, in addition to the range of each value.</summary>
 public static class TopicConfigRules
 {
     /// <summary>Checks the properties that a topic would have.</summary>

@@ -11,7 +11,7 @@ internal static class AclCommand
     /// <summary>4.4-IV1.</summary>
     private const short FirstVersionWithRanges = 32;
 
-    // As in Kafka: what one request changes becomes visible at once, so it must stay small.
+    // As in Kafka: the changes of one request become visible atomically, so their number is limited.
     private const int RecordsMax = 10_000;
 
     public static Decision<CreateAclsResponse> Decide(ControllerContext context, CreateAclsRequest request)
@@ -106,12 +106,12 @@ internal static class AclCommand
 
     private static CommandError Invalid(string message) => new(ErrorCode.InvalidRequest, message);
 
-    // Kafka has words for kinds that it does not know, and none for those that only filters may have.
+    // Kafka sends an error message for unknown values, but none for values that are valid only in filters.
     private static CommandError Unusable<T>(string what, T kind)
         where T : struct, Enum =>
         Enum.IsDefined(kind) ? new CommandError(ErrorCode.InvalidRequest, null) : Invalid($"Invalid {what} UNKNOWN");
 
-    // Only what the request could repeat: with very many ACLs a set of all would cost more than the change.
+    // Collects only the ACLs that the request could duplicate: with many ACLs, a set of all would cost more than the change.
     private static HashSet<AclKey> Existing(ControllerContext context, CreateAclsRequest request)
     {
         HashSet<AclKey> keys = [];

@@ -229,7 +229,7 @@ internal static class AlterConfigsCommand
 
             if (value == before.GetValueOrDefault(name))
             {
-                // A broker reads again what a property names, such as a key store that was renewed in its place.
+                // The record makes the broker reload what the property refers to, such as a key store that was replaced in place.
                 if (resource.Type == ConfigResourceType.Broker && value is not null) records.Add(Record(resource, name, value));
                 continue;
             }
@@ -281,7 +281,7 @@ internal static class AlterConfigsCommand
             _ => ClientMetricsConfigRules.Check(after),
         };
 
-    // Another node has another properties file, and judges by it before it passes a change on.
+    // Another node has its own properties file, and validates a change against it before forwarding the request.
     private static ConfigValues? KnownValuesOf(ControllerContext context, ConfigResource resource)
     {
         (int id, bool isOneBroker) = (context.Settings.NodeId, resource.Name.Length > 0);

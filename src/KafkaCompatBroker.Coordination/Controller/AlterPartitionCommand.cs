@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Controller;
 
-/// <summary>Decides AlterPartition: a leader's wish to change its in-sync replicas (KIP-497, KIP-704, KIP-841, KIP-903).</summary>
+/// <summary>Decides AlterPartition: a leader's request to change the ISR (KIP-497, KIP-704, KIP-841, KIP-903).</summary>
 internal static class AlterPartitionCommand
 {
     public static Decision<AlterPartitionResponse> Decide(ControllerContext context, AlterPartitionRequest request)
@@ -47,7 +47,7 @@ internal static class AlterPartitionCommand
             records.Add(record);
             after = PartitionChanges.Apply(partition, record);
 
-            // The end of a reassignment may take the leader away: done, but not by this leader any more.
+            // Completing a reassignment may remove the leader: the change is made, but this broker no longer leads the partition.
             if (after.Leader != brokerId) return Refuse(wish, ErrorCode.NewLeaderElected);
         }
 

@@ -6,7 +6,7 @@ using static KafkaCompatBroker.Protocol.Messages.AssignReplicasToDirsRequest;
 
 namespace KafkaCompatBroker.Coordination.Controller;
 
-/// <summary>Decides AssignReplicasToDirs: a broker tells in which log directories its replicas are (KIP-858).</summary>
+/// <summary>Decides AssignReplicasToDirs: a broker reports which log directory holds each of its replicas (KIP-858).</summary>
 internal static class AssignReplicasCommand
 {
     public static Decision<AssignReplicasToDirsResponse> Decide(ControllerContext context, AssignReplicasToDirsRequest request)
@@ -59,7 +59,8 @@ internal static class AssignReplicasCommand
         int at = Array.IndexOf(partition.Replicas, broker.Id);
         if (at < 0) return ErrorCode.NotLeaderOrFollower;
 
-        // Only our brokers send LOST, for a replica that still works after a fashion. Several may do so at once, and one has to stay.
+        // Only this product's brokers send LOST, for a replica that is degraded but still works. Several brokers may do so at once, and one
+        // replica must stay in the ISR.
         if (directory == Uuid.LostDirectory && partition.Isr is [var last] && last == broker.Id)
         {
             return ErrorCode.EligibleLeadersNotAvailable;
@@ -70,7 +71,7 @@ internal static class AssignReplicasCommand
             Uuid[] directories = [.. partition.Directories];
             directories[at] = directory;
 
-            // A replica that had lost its directory may lead again where it is now.
+            // A replica that had lost its directory can become leader again in its new directory.
             PartitionChangeRecord record = new PartitionTransition(
                 context.Image, topic.Id, index, partition with { Directories = directories },
                 context.MinInSyncReplicas(topic.Name, partition.Replicas.Length)).Build()
@@ -79,7 +80,7 @@ internal static class AssignReplicasCommand
             records.Add(record);
         }
 
-        // It moved into a directory that failed meanwhile.
+        // The replica moved into a directory that has failed in the meantime.
         if (!context.Image.HasDirectory(broker.Id, directory) && LeadershipChanges.Leave(context, topic, index, broker.Id) is { } leave)
             records.Add(leave);
         return ErrorCode.None;

@@ -5,13 +5,13 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Controller;
 
-/// <summary>Decides about the life of brokers: registration, fencing, shutdown, removal.</summary>
+/// <summary>Decides the broker lifecycle: registration, fencing, controlled shutdown and unregistration.</summary>
 internal static class BrokerCommands
 {
     public const sbyte Set = 1;
     public const sbyte Clear = -1;
 
-    /// <param name="nextOffset">Offset of the next record; the epoch of this start is by custom the offset of its registration.</param>
+    /// <param name="nextOffset">Offset of the next record; by convention the broker epoch is the offset of the registration record.</param>
     public static Decision<BrokerRegistrationResponse> Register(
         ControllerContext context, BrokerRegistrationRequest request, long nextOffset, bool isHeard)
     {
@@ -23,7 +23,8 @@ internal static class BrokerCommands
         foreach ((string feature, short level) in context.Image.Features)
             if (!Supports(request, feature, level)) return Refuse(ErrorCode.UnsupportedVersion);
         if (!HasOwnDirectories(context.Image, request)) return Refuse(ErrorCode.InvalidRegistration);
-        // What an earlier start left comes first and the registration last: a part of it does no harm, and the broker asks again.
+        // The cleanup after the previous incarnation comes first and the registration last. A partial write is then harmless, and the
+        // broker retries.
         List<IMessage> records = before is null
             ? []
             : [.. LeadershipChanges.BrokerLeaves(context, request.BrokerId, isDoubtful: request.PreviousBrokerEpoch != before.Epoch)];
@@ -37,13 +38,15 @@ internal static class BrokerCommands
             Decision<BrokerRegistrationResponse>.Answer(new BrokerRegistrationResponse { ErrorCode = code });
     }
 
-    // The epoch is known only to who has the lock of the directories that the earlier start had, and a copy of them could not listen at
-    // the same address. So that start has ended, though this one came too quickly for anybody to find its listeners closed.
+    // Only the process that holds the lock on the previous incarnation's log directories knows its epoch, and a process with a copy of them
+    // could not listen on the same address. So the previous incarnation has ended, even though the restart was too quick for its listeners
+    // to be found closed.
     private static bool Succeeds(BrokerRegistrationRequest request, BrokerImage before) =>
         request.PreviousBrokerEpoch == before.Epoch
         && request.Listeners.Any(one => before.EndpointOf(one.Name) is { } known && known.Host == one.Host && known.Port == one.Port);
 
-    // What fails with a directory is known by its id (KIP-858): a copied meta.properties would make one of two disks.
+    // Directory ids identify the replicas that fail with a directory (KIP-858). A copied meta.properties would make two disks look like
+    // one.
     private static bool HasOwnDirectories(MetadataImage image, BrokerRegistrationRequest request) =>
         !RecordVersions.KeepsDirectories(image.MetadataVersion)
             || (request.LogDirs.Length > 0
@@ -51,7 +54,7 @@ internal static class BrokerCommands
                 && !request.LogDirs.Any(static directory => directory.IsReserved)
                 && !image.Brokers.Values.Any(other => other.Id != request.BrokerId && other.LogDirs.Any(request.LogDirs.Contains)));
 
-    // The same start registers again: its answer was lost, or the cluster keeps directories now and did not before.
+    // The same incarnation registers again: either the response was lost, or the cluster has begun to track log directories.
     private static Decision<BrokerRegistrationResponse> Amend(
         ControllerContext context, BrokerImage before, BrokerRegistrationRequest request)
     {
@@ -84,9 +87,9 @@ internal static class BrokerCommands
             LogDirs = RecordVersions.KeepsDirectories(context.Image.MetadataVersion) ? request.LogDirs : [],
         };
 
-    /// <param name="context">What there is.</param>
-    /// <param name="request">What the broker says and wants.</param>
-    /// <param name="mayStop">False while others have not read that the broker is shutting down.</param>
+    /// <param name="context">The controller's current state.</param>
+    /// <param name="request">The broker's heartbeat.</param>
+    /// <param name="mayStop">False until the other brokers have read the records of this broker's controlled shutdown.</param>
     public static Decision<BrokerHeartbeatResponse> Heartbeat(
         ControllerContext context, BrokerHeartbeatRequest request, bool mayStop)
     {
@@ -96,7 +99,7 @@ internal static class BrokerCommands
         Uuid[] working = [.. broker.LogDirs.Where(directory => !request.OfflineLogDirs.Contains(directory))];
         bool hasFailures = working.Length < broker.LogDirs.Length;
 
-        // Who comes back leads nothing that was in a directory of which it tells the failure in the same breath.
+        // A returning broker must not become leader of replicas in a directory that the same heartbeat reports as failed.
         if (hasFailures)
         {
             context =
@@ -114,8 +117,8 @@ internal static class BrokerCommands
         bool shouldStop = false;
         if (request.WantShutDown)
         {
-            // First its partitions get other leaders while it still serves. It goes on answering until the others know them, and is out
-            // then at once, not when its session ends.
+            // Leadership moves first, while the broker still serves. It keeps serving until the other brokers know the new leaders, and is
+            // then fenced at once rather than when its session expires.
             if (!broker.IsFenced && LeadershipChanges.Leads(context, broker.Id))
             {
                 if (!broker.IsInControlledShutdown) records.Add(Change(broker, inControlledShutdown: Set));
@@ -134,7 +137,7 @@ internal static class BrokerCommands
         }
         else if (!request.WantFence && broker.IsFenced && !broker.IsInControlledShutdown && isCaughtUp)
         {
-            // It asks again when only a part of this is written: who is not fenced is not looked at again.
+            // The unfencing record comes last, because an unfenced broker is not examined again. After a partial write the broker retries.
             records.AddRange(LeadershipChanges.BrokerComes(context, broker.Id));
             records.Add(Change(broker, fenced: Clear));
             isFenced = false;
@@ -161,7 +164,10 @@ internal static class BrokerCommands
             Decision<BrokerHeartbeatResponse>.Answer(new BrokerHeartbeatResponse { ErrorCode = code });
     }
 
-    /// <summary>What fences a broker, in an order that may be cut anywhere: one that is fenced already is not looked at again.</summary>
+    /// <summary>
+    /// The records that fence a broker. Any prefix can be written alone: the fencing record is last, because a fenced broker is not
+    /// examined again.
+    /// </summary>
     public static IEnumerable<IMessage> Fence(ControllerContext context, BrokerImage broker) =>
         LeadershipChanges.BrokerLeaves(context, broker.Id, isDoubtful: false).Append(Change(broker, fenced: Set));
 

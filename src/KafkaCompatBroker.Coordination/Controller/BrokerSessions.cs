@@ -3,10 +3,10 @@ using KafkaCompatBroker.Coordination.Image;
 namespace KafkaCompatBroker.Coordination.Controller;
 
 /// <summary>
-/// When each broker was last heard of, and how far it had read the metadata then. Not in the log: a new controller gives every broker a
-/// fresh session.
+/// Tracks each broker's last heartbeat and the metadata offset that it reported. This state is not in the log: a new active controller
+/// gives every broker a fresh session.
 /// </summary>
-/// <param name="timeoutMs">A broker that is silent for so long is gone.</param>
+/// <param name="timeoutMs">A broker's session expires after this time without a heartbeat.</param>
 internal sealed class BrokerSessions(int timeoutMs)
 {
     private readonly Dictionary<int, long> _heardMs = [];
@@ -38,22 +38,22 @@ internal sealed class BrokerSessions(int timeoutMs)
         if (isRemoved) _removedEarly.Add(broker);
     }
 
-    /// <summary>Whether a broker's listeners have refused connections since it was last heard.</summary>
+    /// <summary>Whether a broker's listeners have refused connections since its last heartbeat.</summary>
     public bool RefusesConnections(int broker) => _refusing.Contains(broker);
 
-    /// <summary>The brokers that were taken out of service for refusing connections, and whose sessions still run.</summary>
+    /// <summary>The brokers that were taken out of service for refusing connections and whose sessions have not expired.</summary>
     public HashSet<int> RemovedEarly(long nowMs) => [.. _removedEarly.Where(broker => IsHeard(broker, nowMs))];
 
-    /// <summary>Notes what a heartbeat says of the broker's metadata.</summary>
+    /// <summary>Records the metadata offset that a heartbeat reports.</summary>
     public void Read(int broker, long offset) => _readOffsets[broker] = offset;
 
-    /// <summary>Begins the session of a broker that this controller has not heard yet.</summary>
+    /// <summary>Starts a session for a broker that has not contacted this controller yet.</summary>
     public void Expect(int broker, long nowMs) => _heardMs.TryAdd(broker, nowMs);
 
     public bool IsHeard(int broker, long nowMs) => _heardMs.TryGetValue(broker, out long heardMs) && nowMs - heardMs < timeoutMs;
 
     /// <summary>
-    /// Whether every broker that serves has read who leads instead of one that is shutting down. The first question sets the offset that
+    /// Whether every active broker has read the leader changes of a broker in controlled shutdown. The first call fixes the offset that
     /// they must reach.
     /// </summary>
     public bool KnowOfShutdown(MetadataImage image, BrokerImage leaving)

@@ -6,14 +6,16 @@ using static KafkaCompatBroker.Protocol.Messages.AlterClientQuotasRequest;
 
 namespace KafkaCompatBroker.Coordination.Controller;
 
-/// <summary>Decides AlterClientQuotas (KIP-546): each entity on its own; of a type that it names twice the last name counts.</summary>
+/// <summary>
+/// Decides AlterClientQuotas (KIP-546), each entity independently. If an entity has the same type twice, the last name wins.
+/// </summary>
 internal static class ClientQuotasCommand
 {
     private const string User = "user";
     private const string ClientId = "client-id";
     private const string Address = "ip";
 
-    // The largest value of each; what has a largest one is a whole number.
+    // The maximum of each quota. A quota with a finite maximum must be a whole number.
     private static readonly ImmutableDictionary<string, double> _ofClients = ImmutableDictionary.CreateRange(StringComparer.Ordinal,
     [
         KeyValuePair.Create("producer_byte_rate", (double)long.MaxValue),

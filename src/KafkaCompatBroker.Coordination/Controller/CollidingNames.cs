@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Controller;
 
 /// <summary>
-/// Topics whose names have a dot or an underscore, by the form in which they would collide. Follows the image, so that nobody has to look
-/// at every topic before one is created.
+/// Indexes the topics whose names contain a dot or an underscore by the form in which they collide. It is updated with the image, so that
+/// creating a topic does not scan all topics.
 /// </summary>
 internal sealed class CollidingNames
 {
@@ -20,7 +20,7 @@ internal sealed class CollidingNames
         return other is not null;
     }
 
-    /// <summary>Takes note of what was created and deleted.</summary>
+    /// <summary>Updates the index with the created and deleted topics.</summary>
     public void Changed(MetadataImage before, MetadataImage after, MetadataChanges changes)
     {
         foreach (TopicImage deleted in changes.DeletedTopics.Values)

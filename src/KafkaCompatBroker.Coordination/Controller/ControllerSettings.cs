@@ -30,7 +30,7 @@ public sealed class ControllerSettings
 
     public int NodeId { get; }
 
-    /// <summary>Random id of this start of the node; zero for a controller that has no broker beside it.</summary>
+    /// <summary>Incarnation id of this process; zero for a node that is only a controller.</summary>
     public Uuid IncarnationId { get; init; }
 
     public string ClusterId { get; }
@@ -43,10 +43,10 @@ public sealed class ControllerSettings
 
     public bool IsTopicDeletionEnabled { get; }
 
-    /// <summary>A broker that is silent for so long is fenced.</summary>
+    /// <summary>A broker that sends no heartbeat for this long is fenced.</summary>
     public int SessionTimeoutMs { get; }
 
-    /// <summary>Makes delegation tokens; null when there are none.</summary>
+    /// <summary>The secret for delegation tokens; null when they are disabled.</summary>
     public TokenSecret? TokenSecret { get; }
 
     public ImmutableSortedDictionary<string, FeatureRange> SupportedFeatures { get; }

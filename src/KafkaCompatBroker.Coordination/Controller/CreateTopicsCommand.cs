@@ -9,7 +9,7 @@ using static KafkaCompatBroker.Protocol.Messages.CreateTopicsResponse;
 
 namespace KafkaCompatBroker.Coordination.Controller;
 
-/// <summary>Decides CreateTopics: each topic of a request on its own, all that are good in one atomic write.</summary>
+/// <summary>Decides CreateTopics. Each topic is validated independently, and all valid ones are created in one atomic write.</summary>
 internal static class CreateTopicsCommand
 {
     public static Decision<CreateTopicsResponse> Decide(ControllerContext context, CreateTopicsRequest request, MutationQuota? quota)

@@ -3,28 +3,32 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Controller;
 
-/// <summary>What became of a broker whose listeners refuse connections.</summary>
+/// <summary>What the controller did with a broker whose listeners refuse connections.</summary>
 public enum EarlyFencingOutcome
 {
     /// <summary>Nothing has changed.</summary>
     None,
 
-    /// <summary>It is fenced.</summary>
+    /// <summary>The broker is fenced.</summary>
     Fenced,
 
-    /// <summary>It keeps its session and the partitions whose last in-sync replica it is; it has left all others.</summary>
+    /// <summary>
+    /// The broker keeps its session and the partitions for which it is the last in-sync replica. It has left every other ISR.
+    /// </summary>
     PartitionsMoved,
 }
 
 /// <summary>
-/// Decides about a broker whose listeners refuse connections, before its session has ended. A firewall can make a healthy broker look like
-/// that, so this never costs more than a change of leaders: no partition loses its last in-sync replica, and no majority of brokers goes.
+/// Handles a broker whose listeners refuse connections, before its session expires. A firewall can make a healthy broker look the same, so
+/// this never costs more than a leader change: no partition loses its last in-sync replica, and a majority of the brokers is never removed.
 /// </summary>
 internal static class EarlyFencing
 {
-    /// <param name="context">What there is.</param>
+    /// <param name="context">The controller's current state.</param>
     /// <param name="broker">The broker, not fenced.</param>
-    /// <param name="removed">Brokers that were removed this way and whose sessions still run: nothing confirms yet that they ended.</param>
+    /// <param name="removed">
+    /// Brokers that were removed this way and whose sessions have not expired: nothing confirms yet that they are down.
+    /// </param>
     public static Decision<EarlyFencingOutcome> Decide(ControllerContext context, BrokerImage broker, IReadOnlySet<int> removed)
     {
         int removedAfter = removed.Count(id => id != broker.Id) + 1;

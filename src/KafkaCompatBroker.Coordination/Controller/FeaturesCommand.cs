@@ -14,12 +14,12 @@ internal static class FeaturesCommand
     private const sbyte UnsafeDowngrade = 3;
 
     /// <param name="version">Version of the request: 0 has a downgrade flag instead of a type.</param>
-    /// <param name="kraftVersion">The quorum's level, which no record of features has.</param>
+    /// <param name="kraftVersion">The quorum's kraft.version, which is not stored in a FeatureLevelRecord.</param>
     public static Decision<UpdateFeaturesResponse> Decide(
         ControllerContext context, UpdateFeaturesRequest request, short version, short kraftVersion)
     {
         var records = new List<IMessage>();
-        // What a level needs may come with it.
+        // The same request may also raise the metadata.version that a feature level depends on.
         short metadataVersion = Array.Find(request.FeatureUpdates, static one => one.Feature == FeatureNames.MetadataVersion)
             ?.MaxVersionLevel ?? context.Image.MetadataVersion;
         foreach (FeatureUpdateKey update in request.FeatureUpdates)
@@ -47,7 +47,7 @@ internal static class FeaturesCommand
         });
     }
 
-    /// <summary>Records that must come with eligible leader replicas: a minimum that no single broker can change.</summary>
+    /// <summary>The records that ELR requires: min.insync.replicas is set cluster-wide, and no broker overrides it.</summary>
     public static IEnumerable<IMessage> ForEligibleLeaderReplicas(ControllerContext context)
     {
         const string MinInSyncReplicas = "min.insync.replicas";
@@ -85,7 +85,7 @@ internal static class FeaturesCommand
         else records.AddRange([.. BackInSync(context.Image), new ClearElrRecord { TopicName = "" }]);
     }
 
-    /// <summary>Without eligible leader replicas only the ISR tells who has everything of a partition that is offline.</summary>
+    /// <summary>Without ELR, only the ISR records which replicas of an offline partition have all committed records.</summary>
     private static IEnumerable<PartitionChangeRecord> BackInSync(MetadataImage image) =>
         from topic in image.TopicsById.Values
         from one in topic.Partitions.Index()

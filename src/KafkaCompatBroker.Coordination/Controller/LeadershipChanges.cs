@@ -5,15 +5,15 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Controller;
 
-/// <summary>What happens to partitions when a broker comes or goes.</summary>
+/// <summary>Computes the leader and ISR changes when a broker joins or leaves.</summary>
 internal static class LeadershipChanges
 {
-    /// <summary>Whether a broker leads anything.</summary>
+    /// <summary>Whether a broker leads any partition.</summary>
     public static bool Leads(ControllerContext context, int broker) =>
         context.Image.TopicsById.Values.Any(topic => topic.Partitions.Any(partition => partition.Leader == broker));
 
-    /// <summary>Takes a broker out of in-sync replicas and leadership.</summary>
-    /// <param name="isDoubtful">True when it stopped without warning and may have lost its last writes.</param>
+    /// <summary>Removes a broker from every ISR and moves its leaderships.</summary>
+    /// <param name="isDoubtful">True after an unclean shutdown, in which the broker may have lost its last writes.</param>
     public static IEnumerable<IMessage> BrokerLeaves(ControllerContext context, int broker, bool isDoubtful)
     {
         foreach (TopicImage topic in InOrder(context.Image, partition => partition.Replicas.Contains(broker)))
@@ -36,7 +36,7 @@ internal static class LeadershipChanges
         }
     }
 
-    /// <summary>Takes a broker out of in-sync replicas and leadership of what it kept in log directories that failed (KIP-858).</summary>
+    /// <summary>Removes a broker from the ISR and leadership of the partitions in its failed log directories (KIP-858).</summary>
     public static IEnumerable<IMessage> DirectoriesFail(ControllerContext context, int broker, Uuid[] directories)
     {
         foreach (TopicImage topic in InOrder(context.Image, partition => partition.Replicas.Contains(broker)))
@@ -51,7 +51,7 @@ internal static class LeadershipChanges
         }
     }
 
-    /// <summary>One partition loses one broker.</summary>
+    /// <summary>Removes a broker from the ISR and leadership of one partition.</summary>
     public static PartitionChangeRecord? Leave(ControllerContext context, TopicImage topic, int index, int broker)
     {
         PartitionImage partition = topic.Partitions[index];
@@ -66,7 +66,7 @@ internal static class LeadershipChanges
             }.Build();
     }
 
-    /// <summary>Gives partitions back to their first replica where that is in sync, at most so many at once.</summary>
+    /// <summary>Elects the preferred leader where it is in the ISR, for a limited number of partitions.</summary>
     public static IEnumerable<IMessage> Balance(ControllerContext context, int recordsMax) => Elect(
         context,
         ElectionKind.Preferred,
@@ -74,14 +74,14 @@ internal static class LeadershipChanges
             && partition.Isr.Contains(partition.Replicas[0]),
         static _ => true).Take(recordsMax);
 
-    /// <summary>Gives partitions without a leader to any live replica where their topic allows that, at most so many at once.</summary>
+    /// <summary>Runs unclean elections for leaderless partitions whose topic allows them, for a limited number of partitions.</summary>
     public static IEnumerable<IMessage> ElectUnclean(ControllerContext context, int recordsMax) => Elect(
         context,
         ElectionKind.Unclean,
         static partition => partition.Leader == PartitionImage.NoLeader,
         context.AllowsUncleanElection).Take(recordsMax);
 
-    /// <summary>Gives partitions without a leader to a broker that came back.</summary>
+    /// <summary>Elects a returning broker as leader of leaderless partitions.</summary>
     public static IEnumerable<IMessage> BrokerComes(ControllerContext context, int broker)
     {
         foreach (TopicImage topic in InOrder(context.Image, static partition => partition.Leader == PartitionImage.NoLeader))
@@ -118,7 +118,7 @@ internal static class LeadershipChanges
         }
     }
 
-    // Only what is concerned is put in order: most calls find nothing among very many topics.
+    // Filters before sorting: most calls match nothing among a large number of topics.
     private static IEnumerable<TopicImage> InOrder(MetadataImage image, Func<PartitionImage, bool> concerns) =>
         image.TopicsByName.Values.Where(topic => topic.Partitions.Any(concerns))
             .OrderBy(static topic => topic.Name, StringComparer.Ordinal);

@@ -7,8 +7,8 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Coordination.Controller;
 
 /// <summary>
-/// The controller: turns commands into records, on the state that committed records made. Pure and single-threaded; the
-/// shell makes sure that a decision's records are applied before the next command is decided.
+/// The controller's state machine: it turns commands into records, based on the state built from committed records. It is pure and
+/// single-threaded. The caller must apply a decision's records before the next command is decided.
 /// </summary>
 public sealed class MetadataController
 {
@@ -20,7 +20,7 @@ public sealed class MetadataController
     private readonly BrokerSessions _sessions;
 
     /// <param name="settings">This node's settings.</param>
-    /// <param name="newTopicId">Makes random topic ids; never a reserved one.</param>
+    /// <param name="newTopicId">Generates random topic ids, never a reserved one.</param>
     public MetadataController(ControllerSettings settings, Func<Uuid> newTopicId)
     {
         _settings = settings;
@@ -49,7 +49,7 @@ public sealed class MetadataController
         return delta.Changes;
     }
 
-    /// <summary>Takes the contents of a snapshot for everything before.</summary>
+    /// <summary>Replaces the whole state with the contents of a snapshot.</summary>
     /// <param name="records">The state as records.</param>
     /// <param name="offset">Offset of the last record that the snapshot replaces.</param>
     /// <param name="epoch">Leader epoch of that record.</param>
@@ -61,10 +61,13 @@ public sealed class MetadataController
         return changes;
     }
 
-    /// <summary>A controller that has just become active knows no sessions: every broker gets a fresh one.</summary>
+    /// <summary>Clears all broker sessions. A newly active controller gives every broker a fresh one.</summary>
     public void ForgetSessions() => _sessions.Forget();
 
-    /// <summary>What a controller writes when it becomes active: the features of a new cluster, or what an older one lacks.</summary>
+    /// <summary>
+    /// The records that a controller writes when it becomes active: the feature levels of a new cluster, or records that an older cluster
+    /// lacks.
+    /// </summary>
     /// <param name="bootstrap">Records for a cluster that has none yet.</param>
     public IReadOnlyList<IMessage> Activate(IReadOnlyList<IMessage> bootstrap)
     {
@@ -78,9 +81,9 @@ public sealed class MetadataController
             : bootstrap;
     }
 
-    /// <summary>Creates topics. Errors are for each topic, INVALID_TOPIC_EXCEPTION, TOPIC_ALREADY_EXISTS and others.</summary>
+    /// <summary>Creates topics. Errors such as INVALID_TOPIC_EXCEPTION and TOPIC_ALREADY_EXISTS are reported per topic.</summary>
     /// <param name="request">The topics.</param>
-    /// <param name="quota">What the client may still create and delete; null when that is not limited. The same in what follows.</param>
+    /// <param name="quota">The client's remaining mutation quota; null when it is unlimited. The methods below use it likewise.</param>
     public Decision<CreateTopicsResponse> CreateTopics(CreateTopicsRequest request, MutationQuota? quota = null) =>
         CreateTopicsCommand.Decide(Context, request, quota);
 
@@ -99,8 +102,8 @@ public sealed class MetadataController
     /// <summary>Replaces all dynamic properties of resources.</summary>
     public Decision<AlterConfigsResponse> AlterConfigs(AlterConfigsRequest request) => AlterConfigsCommand.Decide(Context, request);
 
-    /// <summary>Registers a broker at its start, fenced.</summary>
-    /// <param name="nextOffset">Offset of the next record; the epoch is made of it.</param>
+    /// <summary>Registers a starting broker, initially fenced.</summary>
+    /// <param name="nextOffset">Offset of the next record, from which the broker epoch is derived.</param>
     public Decision<BrokerRegistrationResponse> RegisterBroker(BrokerRegistrationRequest request, long nextOffset, long nowMs)
     {
         bool isHeard = !IsOwn(request.IncarnationId) && (IsOwn(Image.Brokers.GetValueOrDefault(request.BrokerId)?.IncarnationId)
@@ -110,7 +113,7 @@ public sealed class MetadataController
         return decision;
     }
 
-    /// <summary>Keeps a broker's session, and fences, unfences or shuts it down as it wishes.</summary>
+    /// <summary>Renews a broker's session, and fences, unfences or shuts down the broker as it requests.</summary>
     public Decision<BrokerHeartbeatResponse> BrokerHeartbeat(BrokerHeartbeatRequest request, long nowMs)
     {
         bool mayStop = Image.Brokers.GetValueOrDefault(request.BrokerId) is not { IsInControlledShutdown: true } leaving
@@ -125,14 +128,14 @@ public sealed class MetadataController
         return decision;
     }
 
-    /// <summary>Keeps the session of a broker that is heard, whatever it asks for.</summary>
+    /// <summary>Renews the session of a broker from which any request was received.</summary>
     public void Hear(int brokerId, long brokerEpoch, long nowMs)
     {
         if (Image.Brokers.TryGetValue(brokerId, out BrokerImage? broker) && broker.Epoch == brokerEpoch)
             _sessions.Hear(brokerId, nowMs);
     }
 
-    /// <summary>Fences one broker whose session has run out, if there is one; call again until nothing is returned.</summary>
+    /// <summary>Fences one broker whose session has expired, if there is one. Call it again until it returns no records.</summary>
     public IReadOnlyList<IMessage> FenceSilentBroker(long nowMs)
     {
         foreach (BrokerImage broker in Image.Brokers.Values)
@@ -145,7 +148,7 @@ public sealed class MetadataController
         return [];
     }
 
-    /// <summary>Takes a start of a broker whose listeners refuse connections out of service, as far as that is harmless.</summary>
+    /// <summary>Takes a broker incarnation whose listeners refuse connections out of service, as far as that is safe.</summary>
     public Decision<EarlyFencingOutcome> FenceEarly(int brokerId, long brokerEpoch, long nowMs)
     {
         if (Image.Brokers.GetValueOrDefault(brokerId) is not { IsFenced: false } broker || broker.Epoch != brokerEpoch)
@@ -157,7 +160,7 @@ public sealed class MetadataController
         return decision;
     }
 
-    /// <summary>Forgets a broker. BROKER_ID_NOT_REGISTERED when it is not there.</summary>
+    /// <summary>Unregisters a broker. Returns BROKER_ID_NOT_REGISTERED for an unknown one.</summary>
     public Decision<UnregisterBrokerResponse> UnregisterBroker(UnregisterBrokerRequest request) =>
         BrokerCommands.Unregister(Context, request);
 
@@ -165,16 +168,18 @@ public sealed class MetadataController
     public Decision<ControllerRegistrationResponse> RegisterController(ControllerRegistrationRequest request) =>
         BrokerCommands.RegisterController(Context, request);
 
-    /// <summary>Forgets a controller that will not come back. CONTROLLER_ID_NOT_REGISTERED when it is not there (KIP-1312).</summary>
+    /// <summary>
+    /// Unregisters a controller that will not come back (KIP-1312). Returns CONTROLLER_ID_NOT_REGISTERED for an unknown one.
+    /// </summary>
     public Decision<UnregisterControllerResponse> UnregisterController(UnregisterControllerRequest request) =>
         BrokerCommands.UnregisterController(Context, request);
 
-    /// <summary>Notes in which log directories a broker keeps its replicas. STALE_BROKER_EPOCH for a broker of an earlier start.</summary>
+    /// <summary>Records which log directories hold a broker's replicas. Returns STALE_BROKER_EPOCH to an earlier incarnation.</summary>
     public Decision<AssignReplicasToDirsResponse> AssignReplicasToDirs(AssignReplicasToDirsRequest request) =>
         AssignReplicasCommand.Decide(Context, request);
 
     /// <summary>
-    /// Changes client quotas, each entity on its own. Whoever asks has looked up which names of hosts nobody knows: they are refused.
+    /// Changes client quotas, each entity independently. The caller resolves host names first; the unknown ones are rejected.
     /// </summary>
     public Decision<AlterClientQuotasResponse> AlterClientQuotas(AlterClientQuotasRequest request, IReadOnlySet<string> unknownHosts) =>
         ClientQuotasCommand.Decide(Context, request, unknownHosts);
@@ -183,47 +188,47 @@ public sealed class MetadataController
     public Decision<AlterUserScramCredentialsResponse> AlterUserScramCredentials(AlterUserScramCredentialsRequest request) =>
         ScramCommand.Decide(Context, request);
 
-    /// <summary>Adds ACLs. INVALID_REQUEST for those that say nothing; those that exist already are there once.</summary>
+    /// <summary>Creates ACLs. Returns INVALID_REQUEST for invalid ones, and does not duplicate those that already exist.</summary>
     public Decision<CreateAclsResponse> CreateAcls(CreateAclsRequest request) => AclCommand.Decide(Context, request);
 
     /// <summary>Removes all ACLs that filters match.</summary>
     public Decision<DeleteAclsResponse> DeleteAcls(DeleteAclsRequest request) => AclCommand.Decide(Context, request);
 
-    /// <summary>Makes a delegation token for its owner.</summary>
+    /// <summary>Creates a delegation token for its owner.</summary>
     public Decision<CreateDelegationTokenResponse> CreateDelegationToken(
         CreateDelegationTokenRequest request, string owner, string requester, long nowMs) =>
         TokenCommand.Create(Context, request, owner, requester, nowMs);
 
-    /// <summary>Lets a delegation token live longer.</summary>
+    /// <summary>Renews a delegation token.</summary>
     public Decision<RenewDelegationTokenResponse> RenewDelegationToken(RenewDelegationTokenRequest request, string principal, long nowMs) =>
         TokenCommand.Renew(Context, request, principal, nowMs);
 
-    /// <summary>Ends a delegation token sooner.</summary>
+    /// <summary>Expires a delegation token early.</summary>
     public Decision<ExpireDelegationTokenResponse> ExpireDelegationToken(
         ExpireDelegationTokenRequest request, string principal, long nowMs) => TokenCommand.Expire(Context, request, principal, nowMs);
 
-    /// <summary>Removes delegation tokens that are over.</summary>
+    /// <summary>Removes expired delegation tokens.</summary>
     public IReadOnlyList<IMessage> RemoveExpiredTokens(long nowMs) => TokenCommand.Sweep(Context, nowMs);
 
     /// <summary>Gives partitions back to their preferred leaders, some at a time.</summary>
-    /// <param name="recordsMax">Most partitions at once.</param>
+    /// <param name="recordsMax">Maximum number of partitions per call.</param>
     public IReadOnlyList<IMessage> BalanceLeaders(int recordsMax) => [.. LeadershipChanges.Balance(Context, recordsMax)];
 
     /// <summary>Elects unclean leaders where topics allow it, some at a time.</summary>
-    /// <param name="recordsMax">Most partitions at once.</param>
+    /// <param name="recordsMax">Maximum number of partitions per call.</param>
     public IReadOnlyList<IMessage> ElectUncleanLeaders(int recordsMax) => [.. LeadershipChanges.ElectUnclean(Context, recordsMax)];
 
-    /// <summary>Gives a broker a block of 1,000 producer ids. STALE_BROKER_EPOCH for a broker of an earlier start.</summary>
+    /// <summary>Allocates a block of 1,000 producer ids to a broker. Returns STALE_BROKER_EPOCH to an earlier incarnation.</summary>
     public Decision<AllocateProducerIdsResponse> AllocateProducerIds(AllocateProducerIdsRequest request) =>
         BrokerCommands.AllocateProducerIds(Context, request);
 
-    /// <summary>Changes the in-sync replicas of partitions at their leader's wish.</summary>
+    /// <summary>Changes the ISR of partitions at their leader's request.</summary>
     public Decision<AlterPartitionResponse> AlterPartition(AlterPartitionRequest request) => AlterPartitionCommand.Decide(Context, request);
 
-    /// <summary>Elects leaders. ELECTION_NOT_NEEDED where they are right already.</summary>
+    /// <summary>Elects leaders. Returns ELECTION_NOT_NEEDED for partitions that already have the right leader.</summary>
     public Decision<ElectLeadersResponse> ElectLeaders(ElectLeadersRequest request) => LeaderElectionCommand.Decide(Context, request);
 
-    /// <summary>Moves partitions to other brokers, or cancels that.</summary>
+    /// <summary>Starts or cancels partition reassignments.</summary>
     public Decision<AlterPartitionReassignmentsResponse> AlterPartitionReassignments(AlterPartitionReassignmentsRequest request) =>
         ReassignmentCommand.Decide(Context, request);
 
@@ -233,13 +238,13 @@ public sealed class MetadataController
     public Decision<UpdateFeaturesResponse> UpdateFeatures(UpdateFeaturesRequest request, short version, short kraftVersion) =>
         FeaturesCommand.Decide(Context, request, version, kraftVersion);
 
-    /// <summary>Takes an image that the caller made by applying committed records to the last one.</summary>
+    /// <summary>Adopts an image that the caller built by applying committed records to the current one.</summary>
     public void Show(MetadataImage image, MetadataChanges changes)
     {
         _names.Changed(Image, image, changes);
         Image = image;
     }
 
-    // The broker in this very process lives as long as the controller does, whatever else calls itself by its id.
+    // The broker in this process is alive as long as the controller is, even if another process claims its id.
     private bool IsOwn(Uuid? incarnationId) => incarnationId == _settings.IncarnationId && incarnationId != Uuid.Zero;
 }

@@ -6,7 +6,9 @@ namespace KafkaCompatBroker.Coordination.Controller;
 /// <summary>Partitions whose replicas are being moved (KIP-455).</summary>
 public static class OngoingReassignments
 {
-    /// <summary>Those among the named partitions, or among all for null; unknown names are left out.</summary>
+    /// <summary>
+    /// Lists the reassignments of the named partitions, or of all when the request names none (null). Unknown names are skipped.
+    /// </summary>
     public static ListPartitionReassignmentsResponse List(MetadataImage image, ListPartitionReassignmentsRequest request)
     {
         IEnumerable<(TopicImage Topic, IEnumerable<int> Partitions)> targets = request.Topics is { } named

@@ -7,10 +7,10 @@ namespace KafkaCompatBroker.Coordination.Controller;
 /// <summary>How a leader may be chosen.</summary>
 internal enum ElectionKind
 {
-    /// <summary>Keep the leader if it can stay, else choose among replicas that have everything.</summary>
+    /// <summary>Keep the leader if it can stay, otherwise choose among the replicas that have all committed records.</summary>
     Online,
 
-    /// <summary>Give leadership back to the first replica if it is in sync.</summary>
+    /// <summary>Elect the preferred (first) replica if it is in the ISR.</summary>
     Preferred,
 
     /// <summary>Take any live replica when no better one is left; acknowledged records may be lost.</summary>
@@ -18,14 +18,14 @@ internal enum ElectionKind
 }
 
 /// <summary>
-/// Makes the record that moves a partition to new in-sync replicas or a new leader, and keeps eligible leader replicas
-/// (KIP-966). Null when nothing would change.
+/// Builds the PartitionChangeRecord that gives a partition a new ISR or leader, and maintains the eligible leader replicas (ELR, KIP-966).
+/// The result is null when nothing would change.
 /// </summary>
 internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int index, PartitionImage partition, int minInSyncReplicas)
 {
     private const sbyte Recovering = 1;
 
-    /// <summary>In-sync replicas wanted; the present ones if not set.</summary>
+    /// <summary>The target ISR; the current one if not set.</summary>
     public int[] TargetIsr { get; set; } = partition.Isr;
 
     public int[] TargetReplicas { get; set; } = partition.Replicas;
@@ -42,7 +42,7 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
     /// <summary>A broker that counts as up although the image says otherwise; -1 for none.</summary>
     public int ComingBroker { get; init; } = -1;
 
-    /// <summary>A broker that may have lost its last writes; -1 for none.</summary>
+    /// <summary>A broker that shut down uncleanly and may have lost its last writes; -1 for none.</summary>
     public int DoubtfulBroker { get; init; } = -1;
 
     /// <summary>Recovery state that the leader reports; null keeps it.</summary>
@@ -74,7 +74,8 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
             changes |= Set(lastKnown, partition.LastKnownElr, value => record.LastKnownElr = value);
         }
 
-        // Replicas that are taken away must not go on as if they were still followers; old nodes learn only so that one left the ISR.
+        // Bump the leader epoch so that removed replicas stop acting as followers. It is also the only way for old nodes to learn that the
+        // ISR shrank.
         if (leader != partition.Leader || partition.Replicas.Any(id => !TargetReplicas.Contains(id))
             || (RecordVersions.RaisesEpochWhenIsrShrinks(image.MetadataVersion) && partition.Isr.Any(id => !isr.Contains(id))))
         {
@@ -96,8 +97,8 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
 
     private int MinInSync => Math.Min(minInSyncReplicas, TargetReplicas.Length);
 
-    // A replica that stays may be down; those that come must be in sync. With fewer replicas than before all that stay must be, or the
-    // last ones in sync could be sent away.
+    // A replica that stays may be down, but every adding replica must be in the ISR. If the replication factor shrinks, all remaining
+    // replicas must be in the ISR, or the last in-sync replicas could be removed.
     private void FinishReassignment()
     {
         if (TargetRemoving.Length == 0 && TargetAdding.Length == 0) return;
@@ -118,14 +119,14 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
     private bool IsUp(int broker) =>
         (broker == ComingBroker || (broker != LeavingBroker && image.IsActive(broker))) && HasDirectory(broker);
 
-    // A broker that works may have lost the log directory of this replica (KIP-858).
+    // A live broker may have lost the log directory of this replica (KIP-858).
     private bool HasDirectory(int broker)
     {
         int at = Array.IndexOf(partition.Replicas, broker);
         return at < 0 || at >= partition.Directories.Length || image.HasDirectory(broker, partition.Directories[at]);
     }
 
-    // Replicas that left the ISR only because too few were left still have all that was acknowledged.
+    // Replicas that leave the ISR while it is below min.insync.replicas still have every acknowledged record.
     private int[] EligibleAfter(int[] isr)
     {
         if (isr.Length >= MinInSync) return [];
@@ -147,7 +148,7 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
         foreach (int broker in TargetReplicas)
             if (isr.Length == 0 && elr.Contains(broker) && IsUp(broker)) return (broker, [broker], false);
 
-        // Nobody is sure to have everything: the one that led last has most (KIP-966).
+        // No replica is known to have all committed records; the last known leader has the most (KIP-966).
         if (image.HasEligibleLeaderReplicas && isr.Length == 0 && elr.Length == 0 && partition.LastKnownElr is [var last]
             && TargetReplicas.Contains(last) && IsUp(last))
         {

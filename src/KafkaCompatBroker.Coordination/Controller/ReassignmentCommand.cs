@@ -59,7 +59,7 @@ internal static class ReassignmentCommand
         return error;
     }
 
-    // Replicas of a move that is under way are replicas like any other: those in sync are kept until the new ones are.
+    // Replicas of an ongoing reassignment are treated like any others: those in the ISR stay until the new ones have joined it.
     private static CommandError? Change(
         ControllerContext context, PartitionImage partition, int[] target, bool allowsReplicationFactorChange,
         PartitionTransition transition)
@@ -86,7 +86,7 @@ internal static class ReassignmentCommand
         int[] isr = [.. partition.Isr.Except(partition.AddingReplicas)];
         if (isr.Length == 0)
         {
-            // Only the replicas that would go have everything.
+            // Only the replicas that the cancellation would remove are in sync.
             if (!context.AllowsUncleanElection(topicName))
             {
                 return new CommandError(

@@ -5,9 +5,9 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Controller;
 
 /// <summary>
-/// Spreads replicas over brokers and racks: leaders go round the racks and round the brokers of a rack, each further
-/// replica to another rack while there is one. Brokers that are down come last: they get replicas only when those that are up are too few.
-/// The same input gives the same placement.
+/// Spreads replicas over brokers and racks. Leaders are placed round-robin over the racks and over the brokers of each rack, and each
+/// further replica goes to another rack while one is left. Brokers that are down get replicas only when too few are up. The placement is
+/// deterministic.
 /// </summary>
 internal static class ReplicaPlacement
 {
@@ -112,7 +112,7 @@ internal static class ReplicaPlacement
         !broker.CordonedLogDirs.IsDefaultOrEmpty && broker.LogDirs.Length > 0
             && broker.LogDirs.All(dir => broker.CordonedLogDirs.Contains(dir));
 
-    // One that is stopping in order still counts as up, but not for long.
+    // A broker in controlled shutdown is not fenced yet, but soon will be.
     private static bool IsLeaving(BrokerImage broker) => broker is { IsInControlledShutdown: true, IsFenced: false };
 
     private static int[][] RacksOf(IEnumerable<BrokerImage> brokers) =>
@@ -122,7 +122,7 @@ internal static class ReplicaPlacement
             .Select(static rack => rack.Select(static broker => broker.Id).Order().ToArray()),
     ];
 
-    /// <summary>Every broker once, each from another rack than the one before while there is one.</summary>
+    /// <summary>Yields every broker once, each from a different rack than the previous one while that is possible.</summary>
     private static IEnumerable<int> Spread(int[][] racks, int turn)
     {
         int rounds = racks.Length == 0 ? 0 : racks.Max(static rack => rack.Length);

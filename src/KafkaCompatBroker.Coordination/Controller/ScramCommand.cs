@@ -5,7 +5,7 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Coordination.Controller;
 
 /// <summary>
-/// Decides AlterUserScramCredentials (KIP-554): all changes of one user or none. Only what RFC 5802 lets a server keep is kept.
+/// Decides AlterUserScramCredentials (KIP-554): all changes of one user or none. Only what RFC 5802 allows a server to store is stored.
 /// </summary>
 internal static class ScramCommand
 {
@@ -45,7 +45,7 @@ internal static class ScramCommand
         if (context.Image.MetadataVersion < FirstVersionWithScram)
             return new CommandError(ErrorCode.UnsupportedVersion, "The current metadata.version does not support SCRAM");
 
-        // Kafka judges the first change of a user, and then refuses a second one, even of another mechanism.
+        // Kafka validates a user's first change, and then rejects a second one, even for another mechanism.
         if ((deletions is [var deletion, ..] ? Check(context, deletion) : Check(upsertions[0])) is { } problem) return problem;
         if (deletions.Length + upsertions.Length > 1)
             return new CommandError(ErrorCode.DuplicateResource, "A user credential cannot be altered twice in the same request");

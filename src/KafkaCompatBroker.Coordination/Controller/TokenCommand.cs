@@ -4,7 +4,9 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Controller;
 
-/// <summary>Decides the life of delegation tokens (KIP-48). DELEGATION_TOKEN_AUTH_DISABLED without delegation.token.secret.key.</summary>
+/// <summary>
+/// Creates, renews and expires delegation tokens (KIP-48). Returns DELEGATION_TOKEN_AUTH_DISABLED without delegation.token.secret.key.
+/// </summary>
 internal static class TokenCommand
 {
     /// <summary>3.6-IV2.</summary>
@@ -12,8 +14,8 @@ internal static class TokenCommand
 
     private const string UserPrefix = "User:";
 
-    /// <param name="owner">Whom the token stands for.</param>
-    /// <param name="requester">Who asks for it.</param>
+    /// <param name="owner">The principal that the token authenticates as.</param>
+    /// <param name="requester">The principal that sent the request.</param>
     public static Decision<CreateDelegationTokenResponse> Create(
         ControllerContext context, CreateDelegationTokenRequest request, string owner, string requester, long nowMs)
     {
@@ -64,7 +66,7 @@ internal static class TokenCommand
         if (token is null) return Decision<ExpireDelegationTokenResponse>.Answer(new ExpireDelegationTokenResponse { ErrorCode = error });
         if (request.ExpiryTimePeriodMs < 0)
         {
-            // A token is still good in the millisecond of its expiry, and this one is not.
+            // A token is still valid in the millisecond of its expiry, but this one must be invalid at once.
             return new Decision<ExpireDelegationTokenResponse>(
                 [new RemoveDelegationTokenRecord { TokenId = token.TokenId }],
                 new ExpireDelegationTokenResponse { ExpiryTimestampMs = nowMs - 1 });
@@ -77,7 +79,7 @@ internal static class TokenCommand
             [shortened], new ExpireDelegationTokenResponse { ExpiryTimestampMs = shortened.ExpirationTimestamp });
     }
 
-    /// <summary>Removes tokens that are over.</summary>
+    /// <summary>Removes expired tokens.</summary>
     public static IReadOnlyList<IMessage> Sweep(ControllerContext context, long nowMs) =>
         [.. context.Image.DelegationTokens.Values.Where(token => IsOver(token, nowMs))
             .Select(static token => new RemoveDelegationTokenRecord { TokenId = token.TokenId })];
@@ -95,7 +97,7 @@ internal static class TokenCommand
             ? (ErrorCode.None, found) : (ErrorCode.DelegationTokenOwnerMismatch, null);
     }
 
-    // People write the largest number for "never".
+    // Avoids overflow: long.MaxValue is commonly used to mean "never".
     private static long After(long nowMs, long periodMs) => nowMs + Math.Min(periodMs, long.MaxValue - nowMs);
 
     private static bool IsOver(DelegationTokenRecord token, long nowMs) => token.MaxTimestamp < nowMs || token.ExpirationTimestamp < nowMs;

@@ -1,14 +1,15 @@
 namespace KafkaCompatBroker.Coordination.Coordinators;
 
 /// <summary>
-/// Somebody who waits for an answer. A shard keeps it as long as it likes and answers it once; the shell derives from it.
+/// A request that is waiting for its response. A shard may hold it for any time and responds exactly once. The coordinator runtime derives
+/// from it.
 /// </summary>
 public abstract class Reply;
 
-/// <summary>Somebody who waits for an answer of one type.</summary>
+/// <summary>A request that is waiting for a response of a given type.</summary>
 public abstract class Reply<TResponse> : Reply
     where TResponse : class
 {
-    /// <summary>The answer, set when a step gives it; sent when what the step wrote is committed.</summary>
+    /// <summary>The response. A step sets it, and it is sent once that step's records are committed.</summary>
     public TResponse? Response { get; internal set; }
 }

@@ -1,4 +1,4 @@
 namespace KafkaCompatBroker.Coordination.Coordinators;
 
-/// <summary>Something outside of a shard that has to be done once the records of the step that asked for it are committed.</summary>
+/// <summary>An action outside the shard, to be run once the records of the step that requested it are committed.</summary>
 public abstract record ShardEffect;

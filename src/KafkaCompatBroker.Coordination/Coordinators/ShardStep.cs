@@ -1,15 +1,15 @@
 namespace KafkaCompatBroker.Coordination.Coordinators;
 
 /// <summary>
-/// One step of a shard (a command, a deadline, a change of the cluster's metadata): when it runs and what comes of it. The shell appends
-/// the records as one batch, then applies them, and sends the answers once everything up to there is committed. When the
-/// append fails nothing is applied and everybody who was answered gets the error instead.
+/// One step of a shard (a command, an expired deadline or a metadata change): its time and its results. The coordinator runtime appends the
+/// records as one batch, applies them, and sends the responses once the log is committed up to that batch. If the append fails, nothing is
+/// applied and each response is replaced by the error.
 /// </summary>
 /// <param name="nowMs">Monotonic time in milliseconds; the scale of every deadline.</param>
 /// <param name="wallClockMs">Time since the Unix epoch in milliseconds; the scale of every timestamp in a record.</param>
 public sealed class ShardStep(long nowMs, long wallClockMs)
 {
-    // Made when they are needed: most steps answer one request, and that is all.
+    // Allocated on demand: most steps only respond to one request.
     private List<CoordinatorRecord>? _records;
     private List<Reply>? _answered;
     private List<ShardEffect>? _effects;
@@ -23,13 +23,13 @@ public sealed class ShardStep(long nowMs, long wallClockMs)
     /// <summary>Records to append, in order.</summary>
     public IReadOnlyList<CoordinatorRecord> Records => _records ?? (IReadOnlyList<CoordinatorRecord>)[];
 
-    /// <summary>Those who have their answer now.</summary>
+    /// <summary>The requests that this step has responded to.</summary>
     public IReadOnlyList<Reply> Answered => _answered ?? (IReadOnlyList<Reply>)[];
 
-    /// <summary>What the shell does once the records are committed.</summary>
+    /// <summary>The actions that the coordinator runtime runs once the records are committed.</summary>
     public IReadOnlyList<ShardEffect> Effects => _effects ?? (IReadOnlyList<ShardEffect>)[];
 
-    /// <summary>Producer of the transaction to which the records belong; -1 when they stand for themselves.</summary>
+    /// <summary>Producer of the transaction to which the records belong; -1 when they are not transactional.</summary>
     public long ProducerId { get; private set; } = -1;
 
     /// <summary>Epoch of that producer.</summary>
@@ -41,7 +41,7 @@ public sealed class ShardStep(long nowMs, long wallClockMs)
     /// <summary>Makes every record of this step part of a transaction.</summary>
     public void BelongTo(long producerId, short producerEpoch) => (ProducerId, ProducerEpoch) = (producerId, producerEpoch);
 
-    /// <summary>Answers somebody.</summary>
+    /// <summary>Sets the response to a pending request.</summary>
     public void Answer<TResponse>(Reply<TResponse> reply, TResponse response)
         where TResponse : class
     {
@@ -50,6 +50,6 @@ public sealed class ShardStep(long nowMs, long wallClockMs)
         (_answered ??= new(1)).Add(reply);
     }
 
-    /// <summary>Asks for something to be done outside.</summary>
+    /// <summary>Requests an action outside the shard.</summary>
     public void Then(ShardEffect effect) => (_effects ??= []).Add(effect);
 }

@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace KafkaCompatBroker.Coordination.Configs.Texts;
 
 /// <summary>
-/// Says of each property what it does, in which unit, and what happens at the extremes. A text begins with the name and a colon; lines that
-/// belong to it are indented. Read when somebody first asks.
+/// The documentation of each property: what it does, its unit, and what extreme values do. An entry begins with the name and a colon;
+/// continuation lines are indented. Parsed on first use.
 /// </summary>
 internal static class PropertyTexts
 {
@@ -12,7 +12,7 @@ internal static class PropertyTexts
         Read(ServerTexts.All).Concat(Read(LogsTexts.All)).Concat(Read(GroupsTexts.All)).Concat(Read(SecurityTexts.All))
             .ToFrozenDictionary(static text => text.Name, static text => text.Text, StringComparer.Ordinal);
 
-    /// <summary>The text of a property, or of one that it takes its value from; null when there is none.</summary>
+    /// <summary>The documentation of a property, or of the broker synonym that it inherits from; null when there is none.</summary>
     public static string? Find(ConfigDefinition definition) =>
         ByName.GetValueOrDefault(definition.Name)
         ?? definition.BrokerSynonyms.Select(static synonym => ByName.GetValueOrDefault(synonym.Name)).FirstOrDefault();

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Configs.Texts;
 
-/// <summary>What the properties of log-in, authorization and TLS do.</summary>
+/// <summary>Documentation of the authentication, authorization and TLS properties.</summary>
 internal static class SecurityTexts
 {
     public const string All = """

@@ -3,8 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Assignors;
 
 /// <summary>
-/// An assignor of share groups (KIP-932), where a partition may have many members. Without state; the same input has always the same
-/// result.
+/// An assignor for share groups (KIP-932), in which a partition may have many members. It is stateless and deterministic.
 /// </summary>
 public interface IShareAssignor
 {
@@ -12,7 +11,7 @@ public interface IShareAssignor
     string Name { get; }
 
     /// <summary>Assigns every partition of every subscribed topic to members that subscribe to it.</summary>
-    /// <returns>What each member should have, for every member.</returns>
+    /// <returns>The target assignment of every member.</returns>
     IReadOnlyDictionary<string, PartitionsByTopic> Assign(ShareAssignorGroup group);
 }
 

@@ -3,9 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Assignors;
 
-/// <summary>
-/// Some partitions of some topics: topics in the order of their ids, the partitions of each ascending and never none. Immutable.
-/// </summary>
+/// <summary>An immutable set of topic partitions. Topics are sorted by id; each has at least one partition, in ascending order.</summary>
 public sealed class PartitionsByTopic : IEquatable<PartitionsByTopic>
 {
     private readonly (Uuid Topic, int[] Partitions)[] _topics;
@@ -21,7 +19,7 @@ public sealed class PartitionsByTopic : IEquatable<PartitionsByTopic>
     /// <summary>Number of partitions.</summary>
     public int Count => _topics.Sum(static topic => topic.Partitions.Length);
 
-    /// <summary>Sorts, and drops what is there twice.</summary>
+    /// <summary>Sorts the partitions and removes duplicates.</summary>
     public static PartitionsByTopic Of(IEnumerable<(Uuid Topic, IEnumerable<int> Partitions)> topics)
     {
         List<(Uuid Topic, int[] Partitions)> sorted = [];
@@ -34,14 +32,14 @@ public sealed class PartitionsByTopic : IEquatable<PartitionsByTopic>
         return Of(sorted);
     }
 
-    /// <summary>Sorts single partitions, and drops what is there twice.</summary>
+    /// <summary>Sorts single partitions and removes duplicates.</summary>
     public static PartitionsByTopic Of(IEnumerable<(Uuid Topic, int Partition)> partitions)
     {
         (Uuid Topic, int Partition)[] all = [.. partitions];
         List<(Uuid Topic, int[] Partitions)> sorted = [];
         for (int start = 0, end; start < all.Length; start = end)
         {
-            // Mostly the partitions of a topic come one after the other.
+            // The partitions of a topic are usually adjacent.
             for (end = start + 1; end < all.Length && all[end].Topic == all[start].Topic; end++) ;
             int[] ofTopic = new int[end - start];
             for (int i = 0; i < ofTopic.Length; i++) ofTopic[i] = all[start + i].Partition;
@@ -92,7 +90,7 @@ public sealed class PartitionsByTopic : IEquatable<PartitionsByTopic>
     public override string ToString() =>
         string.Join(", ", _topics.Select(static topic => $"{topic.Topic}[{string.Join(',', topic.Partitions)}]"));
 
-    /// <summary>Takes the arrays over.</summary>
+    /// <summary>Takes ownership of the arrays.</summary>
     private static PartitionsByTopic Of(List<(Uuid Topic, int[] Partitions)> topics)
     {
         if (topics.Count == 0) return Empty;

@@ -3,9 +3,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Assignors;
 
 /// <summary>
-/// Gives each subscriber of a topic one range of its partitions, the first ones a partition more when it does not come out even. Members
-/// are in the same order for every topic, so that topics with equally many partitions are co-partitioned. Racks play no part, as in Kafka
-/// 4.4.
+/// Assigns each subscriber of a topic one range of its partitions; the first subscribers get one extra when the division is uneven. Members
+/// are in the same order for every topic, so topics with the same partition count are co-partitioned. Racks are ignored, as in Kafka 4.4.
 /// </summary>
 public sealed class RangeAssignor : IGroupAssignor
 {

@@ -3,8 +3,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Assignors;
 
 /// <summary>
-/// Gives each partition to one member, as evenly as subscriptions allow, and a partition to each member that is left without: so nobody is
-/// idle, however many they are. Partitions then get equally many members. Members keep what they have where that is even.
+/// Assigns each partition to one member, as evenly as the subscriptions allow, then gives a partition to each member that has none, so that
+/// no member is idle. Finally it evens out the number of members per partition. Members keep their partitions where the balance allows.
 /// </summary>
 public sealed class SimpleAssignor : IShareAssignor
 {
@@ -53,7 +53,9 @@ public sealed class SimpleAssignor : IShareAssignor
         return shares.ToDictionary(static share => share.Member.MemberId, static share => PartitionsByTopic.Of(share.Partitions));
     }
 
-    /// <summary>Leaves members what they have, up to an even share; where it does not come out even, to those who have more.</summary>
+    /// <summary>
+    /// Members keep their partitions up to an even share. The remainder of the division goes to the members that have the most.
+    /// </summary>
     private static void Keep(Share[] shares, Dictionary<(Uuid Topic, int Partition), int> owners)
     {
         (int even, int more) = Math.DivRem(owners.Count, Math.Max(shares.Length, 1));

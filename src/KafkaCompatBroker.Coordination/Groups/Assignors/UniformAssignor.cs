@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Groups.Assignors;
 
 /// <summary>
-/// Gives members equally many partitions, as far as their subscriptions allow, and moves as few as it can. Racks play no part, as in Kafka
-/// 4.4.
+/// Gives all members the same number of partitions as far as their subscriptions allow, and moves as few as possible. Racks are ignored, as
+/// in Kafka 4.4.
 /// </summary>
 public sealed class UniformAssignor : IGroupAssignor
 {
@@ -14,7 +14,7 @@ public sealed class UniformAssignor : IGroupAssignor
     /// <inheritdoc/>
     public IReadOnlyDictionary<string, PartitionsByTopic> Assign(AssignorGroup group)
     {
-        // A fixed order makes equal choices the same on every broker.
+        // A fixed order breaks ties the same way on every broker.
         AssignorMember[] members = [.. group.Members.OrderBy(static member => member.MemberId, StringComparer.Ordinal)];
         return group.IsHomogeneous()
             ? UniformShares.Assign(members, group.PartitionCount)

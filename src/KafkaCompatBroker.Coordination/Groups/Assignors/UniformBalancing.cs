@@ -3,13 +3,13 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Assignors;
 
 /// <summary>
-/// The uniform assignment of a group whose members subscribe to different topics. Members keep what they have, free partitions go to the
-/// subscriber with the least, then partitions move, topic by topic, from the subscriber with the most to the one with the least until no
-/// move makes it more even.
+/// The uniform assignment for heterogeneous subscriptions. Members keep their partitions, and unassigned ones go to the least loaded
+/// subscriber. Then partitions move, topic by topic, from the most loaded subscriber to the least loaded until no move improves the
+/// balance.
 /// </summary>
 internal sealed class UniformBalancing
 {
-    /// <summary>Bound of passes over the topics; a few are enough in practice.</summary>
+    /// <summary>Maximum number of passes over the topics; a few are enough in practice.</summary>
     private const int PassesMax = 16;
 
     private const int Nobody = -1;
@@ -44,7 +44,7 @@ internal sealed class UniformBalancing
     {
         Keep();
 
-        // Topics with the most partitions for each subscriber first, then those with the least choice.
+        // Topics with the most partitions per subscriber come first, then those with the fewest subscribers.
         Uuid[] topics = [.. _subscribers.Keys
             .OrderByDescending(topic => (double)_owners[topic].Length / _subscribers[topic].Count)
             .ThenBy(topic => _subscribers[topic].Count)
@@ -116,7 +116,7 @@ internal sealed class UniformBalancing
             int partition = owned[giver].Pop();
             owners[partition] = taker;
 
-            // A taker never has to give: its load stays below that of every giver by then.
+            // A member that receives a partition never has to give one up: its load stays below that of every remaining giver.
             Reload(takers, givers, giver, -1, stays: owned[giver].Count > 0);
             Reload(takers, givers, taker, +1, stays: owned.TryGetValue(taker, out Stack<int>? own) && own.Count > 0);
             moved = true;
