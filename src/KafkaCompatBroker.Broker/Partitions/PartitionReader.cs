@@ -151,7 +151,7 @@ internal static class PartitionReader
 
         LogSlice slice = read.Partition!.Log.Read(
             read.Asked.FetchOffset, budget.BytesMax, view.EndOffset, budget.NeedsBatch, isToSend: !parameters.LooksInside,
-            !parameters.MayBlock);
+            onlyCached: !parameters.MayBlock);
         read.IsCold = slice.Status == ReadStatus.Cold;
         read.AvailableBytes = Math.Max(slice.Length, Math.Min(slice.AvailableBytes, read.Asked.BytesMax));
         if (slice.Status is not (ReadStatus.Ok or ReadStatus.Cold)) Refuse(ref read, view, ErrorOf(slice.Status, parameters.ReplicaId));
