@@ -75,6 +75,9 @@ internal sealed class BrokerRole
         LeaderLookups lookups = new(host, cluster, new PeerConnections(peers, $"broker-{NodeId}-leaders", () => host.Image), node.Time);
         host.Withdrawals.Changed += _ => lookups.Start();
         node.Stops.Add("lookups of leaders", _ => lookups.Dispose());
+        WithdrawnLogStarts starts = new(host, new PeerConnections(peers, $"broker-{NodeId}-log-starts", () => host.Image), node.Time);
+        host.Withdrawals.Changed += _ => starts.Start();
+        node.Stops.Add("log starts of withdrawn replicas", _ => starts.Dispose());
         _damage = new DamageServices(node, directories.Logs, host, peers, ofReplicas);
         GroupCoordinator groups = new(cluster);
         _groups = groups.CreateRuntime(host, node.Timers, node.Time, node.Loggers.CreateLogger<GroupCoordinator>());

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
@@ -37,6 +39,71 @@ public sealed class FullClusterTests : IDisposable
         await AssertEachOnceAsync(cluster, topics, Topic, load.Acknowledged);
     }
 
+    [SmallDiskFact]
+    public async Task A_shorter_retention_frees_every_disk_of_a_full_cluster_also_that_of_a_replica_that_has_withdrawn()
+    {
+        await using NodeCluster cluster = await StartAsync();
+        ReplicatedTopics topics = new(cluster);
+        await topics.CreateAsync("big", 1, 2, 3);
+        await FillAsync(cluster, topics.Bootstrap, "big");
+
+        await topics.ConfigureAsync("big", "retention.ms", "1");
+
+        await UntilAsync(() => Array.TrueForAll(_disks, static disk => new DriveInfo(disk.Path).AvailableFreeSpace > 20_000_000));
+        await topics.UntilInSyncAsync("big", 1, 2, 3);
+    }
+
+    [SmallDiskFact]
+    public async Task Deleted_records_free_the_disk_of_a_replica_that_has_withdrawn()
+    {
+        await using NodeCluster cluster = await StartAsync();
+        ReplicatedTopics topics = new(cluster);
+        await topics.CreateAsync("big", 2, 3, 1);
+        await File.WriteAllBytesAsync(Path.Combine(_disks[0].Path, "filler"), new byte[30_000_000]);
+        await WriteMegabytesAsync(topics.Bootstrap, "big", 25);
+        await topics.UntilInSyncAsync("big", 2, 3);
+
+        // The response waits for every broker that is alive, and the one that does not fetch may be too late for it.
+        using IAdminClient admin = ConfluentClients.Admin(topics.Bootstrap);
+        Task deleting = admin.DeleteRecordsAsync([new TopicPartitionOffset("big", 0, Offset.End)]);
+
+        await topics.UntilInSyncAsync("big", 1, 2, 3);
+        await deleting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    }
+
+    [SmallDiskAndKafkaFact]
+    public async Task Java_and_librdkafka_producers_go_on_while_the_disk_of_their_leader_is_full_and_each_record_is_there_once()
+    {
+        const int JavaRecords = 3_000;
+        await using NodeCluster cluster = await StartAsync();
+        ReplicatedTopics topics = new(cluster);
+        await topics.CreateAsync(Topic, 1, 2, 3);
+        await topics.CreateAsync("java", 1, 2, 3);
+        await using OrderedLoad load = new(topics.Bootstrap, Topic);
+        Task<CommandResult> java = KafkaTools.RunAsync(
+            "kafka-verifiable-producer", "--bootstrap-server", topics.Bootstrap, "--topic", "java", "--acks", "-1",
+            "--max-messages", $"{JavaRecords}", "--throughput", "500");
+        await UntilAsync(() => ReplicaLogs.Of(cluster, 1, "java-0").Length > 0);
+
+        string filler = Path.Combine(_disks[0].Path, "filler");
+        SmallDisk.Fill(filler);
+        await load.MoreAsync(2_000);
+        int[] acknowledged = [.. (await java).Lines.Where(static line => line.Contains("producer_send_success", StringComparison.Ordinal))
+            .Select(static line => int.Parse(JsonNode.Parse(line)!["value"]!.ToString(), CultureInfo.InvariantCulture))];
+        File.Delete(filler);
+        await load.StopAsync();
+
+        await AssertEachOnceAsync(cluster, topics, Topic, load.Acknowledged);
+        await topics.UntilInSyncAsync("java", 1, 2, 3);
+        using IConsumer<string, string> consumer = ConfluentClients.Consumer(topics.Bootstrap);
+        int stored = (int)consumer.QueryWatermarkOffsets(new TopicPartition("java", 0), TimeSpan.FromMinutes(1)).High.Value;
+        await ReplicaLogs.EqualAsync(cluster, "java", partitions: 1, stored);
+        ILookup<string, Offset> read = ConfluentClients.Read(topics.Bootstrap, "java", 0, stored)
+            .ToLookup(static record => record.Message.Value, static record => record.Offset);
+        Assert.All(acknowledged, number => Assert.Single(read[$"{number}"]));
+        Assert.InRange(acknowledged.Length, JavaRecords / 2, JavaRecords);
+    }
+
     public void Dispose() => Array.ForEach(_disks, static disk => disk.Dispose());
 
     // Small batches at the end: large ones would leave room for the metadata log by luck.
@@ -46,14 +113,22 @@ public sealed class FullClusterTests : IDisposable
         {
             (config.BatchNumMessages, config.LingerMs, config.MessageTimeoutMs) = (1, 0, 1_000);
         });
-        for (int count = 0; count < 80; count++)
-            await producer.ProduceAsync(topic, new() { Value = new string('v', 500_000) });
+        await WriteMegabytesAsync(bootstrap, topic, 40);
         await UntilAsync(() =>
         {
             for (int count = 0; count < 200; count++) producer.Produce(topic, new() { Value = new string('v', 1_000) });
             producer.Flush();
             return cluster.RunningBrokers.Count(id => HasLogged(cluster, id, Refusing)) >= 2;
         });
+    }
+
+    private static async Task WriteMegabytesAsync(string bootstrap, string topic, int megabytes)
+    {
+        using IProducer<string, string> producer = ConfluentClients.Producer(bootstrap);
+        for (int count = 0; count < 2 * megabytes; count++)
+        {
+            await producer.ProduceAsync(topic, new() { Value = new string('v', 500_000) });
+        }
     }
 
     private static bool HasLogged(NodeCluster cluster, int id, string text) =>
@@ -77,6 +152,7 @@ public sealed class FullClusterTests : IDisposable
             [
                 "min.insync.replicas=2", "offsets.topic.replication.factor=3", "offsets.topic.num.partitions=3",
                 "log.segment.delete.delay.ms=100", "replica.lag.time.max.ms=4000", "http.listener=",
+                "log.initial.task.delay.ms=0", "log.retention.check.interval.ms=500",
             ],
         }),
     ]);
