@@ -77,7 +77,8 @@ internal sealed record ScriptedLog(int LaterEpoch)
 
         for (long offset = log.LogStartOffset; offset < log.LogEndOffset; offset++)
         {
-            if (!present.Contains(offset) && !(offset < compactedEnd && MayBeCleaned(offset, compactedEnd))) return $"offset {offset} is gone";
+            if (!present.Contains(offset) && !(offset < compactedEnd && MayBeCleaned(offset, compactedEnd)))
+                return $"offset {offset} is gone";
             bool isAbortedRecord = offset % Period == TransactionalAt && IsAborted(offset) && present.Contains(offset)
                 && offset + MarkerAt - TransactionalAt < log.LogEndOffset;
             if (isAbortedRecord && log.AbortedTransactions(offset, offset + 1).Count == 0) return $"offset {offset} counts as committed";
