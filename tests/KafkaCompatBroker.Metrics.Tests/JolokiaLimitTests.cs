@@ -1,12 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Broker.Tests.WebConsole;
+using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Broker.Tests.Observability;
+namespace KafkaCompatBroker.Metrics.Tests;
 
 /// <summary>Inputs that multiply the work of one HTTP request have limits.</summary>
-public sealed class RequestLimitTests
+public sealed class JolokiaLimitTests
 {
     [Fact]
     public async Task Lists_and_patterns_of_Jolokia_are_bounded()
@@ -22,18 +22,5 @@ public sealed class RequestLimitTests
             string read = JsonSerializer.Serialize(new { type = "read", mbean, attribute = Enumerable.Repeat("Value", attributes) });
             return (int)JsonNode.Parse(await node.AskAsync("/jolokia", read))!["status"]!;
         }
-    }
-
-    [Fact]
-    public async Task Filters_and_searches_of_the_console_are_bounded()
-    {
-        await using TestBroker node = await WatchedNode.StartAsync();
-        using Visitor user = new(node);
-        Assert.Equal((200, 400), (await FilterAsync(16), await FilterAsync(17)));
-        Assert.Equal((200, 400), (await SearchAsync(500), await SearchAsync(501)));
-
-        Task<int> FilterAsync(int words) => user.StatusAsync("topics", new { filter = string.Join(' ', Enumerable.Repeat("o", words)) });
-
-        Task<int> SearchAsync(int length) => user.StatusAsync("records", new { topic = "orders", text = new string('a', length) });
     }
 }

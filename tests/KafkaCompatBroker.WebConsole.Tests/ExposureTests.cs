@@ -9,10 +9,9 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Testing;
-using KafkaCompatBroker.WebConsole;
 using Microsoft.Extensions.Logging;
 
-namespace KafkaCompatBroker.Broker.Tests.WebConsole;
+namespace KafkaCompatBroker.WebConsole.Tests;
 
 /// <summary>What other machines can read by HTTP without logging in, and what the operator is told about it.</summary>
 public sealed class ExposureTests
@@ -24,10 +23,10 @@ public sealed class ExposureTests
     [InlineData("console.listener.name", "PLAINTEXT", 200)]
     public async Task Messages_of_a_broker_on_loopback_stay_on_its_machine(string property, string value, int status)
     {
-        await using TestBroker broker = await TestBroker.StartAsync(Visitor.Properties((property, value)));
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties((property, value)));
         await broker.CreateTopicAsync("orders");
         await broker.AppendAsync("orders", Batches.Of("a"));
-        using Visitor local = new(broker), remote = new(broker);
+        using Browser local = new(broker), remote = new(broker);
         remote.Http.DefaultRequestHeaders.Add("X-Forwarded-For", "192.0.2.1");
         Assert.Equal(["a"], await local.ReadAsync("orders"));
         Assert.Equal(["orders"], await remote.ListAsync("topics", "name"));

@@ -1,9 +1,10 @@
+using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Broker.Tests.Observability;
+namespace KafkaCompatBroker.Metrics.Tests;
 
 /// <summary>Things go wrong, and log, health and metrics say so in the words of the manual.</summary>
 public sealed class TroubleTests

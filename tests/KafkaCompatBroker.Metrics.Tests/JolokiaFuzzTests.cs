@@ -1,8 +1,7 @@
 using System.Text.Json;
-using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Broker.Tests.Observability;
+namespace KafkaCompatBroker.Metrics.Tests;
 
 public sealed class JolokiaFuzzTests
 {

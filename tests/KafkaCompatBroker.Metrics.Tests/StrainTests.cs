@@ -1,10 +1,10 @@
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Metrics;
+using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Broker.Tests.Observability;
+namespace KafkaCompatBroker.Metrics.Tests;
 
 /// <summary>What a node tells while disks, threads or readers hold it up.</summary>
 public sealed class StrainTests

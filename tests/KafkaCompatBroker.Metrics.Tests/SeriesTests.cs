@@ -1,10 +1,11 @@
 using System.Diagnostics.Metrics;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Broker.Tests.Observability;
+namespace KafkaCompatBroker.Metrics.Tests;
 
 /// <summary>The same numbers for each kind of reader, and what an operator may change about them.</summary>
 public sealed class SeriesTests

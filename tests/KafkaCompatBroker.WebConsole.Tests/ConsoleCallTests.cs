@@ -7,17 +7,17 @@ using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.WebConsole.Api;
 using KafkaCompatBroker.WebConsole.Cluster;
 
-namespace KafkaCompatBroker.Broker.Tests.WebConsole;
+namespace KafkaCompatBroker.WebConsole.Tests;
 
 public sealed class ConsoleCallTests : IAsyncLifetime
 {
     private TestBroker _broker = null!;
-    private Visitor _visitor = null!;
+    private Browser _visitor = null!;
     private TestClient _client = null!;
 
     public async Task InitializeAsync()
     {
-        _broker = await TestBroker.StartAsync(Visitor.Properties(
+        _broker = await TestBroker.StartAsync(Browser.Properties(
             ("group.initial.rebalance.delay.ms", "0"), ("share.coordinator.state.topic.num.partitions", "1"),
             ("share.coordinator.state.topic.replication.factor", "1"), ("share.coordinator.state.topic.min.isr", "1")));
         _visitor = new(_broker);
@@ -79,7 +79,7 @@ public sealed class ConsoleCallTests : IAsyncLifetime
         JsonNode step = await _visitor.CallAsync("records", new { topic = "orders", from = "live" });
         await _visitor.SendAsync("orders", "new", 2);
         step = await _visitor.CallAsync("records", new { topic = "orders", from = "live", cursor = step["cursor"] });
-        Assert.Equal(["new"], Visitor.ValuesOf(step));
+        Assert.Equal(["new"], Browser.ValuesOf(step));
     }
 
     [Fact]

@@ -3,14 +3,14 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Broker.Tests.WebConsole;
+namespace KafkaCompatBroker.WebConsole.Tests;
 
 /// <summary>Calls the console of a node as its page does, with cookies of its own.</summary>
-internal sealed class Visitor(TestBroker broker, SocketsHttpHandler? browser = null, string scheme = "http") : IDisposable
+internal sealed class Browser(TestBroker broker, SocketsHttpHandler? handler = null, string scheme = "http") : IDisposable
 {
     public static readonly (string, string) Endpoint = ("http.listener", "127.0.0.1:0");
 
-    public HttpClient Http { get; } = new(browser ?? new())
+    public HttpClient Http { get; } = new(handler ?? new())
     {
         BaseAddress = new($"{scheme}://{broker.Server.HttpEndpoint}/console/api/"),
         DefaultRequestHeaders = { { "X-Kafka-Console", "1" } },

@@ -12,7 +12,7 @@ using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Api;
 
-namespace KafkaCompatBroker.Broker.Tests.WebConsole;
+namespace KafkaCompatBroker.WebConsole.Tests;
 
 public sealed class ConsoleAccessTests
 {
@@ -21,7 +21,7 @@ public sealed class ConsoleAccessTests
     [Fact]
     public async Task Only_its_own_page_on_this_machine_changes_an_open_cluster()
     {
-        await using TestBroker broker = await TestBroker.StartAsync(Visitor.Properties(("console.hosts", "Kafka.example")));
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(("console.hosts", "Kafka.example")));
         await broker.CreateTopicAsync("orders");
         (string, string?, int, int)[] cases =
         [
@@ -32,13 +32,13 @@ public sealed class ConsoleAccessTests
         ];
         foreach ((string header, string? value, int reading, int changing) in cases)
         {
-            using Visitor visitor = new(broker);
-            visitor.Http.DefaultRequestHeaders.Remove(header);
-            if (value is not null) visitor.Http.DefaultRequestHeaders.Add(header, value);
-            Assert.Equal((value, reading, changing), (value, await visitor.StatusAsync("topics"), await visitor.SendAsync("orders", "a")));
+            using Browser browser = new(broker);
+            browser.Http.DefaultRequestHeaders.Remove(header);
+            if (value is not null) browser.Http.DefaultRequestHeaders.Add(header, value);
+            Assert.Equal((value, reading, changing), (value, await browser.StatusAsync("topics"), await browser.SendAsync("orders", "a")));
         }
 
-        using Visitor own = new(broker);
+        using Browser own = new(broker);
         Assert.Equal(HttpStatusCode.MethodNotAllowed, (await own.Http.GetAsync("topics/delete?topic=orders")).StatusCode);
         Assert.Equal(["a", "a"], await own.ReadAsync("orders"));
     }
@@ -53,18 +53,18 @@ public sealed class ConsoleAccessTests
     [InlineData("off", 405, 405)]
     public async Task The_mode_is_kept_by_the_broker(string mode, int reading, int changing)
     {
-        await using TestBroker broker = await TestBroker.StartAsync(Visitor.Properties(("console.mode", mode)));
-        using Visitor visitor = new(broker);
-        Assert.Equal(reading, await visitor.StatusAsync("overview"));
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(("console.mode", mode)));
+        using Browser browser = new(broker);
+        Assert.Equal(reading, await browser.StatusAsync("overview"));
         foreach (string change in ApiCalls.Changes.Keys)
-            Assert.Equal(changing, await visitor.StatusAsync(change));
+            Assert.Equal(changing, await browser.StatusAsync(change));
     }
 
     [Fact]
     public async Task A_user_has_the_rights_of_the_acls_even_beside_an_open_listener()
     {
-        await using TestBroker broker = await SecuredBroker.StartAsync(Visitor.Endpoint, ("console.mode", "full"));
-        using Visitor ann = new(broker), root = new(broker);
+        await using TestBroker broker = await SecuredBroker.StartAsync(Browser.Endpoint, ("console.mode", "full"));
+        using Browser ann = new(broker), root = new(broker);
         Assert.Equal(200, await root.LogInAsync("root"));
         Assert.Equal(401, await ann.LogInAsync("ann", "wrong"));
         foreach (string call in ApiCalls.Queries.Keys.Concat(ApiCalls.Changes.Keys))
@@ -95,10 +95,10 @@ public sealed class ConsoleAccessTests
     [Fact]
     public async Task Acls_for_hosts_are_about_the_browser()
     {
-        await using TestBroker broker = await SecuredBroker.StartAsync(Visitor.Endpoint);
+        await using TestBroker broker = await SecuredBroker.StartAsync(Browser.Endpoint);
         CookieContainer cookies = new();
-        using Visitor root = new(broker), near = new(broker, new() { CookieContainer = cookies });
-        using Visitor far = new(broker, new() { CookieContainer = cookies, ConnectCallback = FromSecondAddressAsync });
+        using Browser root = new(broker), near = new(broker, new() { CookieContainer = cookies });
+        using Browser far = new(broker, new() { CookieContainer = cookies, ConnectCallback = FromSecondAddressAsync });
         await broker.CreateTopicAsync("orders");
         await broker.CreateTopicAsync("wages");
         Assert.Equal((200, 200), (await root.LogInAsync("root"), await far.LogInAsync("ann")));
@@ -106,7 +106,7 @@ public sealed class ConsoleAccessTests
         await root.CallAsync("acls/create", AllowingAnn("127.0.0.1", "wages"));
 
         // Neither a session from before the ACLs nor one from another host goes on.
-        foreach ((Visitor ann, string topic) in ((Visitor, string)[])[(far, "orders"), (near, "wages")])
+        foreach ((Browser ann, string topic) in ((Browser, string)[])[(far, "orders"), (near, "wages")])
         {
             Assert.Equal((401, 200), (await ann.StatusAsync("topics"), await ann.LogInAsync("ann")));
             Assert.Equal([topic], await ann.ListAsync("topics", "name"));
@@ -120,7 +120,7 @@ public sealed class ConsoleAccessTests
     public async Task A_certificate_gives_the_rights_of_its_subject_at_every_broker_and_at_the_controller()
     {
         using TestCertificates certificates = new(), strangers = new();
-        await using TestCluster cluster = await TestCluster.StartAsync(2, Visitor.Properties(
+        await using TestCluster cluster = await TestCluster.StartAsync(2, Browser.Properties(
         [
             .. Stores(certificates), ("listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:PLAINTEXT"),
             ("inter.broker.listener.name", "PLAINTEXT"), ("ssl.client.auth", "required"), ("http.ssl.enable", "true"),
@@ -128,8 +128,8 @@ public sealed class ConsoleAccessTests
             ("ssl.principal.mapping.rules", "RULE:^CN=(.*)$/$1/"), ("authorizer.class.name", StandardAuthorizer),
             ("super.users", "User:ANONYMOUS;User:broker;User:root"),
         ]));
-        using Visitor root = With(certificates, "root"), ann = With(certificates, "ann");
-        using Visitor nobody = With(null, ""), stranger = With(strangers, "root");
+        using Browser root = With(certificates, "root"), ann = With(certificates, "ann");
+        using Browser nobody = With(null, ""), stranger = With(strangers, "root");
         Assert.Equal(403, await nobody.StatusAsync("session"));
         await Assert.ThrowsAsync<HttpRequestException>(() => stranger.StatusAsync("session"));
 
@@ -139,7 +139,7 @@ public sealed class ConsoleAccessTests
         Assert.Equal(403, await ann.StatusAsync("topics/delete", new { topic = "orders" }));
         await ann.CallAsync("topics/create", new { topic = "own" });
 
-        Visitor With(TestCertificates? authority, string name)
+        Browser With(TestCertificates? authority, string name)
         {
             SocketsHttpHandler browser = new() { ConnectCallback = FromSecondAddressAsync };
             browser.SslOptions.RemoteCertificateValidationCallback = static (_, shown, _, _) => shown?.Subject == "CN=broker";
@@ -165,19 +165,19 @@ public sealed class ConsoleAccessTests
     [Fact]
     public async Task A_session_ends_with_its_password_and_by_logging_out()
     {
-        await using TestBroker broker = await SecuredBroker.StartAsync(Visitor.Endpoint);
-        using Visitor visitor = new(broker), copy = new(broker);
+        await using TestBroker broker = await SecuredBroker.StartAsync(Browser.Endpoint);
+        using Browser browser = new(broker), copy = new(broker);
         await broker.AddUserAsync(ScramHash.Sha256, "carol", "one");
-        Assert.Equal((200, 200), (await visitor.LogInAsync("carol", "one"), await visitor.StatusAsync("topics")));
+        Assert.Equal((200, 200), (await browser.LogInAsync("carol", "one"), await browser.StatusAsync("topics")));
         await broker.AddUserAsync(ScramHash.Sha256, "carol", "two");
-        Assert.Equal(401, await visitor.StatusAsync("topics"));
+        Assert.Equal(401, await browser.StatusAsync("topics"));
 
-        using var answer = await visitor.Http.PostAsync("login", new StringContent("""{"user":"carol","password":"two"}"""));
+        using var answer = await browser.Http.PostAsync("login", new StringContent("""{"user":"carol","password":"two"}"""));
         string cookie = Assert.Single(answer.Headers.GetValues("Set-Cookie"));
         Assert.EndsWith("HttpOnly; SameSite=Strict", cookie, StringComparison.Ordinal);
         copy.Http.DefaultRequestHeaders.Add("Cookie", cookie.Split(';')[0]);
         Assert.Equal(200, await copy.StatusAsync("topics"));
-        await visitor.CallAsync("logout");
+        await browser.CallAsync("logout");
         Assert.Equal(401, await copy.StatusAsync("topics"));
     }
 
@@ -185,13 +185,13 @@ public sealed class ConsoleAccessTests
     public async Task A_token_logs_in_its_subject()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync(
-            Visitor.Endpoint, ("sasl.enabled.mechanisms", "OAUTHBEARER"),
+            Browser.Endpoint, ("sasl.enabled.mechanisms", "OAUTHBEARER"),
             ("listener.name.clients.oauthbearer.sasl.jaas.config",
                 "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=\"node\";"));
-        using Visitor visitor = new(broker);
-        Assert.Equal(401, await visitor.StatusAsync("login", new { token = "nonsense" }));
-        await visitor.CallAsync("login", new { token = $"{Part(new { alg = "none" })}.{Part(new { sub = "ann", exp = 9e9 })}." });
-        Assert.Equal("ann", $"{(await visitor.CallAsync("session"))["user"]}");
+        using Browser browser = new(broker);
+        Assert.Equal(401, await browser.StatusAsync("login", new { token = "nonsense" }));
+        await browser.CallAsync("login", new { token = $"{Part(new { alg = "none" })}.{Part(new { sub = "ann", exp = 9e9 })}." });
+        Assert.Equal("ann", $"{(await browser.CallAsync("session"))["user"]}");
 
         static string Part(object json) => System.Buffers.Text.Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(json));
     }
@@ -207,27 +207,27 @@ public sealed class ConsoleAccessTests
         using TestCertificates certificates = new();
         await using TestBroker broker = await SecuredBroker.StartAsync(
         [
-            Visitor.Endpoint, .. Stores(certificates), ("listener.name.clients.ssl.client.auth", clientAuth),
+            Browser.Endpoint, .. Stores(certificates), ("listener.name.clients.ssl.client.auth", clientAuth),
             ("listener.security.protocol.map", $"PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:{protocol}"),
             ("authorizer.class.name", authorizer), ("console.listener.name", listener),
             ("super.users", listener == "" ? "User:ANONYMOUS" : "User:CN=broker"),
         ]);
-        using Visitor visitor = new(broker);
-        Assert.Equal(403, await visitor.StatusAsync("users"));
+        using Browser browser = new(broker);
+        Assert.Equal(403, await browser.StatusAsync("users"));
     }
 
     [Fact]
     public async Task Other_brokers_are_asked_as_the_user_and_one_that_stops_is_named()
     {
         using TestCertificates certificates = new();
-        Dictionary<string, string> properties = Visitor.Properties(
+        Dictionary<string, string> properties = Browser.Properties(
         [
             .. Stores(certificates), ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:SASL_SSL"),
             ("sasl.enabled.mechanisms", "PLAIN"), ("listener.name.clients.plain.sasl.jaas.config", SecuredBroker.Users),
             ("authorizer.class.name", StandardAuthorizer), ("super.users", "User:ANONYMOUS;User:root"),
         ]);
         await using TestCluster cluster = await TestCluster.StartAsync(2, properties, "PLAINTEXT://127.0.0.1:0,CLIENTS://127.0.0.1:0");
-        using Visitor root = new(cluster.Brokers[0]), ann = new(cluster.Brokers[0]), lost = new(cluster.Controller);
+        using Browser root = new(cluster.Brokers[0]), ann = new(cluster.Brokers[0]), lost = new(cluster.Controller);
         Assert.Equal((200, 200, 404), (await root.LogInAsync("root"), await ann.LogInAsync("ann"), await lost.LogInAsync("root")));
         await root.CallAsync("acls/create", AllowingAnn("*"));
         await ReadsBothPartitionsOnlyAsync(root, ann);
@@ -255,14 +255,14 @@ public sealed class ConsoleAccessTests
     {
         using TestCertificates certificates = new();
         await using TestBroker broker =
-            await TestBroker.StartAsync(Visitor.Properties([.. Stores(certificates), ("http.ssl.enable", "true")]));
+            await TestBroker.StartAsync(Browser.Properties([.. Stores(certificates), ("http.ssl.enable", "true")]));
         using HttpClient http = new(
             new HttpClientHandler { ServerCertificateCustomValidationCallback = (_, shown, _, _) => shown?.Subject == "CN=broker" });
         string page = await http.GetStringAsync($"https://{broker.Server.HttpEndpoint}/console");
         Assert.StartsWith("<!DOCTYPE html>", page, StringComparison.Ordinal);
     }
 
-    private static async Task ReadsBothPartitionsOnlyAsync(Visitor root, Visitor ann)
+    private static async Task ReadsBothPartitionsOnlyAsync(Browser root, Browser ann)
     {
         await root.CallAsync("topics/create", new { topic = "orders", partitions = 2 });
         foreach (int partition in (int[])[0, 1])

@@ -1,14 +1,15 @@
 using System.Text;
+using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Telemetry;
-using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Records.Compression;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Testing;
+using KafkaCompatBroker.WebConsole.Tests;
 
-namespace KafkaCompatBroker.Broker.Tests.Observability;
+namespace KafkaCompatBroker.Metrics.Tests;
 
 public sealed class ClientMetricsTests
 {
@@ -34,7 +35,7 @@ public sealed class ClientMetricsTests
         Dictionary<string, double> series = await node.ScrapeAsync("/metrics/clients");
         Assert.Equal([1, 2, 1.5], series.Values);
         Assert.Matches("""^org_apache_kafka_sent\{client_id="(?!forged).*_version="[^"]*",a_b="\\"}\\nup 0"}$""", series.Keys.Last());
-        using WebConsole.Visitor console = new(node);
+        using Browser console = new(node);
         Assert.Equal(["1.5"], await console.ListAsync("clients/metrics", "value"));
 
         await SubscribeAsync(client, null);

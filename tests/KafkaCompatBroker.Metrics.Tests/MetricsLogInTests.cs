@@ -1,11 +1,11 @@
 using System.Net.Http.Headers;
 using System.Text;
 using KafkaCompatBroker.Broker.Tests.Security;
-using KafkaCompatBroker.Broker.Tests.WebConsole;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Testing;
+using KafkaCompatBroker.WebConsole.Tests;
 
-namespace KafkaCompatBroker.Broker.Tests.Observability;
+namespace KafkaCompatBroker.Metrics.Tests;
 
 public sealed class MetricsLogInTests
 {
@@ -14,10 +14,10 @@ public sealed class MetricsLogInTests
     [Fact]
     public async Task Names_need_a_user_who_may_describe_the_cluster_and_health_needs_nobody()
     {
-        await using TestBroker node = await SecuredBroker.StartAsync(Visitor.Endpoint, Required);
+        await using TestBroker node = await SecuredBroker.StartAsync(Browser.Endpoint, Required);
         await node.CreateTopicAsync("hidden");
         await node.AddUserAsync(ScramHash.Sha256, "prometheus", "a:b");
-        using Visitor root = new(node);
+        using Browser root = new(node);
         await root.LogInAsync("root");
         await root.CallAsync("acls/create", new
         {
@@ -60,7 +60,7 @@ public sealed class MetricsLogInTests
     public async Task A_client_certificate_is_a_log_in()
     {
         using TestCertificates certificates = new();
-        await using TestBroker node = await TestBroker.StartAsync(Visitor.Properties(
+        await using TestBroker node = await TestBroker.StartAsync(Browser.Properties(
             Required, ("http.ssl.enable", "true"), ("listener.name.http.ssl.client.auth", "requested"),
             ("ssl.keystore.location", certificates.IssueStore("CN=broker")), ("ssl.keystore.password", TestCertificates.Password),
             ("ssl.truststore.location", certificates.Authority)));
@@ -72,7 +72,7 @@ public sealed class MetricsLogInTests
             handler.SslOptions.RemoteCertificateValidationCallback = static (_, shown, _, _) => shown?.Subject == "CN=broker";
             handler.SslOptions.AllowTlsResume = false;
             if (subject is not null) handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificates.Issue(subject);
-            using Visitor scraper = new(node, handler, "https");
+            using Browser scraper = new(node, handler, "https");
             return (int)(await scraper.Http.GetAsync("/metrics")).StatusCode;
         }
     }
@@ -80,7 +80,7 @@ public sealed class MetricsLogInTests
     [Fact]
     public async Task A_node_where_nobody_could_log_in_does_not_start()
     {
-        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => TestBroker.StartAsync(Visitor.Properties(Required)));
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => TestBroker.StartAsync(Browser.Properties(Required)));
         Assert.StartsWith("metrics.login.required=true, but nobody could log in", refusal.Message, StringComparison.Ordinal);
     }
 

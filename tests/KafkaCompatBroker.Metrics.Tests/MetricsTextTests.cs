@@ -1,9 +1,8 @@
 using System.IO.Compression;
 using System.Text;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Metrics;
 
-namespace KafkaCompatBroker.Broker.Tests.Observability;
+namespace KafkaCompatBroker.Metrics.Tests;
 
 public class MetricsTextTests
 {
