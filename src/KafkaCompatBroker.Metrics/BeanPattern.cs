@@ -39,7 +39,7 @@ internal sealed class BeanPattern
 
     /// <summary>Whether a name would match if it had the keys that it lacks.</summary>
     public bool MayMatch(BeanPattern name) => Fits(_domain, name._domain)
-        && name._keys.All(one => _keys.TryGetValue(one.Key, out string? wanted) ? Fits(wanted, one.Value) : _admitsMore);
+        && name._keys.All(key => _keys.TryGetValue(key.Key, out string? wanted) ? Fits(wanted, key.Value) : _admitsMore);
 
     public bool Matches(BeanPattern name) => MayMatch(name) && _keys.Keys.All(name._keys.ContainsKey);
 

@@ -3,9 +3,11 @@ using KafkaCompatBroker.Coordination.Image;
 
 namespace KafkaCompatBroker.Metrics;
 
-/// <summary>The live brokers under the names of kafka_exporter, told by the one with the lowest id only, so that sums are right.</summary>
+/// <summary>
+/// The live brokers, under the names of kafka_exporter. Only the broker with the lowest id reports them, so that sums are right.
+/// </summary>
 /// <param name="cluster">The newest image.</param>
-/// <param name="listener">The listener whose addresses are told.</param>
+/// <param name="listener">The listener whose addresses are reported.</param>
 internal sealed class BrokerListMetrics(ClusterView cluster, string listener) : IMetricsSource
 {
     public bool? IsOfBroker => true;

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Metrics;
 
 /// <summary>
 /// The last values that clients have pushed (KIP-714), for a page of their own and for the node's meter. A client is forgotten after three
-/// of its intervals. Clients choose names and labels, so what they may take is bounded, and no name is one of the broker's. Any thread.
+/// of its intervals. Clients choose names and labels, so what they may take is bounded, and no name is one of the broker's. Thread-safe.
 /// </summary>
 internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
 {
@@ -29,7 +29,7 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
     /// <summary>Where the values are shown, too; set before the first push.</summary>
     public Meter? Meter { get; set; }
 
-    /// <summary>Takes the values of a push in place of those of the one before.</summary>
+    /// <summary>Replaces the values of the client's previous push.</summary>
     public void Take(TelemetryClient client, int intervalMs, List<PushedValue> values)
     {
         values = values.FindAll(static value => IsName(value.Name));
@@ -57,7 +57,7 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
         news.ForEach(Publish);
     }
 
-    /// <summary>A push is not shown.</summary>
+    /// <summary>Counts a push that is dropped.</summary>
     public void Drop() => Interlocked.Increment(ref _dropped);
 
     /// <summary>Writes the values under the names that OpenTelemetry's collector would give them for Prometheus.</summary>
@@ -68,10 +68,10 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
         writer.Add(
             Metric.Counter("kafka_client_metrics_dropped_total", "Pushes that could not be read, or that there was no room for."),
             Interlocked.Read(ref _dropped));
-        foreach (string name in clients.SelectMany(static one => one.ByName.Keys).Distinct().Order(StringComparer.Ordinal))
+        foreach (string name in clients.SelectMany(static client => client.ByName.Keys).Distinct().Order(StringComparer.Ordinal))
         {
             Metric? metric = null;
-            foreach (Series series in clients.SelectMany(one => one.Of(name)))
+            foreach (Series series in clients.SelectMany(client => client.Of(name)))
             {
                 metric ??= new(name, series.IsCounter ? MetricKind.Counter : MetricKind.Gauge, "Pushed by clients.");
                 writer.Add(metric, series.Value, [.. series.Owner.Labels, .. series.Labels]);
@@ -89,15 +89,16 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
     private void Publish(PushedValue first)
     {
         string name = Plain(first.Name);
-        // A counter, too: its series come and go with clients, which those of an instrument that counts must not.
+        // Counters are gauges here, too: their series come and go with clients, which those of a counter instrument must not.
         Meter?.CreateObservableGauge(first.Name, Observe);
 
         IEnumerable<Measurement<double>> Observe()
         {
-            foreach (Series series in Current().SelectMany(one => one.Of(name)))
+            foreach (Series series in Current().SelectMany(client => client.Of(name)))
             {
                 (string Name, string Value)[] labels = [.. series.Owner.Labels, .. series.Labels];
-                yield return new(series.Value, Array.ConvertAll(labels, static one => KeyValuePair.Create(one.Name, (object?)one.Value)));
+                yield return new(
+                    series.Value, Array.ConvertAll(labels, static label => KeyValuePair.Create(label.Name, (object?)label.Value)));
             }
         }
     }
@@ -134,7 +135,7 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
 
         public TimeSpan Kept => kept;
 
-        /// <summary>What the broker knows of it; the client cannot say otherwise.</summary>
+        /// <summary>The labels that the broker sets; the client cannot override them.</summary>
         public (string Name, string Value)[] Labels { get; } =
         [
             ("client_id", client.ClientId), ("client_instance_id", client.InstanceId.ToString()),
@@ -165,7 +166,7 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
             sum += value.IsCounter ? Math.Max(0, value.Value) : value.Value;
             if (!ByName.TryGetValue(name, out Dictionary<string, Series>? same))
                 ByName[name] = same = [];
-            same[key] = new(this, [.. own.Select(static one => (one.Key, one.Value))], sum, value.IsCounter);
+            same[key] = new(this, [.. own.Select(static label => (label.Key, label.Value))], sum, value.IsCounter);
             Bytes += SeriesBytes + (own.Count * LabelBytes) + (sizeof(char) * (name.Length + (2 * key.Length)))
                 + Labels.Sum(static label => label.Value.Length);
         }

@@ -6,8 +6,8 @@ using KafkaCompatBroker.Coordination.Image;
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>
-/// The cluster as a controller sees it, under the names of Apache Kafka's MBean KafkaController. As there, each controller says it, and
-/// only the active one counts itself as active.
+/// The cluster as a controller sees it, under the names of Apache Kafka's MBean KafkaController. As in Kafka, every controller reports
+/// these, and only the active one counts itself as active.
 /// </summary>
 /// <param name="cluster">The newest image.</param>
 /// <param name="controller">The controller of this node.</param>

@@ -12,7 +12,8 @@ internal sealed class DirectoryMetrics(LogStore logs) : IMetricsSource
     public ValueTask WriteAsync(MetricsWriter writer)
     {
         writer.Add(
-            Logs.Gauge("OfflineLogDirectoryCount", "Log directories that failed."), logs.Directories.Count(static one => one.IsOffline));
+            Logs.Gauge("OfflineLogDirectoryCount", "Log directories that failed."),
+            logs.Directories.Count(static directory => directory.IsOffline));
         Metric offline = Logs.Gauge("LogDirectoryOffline", "1 for a log directory that failed.");
         foreach (LogDirectory directory in logs.Directories)
             writer.Add(offline, directory.IsOffline ? 1 : 0, ("logDirectory", directory.Path));

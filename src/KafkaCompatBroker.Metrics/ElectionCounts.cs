@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Metrics;
 
-/// <summary>Counts what elections did, as the metadata log tells it. Written on the publisher's thread, read on any.</summary>
+/// <summary>Counts leader elections from the metadata log. Written on the publisher's thread, read on any.</summary>
 internal sealed class ElectionCounts
 {
     private long _all;

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Broker.Timing;
 
 namespace KafkaCompatBroker.Metrics;
 
-/// <summary>The fetches that this broker serves, those with which it follows others, and the requests that wait.</summary>
+/// <summary>The fetches that this broker serves, its replica fetchers, and delayed requests.</summary>
 internal sealed class FetchMetrics(FetchSessions sessions, TimerQueue timers, ReplicaFetchers fetchers, TimeProvider time)
     : IMetricsSource
 {
@@ -17,7 +17,7 @@ internal sealed class FetchMetrics(FetchSessions sessions, TimerQueue timers, Re
     private static readonly MetricRow<WatchedCopy>[] OfCopies =
     [
         new(new BeanType("kafka.server", "FetcherLagMetrics").Gauge("ConsumerLag", "Committed records that a follower lacks, if any."),
-            static one => one.Copy.Lag),
+            static replica => replica.Copy.Lag),
     ];
 
     private readonly RecentRates _rates = new(time);
@@ -47,13 +47,13 @@ internal sealed class FetchMetrics(FetchSessions sessions, TimerQueue timers, Re
 
         writer.Add(
             Fetchers.Gauge("MaxLag", "Most committed records that a follower here lacks."),
-            behind.Count > 0 ? behind.Max(static one => one.Copy.Lag) : 0, OfReplicas);
+            behind.Count > 0 ? behind.Max(static replica => replica.Copy.Lag) : 0, OfReplicas);
         writer.Add(
             Fetchers.Gauge("MinFetchRate", "Fetches a second of the slowest fetcher."), rates.Values.DefaultIfEmpty().Min(), OfReplicas);
         writer.Add(
             OfCopies,
-            [.. behind.Where(one => writer.Config.Topics.Admits(one.Copy.Topic))
-                .OrderBy(static one => one.Copy.Topic, StringComparer.Ordinal)]);
+            [.. behind.Where(replica => writer.Config.Topics.Admits(replica.Copy.Topic))
+                .OrderBy(static replica => replica.Copy.Topic, StringComparer.Ordinal)]);
         return ValueTask.CompletedTask;
     }
 

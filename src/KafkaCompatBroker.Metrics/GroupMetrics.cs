@@ -15,9 +15,9 @@ internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, Partit
 
     public async ValueTask WriteAsync(MetricsWriter writer)
     {
-        ShardAnswer<IReadOnlyList<GroupProgress>>[] answers = await groups.ReadAllAsync<IReadOnlyList<GroupProgress>>(
+        ShardAnswer<IReadOnlyList<GroupProgress>>[] responses = await groups.ReadAllAsync<IReadOnlyList<GroupProgress>>(
             static (shard, step, reply) => shard.Progress(step, reply)).ConfigureAwait(false);
-        List<GroupProgress> all = [.. answers.SelectMany(static answer => answer.Response ?? [])];
+        List<GroupProgress> all = [.. responses.SelectMany(static response => response.Response ?? [])];
         AddCounts(writer, all);
         if (!writer.Wants(LagSeries.Lag))
             return;
@@ -48,7 +48,7 @@ internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, Partit
             foreach (string state in states)
             {
                 string name = state.Replace("_", "", StringComparison.Ordinal);
-                int count = all.Count(one => one.Kind == kind && name.Equals(one.StateName, StringComparison.OrdinalIgnoreCase));
+                int count = all.Count(group => group.Kind == kind && name.Equals(group.StateName, StringComparison.OrdinalIgnoreCase));
                 writer.Add(metric, count, ("state", state));
             }
         }

@@ -32,7 +32,7 @@ internal sealed class HealthRoutes(NodeHealth health, IQuorumView quorum, StopCh
     private async Task<HttpResponse> StoppableAsync(HttpRequest request)
     {
         bool acceptsUnavoidable = request.Query.Contains(("accept", "unavoidable"));
-        IReadOnlyList<TopicPartition> atRisk = stop.FindHurt(acceptsUnavoidable);
+        IReadOnlyList<TopicPartition> atRisk = stop.FindPartitionsAtRisk(acceptsUnavoidable);
         string? reason = atRisk.Count > 0
             ? $"{atRisk.Count} partitions would lose their leader or have fewer replicas in sync than min.insync.replicas"
             : await stop.WhyQuorumNeedsItAsync(acceptsUnavoidable).ConfigureAwait(false);

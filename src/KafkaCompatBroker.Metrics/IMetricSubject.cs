@@ -5,8 +5,8 @@ internal interface IMetricSubject<TSelf>
     where TSelf : IMetricSubject<TSelf>
 {
     /// <summary>Writes the labels.</summary>
-    /// <param name="writer">Where to.</param>
-    /// <param name="isFolded">Whether the finest one stands for all.</param>
+    /// <param name="writer">Takes the output.</param>
+    /// <param name="isFolded">Whether the most specific label has the value "all".</param>
     void Label(MetricsWriter writer, bool isFolded);
 
     /// <summary>Whether both have the same labels when they are folded; subjects that do follow each other.</summary>

@@ -3,11 +3,11 @@ using System.Text.Json;
 
 namespace KafkaCompatBroker.Metrics;
 
-/// <summary>One question in Jolokia's protocol.</summary>
+/// <summary>One request in Jolokia's protocol.</summary>
 /// <param name="Type">read, search, version; others are refused.</param>
 /// <param name="Bean">A name or a pattern.</param>
 /// <param name="Attributes">Empty for all.</param>
-/// <param name="IsSingle">Whether one attribute was named, not a list of them: the answer is its bare value.</param>
+/// <param name="IsSingle">Whether one attribute was named, not a list of them: the response is its bare value.</param>
 internal sealed record JolokiaRequest(string Type, string Bean, string[] Attributes, bool IsSingle)
 {
     // Matching an MBean costs in proportion to each of these.
@@ -48,13 +48,14 @@ internal sealed record JolokiaRequest(string Type, string Bean, string[] Attribu
         _ = json.TryGetProperty("attribute", out JsonElement named);
         bool isSingle = named.ValueKind == JsonValueKind.String;
         string[] attributes = isSingle ? [Text("attribute")]
-            : named.ValueKind == JsonValueKind.Array ? [.. named.EnumerateArray().Select(static one => one.GetString() ?? "")] : [];
+            : named.ValueKind == JsonValueKind.Array
+                ? [.. named.EnumerateArray().Select(static attribute => attribute.GetString() ?? "")] : [];
         return new(Text("type").ToLowerInvariant(), Text("mbean"), attributes, isSingle);
 
         string Text(string name) => json.TryGetProperty(name, out JsonElement value) ? value.GetString() ?? "" : "";
     }
 
-    /// <summary>Writes it as the member of an answer by which readers know what that is about.</summary>
+    /// <summary>Echoes the request in its response, by which clients match the two.</summary>
     public void Write(Utf8JsonWriter json)
     {
         json.WriteStartObject("request");

@@ -5,8 +5,8 @@ using static KafkaCompatBroker.Metrics.Metric;
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>
-/// How far groups lag behind, under the names of kafka_exporter. Partitions of which a group has committed nothing are left out. Groups
-/// without members are told, too: a consumer that died is what the alerts are for.
+/// Consumer lag, under the names of kafka_exporter. Partitions without a committed offset are left out. Empty groups are reported too,
+/// because a dead consumer is what the alerts are for.
 /// </summary>
 internal static class LagSeries
 {
@@ -14,40 +14,40 @@ internal static class LagSeries
 
     private static readonly MetricRow<WatchedGroup>[] OfGroups =
     [
-        new(Gauge("kafka_consumergroup_members", "Members of a group."), static one => one.Group.MemberCount),
+        new(Gauge("kafka_consumergroup_members", "Members of a group."), static series => series.Group.MemberCount),
     ];
 
     private static readonly MetricRow<WatchedPosition>[] OfPartitions =
     [
-        new(Gauge("kafka_consumergroup_current_offset", "Offset that a group has committed."), static one => one.Position.Offset),
-        new(Lag, static one => one.Lag),
+        new(Gauge("kafka_consumergroup_current_offset", "Offset that a group has committed."), static series => series.Position.Offset),
+        new(Lag, static series => series.Lag),
     ];
 
     private static readonly MetricRow<WatchedPosition>[] Ages =
     [
         new(Gauge("kafka_consumer_lag_millis", "Age of the oldest record that a group has not committed; 0 when there is none."),
-            static one => one.LagMs),
+            static series => series.LagMs),
     ];
 
     private static readonly MetricRow<WatchedTopic>[] OfTopics =
     [
         new(Gauge("kafka_consumergroup_current_offset_sum", "Offsets that a group has committed in a topic, added up."),
-            static one => one.Offsets),
-        new(Gauge("kafka_consumergroup_lag_sum", "Records of a topic that a group has not committed yet."), static one => one.Lag),
+            static series => series.Offsets),
+        new(Gauge("kafka_consumergroup_lag_sum", "Records of a topic that a group has not committed yet."), static series => series.Lag),
     ];
 
-    /// <param name="writer">Where to.</param>
+    /// <param name="writer">Takes the output.</param>
     /// <param name="groups">Those that the operator wants to see.</param>
     /// <param name="ends">The partitions that the operator wants to see, with their ends where those are known.</param>
-    /// <param name="tellsAges">False where no log is at hand: only the ages that are 0 would be known.</param>
+    /// <param name="reportsAges">False where no log is at hand: only the ages that are 0 would be known.</param>
     public static void Write(
-        MetricsWriter writer, List<GroupProgress> groups, Dictionary<TopicPartition, PartitionEnd?> ends, bool tellsAges = true)
+        MetricsWriter writer, List<GroupProgress> groups, Dictionary<TopicPartition, PartitionEnd?> ends, bool reportsAges = true)
     {
         writer.Add(OfGroups, groups.Select(static group => new WatchedGroup(group)), groups.Count);
         List<WatchedTopic> topics = SumByTopic(PositionsOf(groups, ends), groups.Count, out int count);
         writer.Add(OfPartitions, PositionsOf(groups, ends), count);
         writer.Add(OfTopics, topics);
-        if (!tellsAges)
+        if (!reportsAges)
             return;
 
         // Each age is a read of a log, and ages cannot be added up.
@@ -75,13 +75,13 @@ internal static class LagSeries
     {
         List<WatchedTopic> topics = new(groupCount);
         count = 0;
-        foreach (WatchedPosition one in positions)
+        foreach (WatchedPosition position in positions)
         {
             count++;
-            if (topics is [.., var last] && last.MostBehind.FoldsWith(one))
-                last.Add(one);
+            if (topics is [.., var last] && last.MostBehind.FoldsWith(position))
+                last.Add(position);
             else
-                topics.Add(new(one));
+                topics.Add(new(position));
         }
 
         return topics;
@@ -119,11 +119,11 @@ internal static class LagSeries
 
         public long? Lag { get; private set; } = first.Lag;
 
-        public void Add(WatchedPosition one)
+        public void Add(WatchedPosition position)
         {
-            Offsets += one.Position.Offset;
-            Lag = one.Lag is null ? Lag : Lag.GetValueOrDefault() + one.Lag;
-            MostBehind = one.Lag > (MostBehind.Lag ?? -1) ? one : MostBehind;
+            Offsets += position.Position.Offset;
+            Lag = position.Lag is null ? Lag : Lag.GetValueOrDefault() + position.Lag;
+            MostBehind = position.Lag > (MostBehind.Lag ?? -1) ? position : MostBehind;
         }
 
         public void Label(MetricsWriter writer, bool isFolded)

@@ -3,7 +3,7 @@ using static KafkaCompatBroker.Metrics.Metric;
 
 namespace KafkaCompatBroker.Metrics;
 
-/// <summary>A partition under the names of kafka_exporter. Its offsets are null where its leader has not told them.</summary>
+/// <summary>A partition under the names of kafka_exporter. Its offsets are null when its leader has not responded.</summary>
 internal sealed record LeaderSeries(TopicPartition Name, int Leader, IReadOnlyList<int> Replicas, int InSync, long? Start, long? End)
     : IMetricSubject<LeaderSeries>
 {
@@ -12,15 +12,19 @@ internal sealed record LeaderSeries(TopicPartition Name, int Leader, IReadOnlyLi
     public static readonly MetricRow<LeaderSeries>[] Rows =
     [
         new(Gauge("kafka_topic_partition_current_offset", "First offset of a partition that consumers cannot read yet."),
-            static one => one.End),
-        new(Gauge("kafka_topic_partition_oldest_offset", "First offset of a partition."), static one => one.Start),
-        new(Gauge("kafka_topic_partition_leader", "Broker that leads a partition."), static one => one.Leader) { IsSummable = false },
+            static partition => partition.End),
+        new(Gauge("kafka_topic_partition_oldest_offset", "First offset of a partition."), static partition => partition.Start),
+        new(Gauge("kafka_topic_partition_leader", "Broker that leads a partition."), static partition => partition.Leader)
+        {
+            IsSummable = false,
+        },
         new(Gauge("kafka_topic_partition_leader_is_preferred", "1 when the first replica of a partition leads it."),
-            static one => one.Replicas[0] == one.Leader ? 1 : 0),
-        new(Gauge("kafka_topic_partition_replicas", "Replicas of a partition."), static one => one.Replicas.Count),
-        new(Gauge("kafka_topic_partition_in_sync_replica", "Replicas of a partition that are in sync."), static one => one.InSync),
+            static partition => partition.Replicas[0] == partition.Leader ? 1 : 0),
+        new(Gauge("kafka_topic_partition_replicas", "Replicas of a partition."), static partition => partition.Replicas.Count),
+        new(Gauge("kafka_topic_partition_in_sync_replica", "Replicas of a partition that are in sync."),
+            static partition => partition.InSync),
         new(Gauge("kafka_topic_partition_under_replicated_partition", "1 when not all replicas of a partition are in sync."),
-            static one => one.InSync < one.Replicas.Count ? 1 : 0),
+            static partition => partition.InSync < partition.Replicas.Count ? 1 : 0),
     ];
 
     public void Label(MetricsWriter writer, bool isFolded) => writer.LabelPartition(Name.Topic, Name.Partition, isFolded);

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>
-/// Writes into the log what changes in the cluster: topics, settings, brokers, leaders. Every controller sees it, the active one says it.
-/// On the publisher's thread, so a change of very many partitions gets a line for the first and one for the rest.
+/// Logs changes of topics, configurations, brokers and leaders. Every controller sees them, and the active one logs them. This runs on the
+/// publisher's thread, so a change of very many partitions gets a few lines and one for the rest.
 /// </summary>
 internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
 {
@@ -42,7 +42,7 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
             MetricsLog.MoreLeadersElected(logger, elections - ElectionsToldMax);
         foreach (ConfigResource resource in changes.ChangedConfigs)
         {
-            // The settings of a topic go with it.
+            // The configuration of a topic is deleted with it.
             if (resource.Type != ConfigResourceType.Topic || after.Topic(resource.Name) is not null)
                 TellConfigs(resource, before.ConfigsOf(resource), after.ConfigsOf(resource));
         }
@@ -59,7 +59,7 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
         {
             PartitionImage old = before.Partitions[index];
             PartitionImage now = after.Partitions[index];
-            // That the only broker has gone, or a directory of it, has a line of its own.
+            // The loss of the only broker, or of one of its directories, is logged separately.
             if (now.Leader == old.Leader || (isAlone && now.Leader == PartitionImage.NoLeader))
                 continue;
 
@@ -95,7 +95,7 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
             MetricsLog.BrokerFencing(logger, id, after.IsFenced ? "fenced: it leads nothing and clients do not see it" : "unfenced");
     }
 
-    // What is not known may be a password of somebody's plugin.
+    // An unknown property may be the password of a plug-in.
     private static bool IsSecret(ConfigResource resource, string name) =>
         resource.Type == ConfigResourceType.Broker && ConfigDefinitions.Broker.Find(name) is not { IsSensitive: false };
 }

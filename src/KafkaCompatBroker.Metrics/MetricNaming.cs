@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Metrics;
 
-/// <summary>Whose names a reader asks for.</summary>
+/// <summary>The naming convention that a reader requests.</summary>
 internal enum MetricNaming
 {
     /// <summary>The examples of the JMX exporter, Strimzi, kafka_exporter.</summary>

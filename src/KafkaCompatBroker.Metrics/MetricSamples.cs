@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Metrics;
 internal sealed record MetricSample(Metric Metric, (string Name, string Value)[] Labels, double Value)
 {
     /// <summary>The value of a label; empty when there is none of that name.</summary>
-    public string this[string label] => Array.Find(Labels, one => one.Name == label).Value ?? "";
+    public string this[string label] => Array.Find(Labels, pair => pair.Name == label).Value ?? "";
 }
 
 /// <summary>Keeps the samples of some metrics, for readers that put them in an order of their own.</summary>

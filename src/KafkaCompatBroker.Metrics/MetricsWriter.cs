@@ -23,7 +23,7 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
     private readonly List<(string Name, string Value)> _labels = [];
     private readonly List<string> _folded = [];
 
-    /// <summary>The percentiles that are told of durations.</summary>
+    /// <summary>The percentiles that are reported for durations.</summary>
     public static ReadOnlySpan<double> Shares => [0.5, 0.75, 0.95, 0.98, 0.99, 0.999];
 
     /// <summary>What the operator wants to see.</summary>
@@ -85,10 +85,10 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
             Add(FoldedMetrics, 1, ("family", metric));
     }
 
-    /// <summary>A subject says one of its labels.</summary>
+    /// <summary>Adds a label of the subject being written.</summary>
     public void Label(string name, string value) => _labels.Add((name, value));
 
-    /// <summary>A subject says which partition it is about.</summary>
+    /// <summary>Adds the topic and partition labels of the subject being written.</summary>
     public void LabelPartition(string topic, int partition, bool isFolded)
     {
         Label("topic", topic);

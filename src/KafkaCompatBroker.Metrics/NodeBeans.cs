@@ -12,7 +12,7 @@ internal sealed record Bean(string Name)
 
 /// <summary>
 /// The metrics of a node as the MBeans of Apache Kafka. No timer keeps the moving rates of counts: they move when they are read, so the
-/// first reading gives the mean since the start. Any thread.
+/// first reading gives the mean since the start. Thread-safe.
 /// </summary>
 internal sealed class NodeBeans(NodeMetrics metrics, TimeProvider time)
 {

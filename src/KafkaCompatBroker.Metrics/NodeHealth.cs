@@ -3,7 +3,7 @@ using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker.Metrics;
 
-/// <summary>Whether the node lives and whether it serves, for those who restart it or send it clients. Any thread.</summary>
+/// <summary>Whether the node is live and ready, for orchestrators and load balancers. Thread-safe.</summary>
 internal sealed class NodeHealth
 {
     private const int HungSeconds = 30;
@@ -16,18 +16,18 @@ internal sealed class NodeHealth
         set => _state = value;
     }
 
-    /// <summary>Asks the network; set before anybody can ask the node.</summary>
+    /// <summary>The load of the network threads; set before the HTTP listener opens.</summary>
     public Func<ThreadLoad[]> Threads { get; set; } = static () => [];
 
-    /// <summary>Asks a broker's logs how many of them are open; set as early.</summary>
+    /// <summary>How many of a broker's logs are loaded; set before the HTTP listener opens.</summary>
     public Func<(int Done, int All)>? LoadProgress { get; set; }
 
-    /// <summary>How far the logs are; null before and after they are opened.</summary>
+    /// <summary>The progress of log recovery; null before and after it.</summary>
     public (int Done, int All)? Recovery => LoadProgress?.Invoke() is var (done, all) && done < all ? (done, all) : null;
 
     public int HungThreads => Threads().Count(static thread => thread.Working.TotalSeconds >= HungSeconds);
 
-    /// <summary>Why only a restart helps; null while the node lives.</summary>
+    /// <summary>Why the node needs a restart; null while it is live.</summary>
     public string? WhyNotLive() => HungThreads > 0 ? $"a network thread has hung for {HungSeconds} seconds" : null;
 
     /// <summary>Why the node cannot take clients now; null when it can.</summary>

@@ -100,7 +100,8 @@ internal sealed class NodeInstruments(Meter meter, NodeMetrics metrics, int node
     {
         foreach (Part part in parts)
         {
-            foreach (MetricSample sample in reading[part.Metric].Where(one => part.Where is not var (label, value) || one[label] == value))
+            foreach (MetricSample sample
+                in reading[part.Metric].Where(read => part.Where is not var (label, value) || read[label] == value))
             {
                 // Several nodes may share a process, and so a listener.
                 List<KeyValuePair<string, object?>> tags = [new("kafka.node.id", nodeId)];
@@ -138,7 +139,7 @@ internal sealed class NodeInstruments(Meter meter, NodeMetrics metrics, int node
 
     /// <summary>Series that an instrument shows.</summary>
     /// <param name="Metric">Their usual name.</param>
-    /// <param name="Tag">What tells them from the instrument's other parts.</param>
+    /// <param name="Tag">The tag that distinguishes them from the instrument's other parts.</param>
     /// <param name="Where">Only those with this label, which is not shown.</param>
     private sealed record Part(string Metric, (string Name, string Value)? Tag = null, (string Label, string Value)? Where = null);
 }

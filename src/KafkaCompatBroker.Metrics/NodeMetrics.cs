@@ -8,11 +8,11 @@ namespace KafkaCompatBroker.Metrics;
 internal sealed class NodeMetrics(ObservationConfig config, IReadOnlyList<IMetricsSource> sources, ILogger logger) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
-    private readonly HashSet<string> _toldFolded = [];
+    private readonly HashSet<string> _loggedFolded = [];
 
     public ObservationConfig Config => config;
 
-    /// <summary>Measures.</summary>
+    /// <summary>Reads all sources into a writer.</summary>
     /// <param name="writer">Takes the values.</param>
     /// <param name="ofBroker">True leaves out what belongs to the controller of the node, false what belongs to its broker.</param>
     /// <param name="cancellation">Stops the measuring after the current source.</param>
@@ -29,7 +29,7 @@ internal sealed class NodeMetrics(ObservationConfig config, IReadOnlyList<IMetri
             }
 
             writer.AddFolded();
-            if (string.Join(", ", writer.Folded.Where(_toldFolded.Add)) is { Length: > 0 } news)
+            if (string.Join(", ", writer.Folded.Where(_loggedFolded.Add)) is { Length: > 0 } news)
                 MetricsLog.MetricsFolded(logger, config.SeriesMax, news);
         }
         finally

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Metrics;
 
-/// <summary>Where a node stands between its start and its end; the numbers are those of Apache Kafka's BrokerState.</summary>
+/// <summary>The state of a node; the numbers are those of Apache Kafka's BrokerState.</summary>
 internal enum NodeState
 {
     NotRunning = 0,

@@ -18,7 +18,7 @@ internal sealed record PartitionEnd(long Offset, PartitionLog? Log, long NowMs)
         if (Log is null)
             return null;
 
-        // What retention has deleted nobody will read: the oldest that is left counts.
+        // Records that retention has deleted will never be read, so the oldest remaining one counts.
         long oldest = Math.Max(offset, Log.LogStartOffset);
         LogSlice slice = Log.Read(oldest, TimestampEnd, Offset, atLeastOneBatch: true, isToSend: true);
         try

@@ -7,8 +7,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>
-/// Tells where partitions end: those with a replica here as that knows it, which on a follower is one fetch behind; the others by one
-/// question to each broker that leads some. The ends of one that does not answer in time are null.
+/// Finds the end offsets of partitions: from the local replica where there is one (a follower is one fetch behind), else by one ListOffsets
+/// request to each leader. They are null for a leader that does not respond in time.
 /// </summary>
 internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, TimeProvider time) : IDisposable
 {
@@ -28,8 +28,9 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
                 (elsewhere.TryGetValue(placement.Leader, out List<TopicPartition>? led) ? led : elsewhere[placement.Leader] = []).Add(name);
         }
 
-        ListOffsetsResponse[] answers = await Task.WhenAll(elsewhere.Select(one => AskAsync(one.Key, one.Value))).ConfigureAwait(false);
-        foreach (ListedOffset end in answers.SelectMany(OffsetListing.Offsets))
+        ListOffsetsResponse[] responses =
+            await Task.WhenAll(elsewhere.Select(leader => SendAsync(leader.Key, leader.Value))).ConfigureAwait(false);
+        foreach (ListedOffset end in responses.SelectMany(OffsetListing.Offsets))
         {
             found[end.Partition] = new PartitionEnd(end.Offset, null, nowMs);
         }
@@ -39,7 +40,7 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
 
     public void Dispose() => peers.Dispose();
 
-    private async Task<ListOffsetsResponse> AskAsync(int broker, List<TopicPartition> partitions)
+    private async Task<ListOffsetsResponse> SendAsync(int broker, List<TopicPartition> partitions)
     {
         ListOffsetsRequest request = new OffsetListing().Request(partitions, OffsetListing.Latest);
         try

@@ -83,7 +83,8 @@ internal sealed class ProcessMetrics(TimeProvider time) : IMetricsSource
     {
         List<string> threads =
         [
-            .. Directory.EnumerateDirectories("/proc/self/task").Select(static one => WordIn($"{one}/status", "State:")).OfType<string>(),
+            .. Directory.EnumerateDirectories("/proc/self/task").Select(static thread => WordIn($"{thread}/status", "State:"))
+                .OfType<string>(),
         ];
         _threadsMax = Math.Max(_threadsMax, threads.Count);
         int running = threads.Count(static state => state == "R");
@@ -99,7 +100,7 @@ internal sealed class ProcessMetrics(TimeProvider time) : IMetricsSource
     private static double? NumberIn(string file, string words) =>
         double.TryParse(WordIn(file, words), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double value) ? value : null;
 
-    // The first word behind some others; none when no line begins with those.
+    // The first word after a prefix; none when no line begins with it.
     private static string? WordIn(string file, string words)
     {
         try

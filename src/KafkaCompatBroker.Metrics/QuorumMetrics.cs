@@ -31,9 +31,9 @@ internal sealed class QuorumMetrics(MetadataLog log, PeerTraffic traffic, bool i
             _rates.Mean("commit", now.CommitMs, now.Commits));
         Add("election-latency-max", "Milliseconds for which no leader was known, the last time.", now.ElectionMs);
         writer.Add(Channel.Attribute("request-total", "Requests to other nodes of the quorum."), traffic.Requests);
-        writer.Add(Channel.Attribute("response-total", "Answers of other nodes of the quorum."), traffic.Responses);
+        writer.Add(Channel.Attribute("response-total", "Responses of other nodes of the quorum."), traffic.Responses);
         writer.Add(Channel.Attribute("outgoing-byte-total", "Bytes of requests to other nodes of the quorum."), traffic.BytesOut);
-        writer.Add(Channel.Attribute("incoming-byte-total", "Bytes of their answers."), traffic.BytesIn);
+        writer.Add(Channel.Attribute("incoming-byte-total", "Bytes of their responses."), traffic.BytesIn);
         if (now.AppliedLagMs is { } lagMs)
         {
             const string Help = "Age in milliseconds of the last record of metadata when this node applied it.";

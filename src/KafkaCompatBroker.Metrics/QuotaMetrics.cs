@@ -3,7 +3,7 @@ using KafkaCompatBroker.Coordination.Quotas;
 
 namespace KafkaCompatBroker.Metrics;
 
-/// <summary>What clients with a quota use of it, and how much it holds them back.</summary>
+/// <summary>How much of their quota clients use, and how long they are throttled.</summary>
 internal sealed class QuotaMetrics(ClientQuotas quotas) : IMetricsSource
 {
     private static readonly QuotaKind[] Kinds = [QuotaKind.Produce, QuotaKind.Fetch, QuotaKind.Request];
@@ -19,20 +19,20 @@ internal sealed class QuotaMetrics(ClientQuotas quotas) : IMetricsSource
             all.Add(new(kind, share.User ?? "", share.ClientId ?? "", perSecond, throttleMs));
         }
 
-        // Labels cannot tell an empty name from none.
-        all = [.. all.DistinctBy(static one => (one.Kind, one.User, one.ClientId))];
+        // Labels cannot distinguish an empty name from none.
+        all = [.. all.DistinctBy(static usage => (usage.Kind, usage.User, usage.ClientId))];
         foreach (QuotaKind kind in Kinds)
         {
             Metric used = kind == QuotaKind.Request
                 ? Of(kind, "request-time", "Time on the threads that serve requests; 100 is one thread.")
                 : Of(kind, "byte-rate", "Bytes a second.");
-            writer.Add([new(used, static one => one.PerSecond)], all.FindAll(one => one.Kind == kind));
+            writer.Add([new(used, static usage => usage.PerSecond)], all.FindAll(usage => usage.Kind == kind));
         }
 
         foreach (QuotaKind kind in Kinds)
         {
             Metric throttled = Of(kind, "throttle-time", "Mean milliseconds of recent throttles.");
-            writer.Add([new(throttled, static one => one.ThrottleMs) { IsSummable = false }], all.FindAll(one => one.Kind == kind));
+            writer.Add([new(throttled, static usage => usage.ThrottleMs) { IsSummable = false }], all.FindAll(usage => usage.Kind == kind));
         }
 
         return ValueTask.CompletedTask;

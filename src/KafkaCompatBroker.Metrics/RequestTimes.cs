@@ -6,26 +6,26 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>
-/// How many requests came, what their answers said and where their time went, under the names of Apache Kafka's RequestMetrics. Percentiles
-/// are those of the last five to ten minutes.
+/// Counts of requests and of the errors in their responses, and where their time went, under the names of Apache Kafka's RequestMetrics.
+/// Percentiles cover the last five to ten minutes.
 /// </summary>
 internal sealed class RequestTimes(RequestMetrics requests) : IMetricsSource
 {
     private static readonly BeanType Beans = new("kafka.network", "RequestMetrics");
-    private static readonly Metric Requests = Beans.Meter("RequestsPerSec", "Requests that were answered.");
-    private static readonly Metric Errors = Beans.Meter("ErrorsPerSec", "Error codes in answers, one for each part that has its own.");
+    private static readonly Metric Requests = Beans.Meter("RequestsPerSec", "Requests that were completed.");
+    private static readonly Metric Errors = Beans.Meter("ErrorsPerSec", "Error codes in responses, one for each part that has its own.");
     private static readonly Metric Durations =
-        new("kafka_request_duration_seconds", MetricKind.Histogram, "Time from the arrival of a request until its answer was sent.");
+        new("kafka_request_duration_seconds", MetricKind.Histogram, "Time from the arrival of a request until its response was sent.");
 
     private static readonly (RequestStage Stage, string Name, string Help)[] Stages =
     [
-        (RequestStage.Total, "TotalTimeMs", "from its arrival until its answer was sent"),
+        (RequestStage.Total, "TotalTimeMs", "from its arrival until its response was sent"),
         (RequestStage.Queue, "RequestQueueTimeMs", "until its handler began"),
         (RequestStage.Local, "LocalTimeMs", "in its handler, until that waited for something"),
         (RequestStage.Remote, "RemoteTimeMs", "waiting for replicas, records or another node"),
         (RequestStage.Throttle, "ThrottleTimeMs", "that its client had to wait for a quota"),
-        (RequestStage.ResponseQueue, "ResponseQueueTimeMs", "answered, until earlier answers of the connection were on their way"),
-        (RequestStage.ResponseSend, "ResponseSendTimeMs", "to send the answer"),
+        (RequestStage.ResponseQueue, "ResponseQueueTimeMs", "completed, until earlier responses of the connection were on their way"),
+        (RequestStage.ResponseSend, "ResponseSendTimeMs", "to send the response"),
     ];
 
     public bool? IsOfBroker => null;
@@ -48,13 +48,13 @@ internal sealed class RequestTimes(RequestMetrics requests) : IMetricsSource
         return ValueTask.CompletedTask;
     }
 
-    // The highest version is told from the start, so that a panel says 0 instead of nothing.
+    // The highest version is reported from the start, so that a panel shows 0 instead of nothing.
     private static void AddVersions(MetricsWriter writer, string request, IReadOnlyList<ApiMeasures> rows)
     {
         long[][] counts = [.. rows.Select(static row => row.ByVersion)];
         for (int version = 0; version < counts[0].Length; version++)
         {
-            long count = counts.Sum(one => one[version]);
+            long count = counts.Sum(byVersion => byVersion[version]);
             if (count > 0 || version == counts[0].Length - 1)
                 writer.Add(Requests, count, ("request", request), ("version", $"{version}"));
         }
@@ -82,7 +82,7 @@ internal sealed class RequestTimes(RequestMetrics requests) : IMetricsSource
                 metric, RecentDurations.Percentiles(rows.Select(row => row[stage]), span, MetricsWriter.Shares), ("request", request));
         }
 
-        Metric count = metric.CountOf("Requests that were answered.");
+        Metric count = metric.CountOf("Requests that were completed.");
         foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all)
             writer.Add(count, rows.Sum(static row => row.ByVersion.Sum()), ("request", request));
     }

@@ -44,18 +44,18 @@ internal sealed class ServerMetrics(NodeHealth health, NetworkServer network, Le
         WatchedListener[] listeners =
         [
             .. from same in network.Listeners.GroupBy(static listener => listener.Name)
-               let count = counts.FirstOrDefault(one => one.Listener == same.Key)
-               select new WatchedListener(same.Key, count.Opened, count.Closed, same.Max(static one => one.BlockedMs)),
+               let count = counts.FirstOrDefault(counted => counted.Listener == same.Key)
+               select new WatchedListener(same.Key, count.Opened, count.Closed, same.Max(static loop => loop.BlockedMs)),
         ];
-        Add(Sockets.Attribute("connection-count", "Open connections."), static one => Math.Max(0, one.Opened - one.Closed));
-        Add(Sockets.Attribute("connection-creation-total", "Connections that were opened."), static one => one.Opened);
-        Add(Sockets.Attribute("connection-close-total", "Connections that were closed."), static one => one.Closed);
+        Add(Sockets.Attribute("connection-count", "Open connections."), static listener => Math.Max(0, listener.Opened - listener.Closed));
+        Add(Sockets.Attribute("connection-creation-total", "Connections that were opened."), static listener => listener.Opened);
+        Add(Sockets.Attribute("connection-close-total", "Connections that were closed."), static listener => listener.Closed);
         Add(Sockets.Attribute("connection-creation-rate", "Connections opened a second."),
-            one => _rates.PerSecond($"{one.Name} opened", one.Opened));
+            listener => _rates.PerSecond($"{listener.Name} opened", listener.Opened));
         Add(Sockets.Attribute("connection-close-rate", "Connections closed a second."),
-            one => _rates.PerSecond($"{one.Name} closed", one.Closed));
+            listener => _rates.PerSecond($"{listener.Name} closed", listener.Closed));
         Add(Acceptor.Gauge("AcceptorBlockedPercent", "Share of the time in which a limit kept new connections waiting, 0 to 1."),
-            one => Math.Min(1, _rates.PerSecond($"{one.Name} blocked", one.BlockedMs) / 1000));
+            listener => Math.Min(1, _rates.PerSecond($"{listener.Name} blocked", listener.BlockedMs) / 1000));
 
         void Add(Metric metric, Func<WatchedListener, double> read)
         {
@@ -68,7 +68,8 @@ internal sealed class ServerMetrics(NodeHealth health, NetworkServer network, Le
     {
         Metric metric = Sockets.Attribute("connections", "Open connections by the client's software.");
         IEnumerable<ClientSession> sessions = network.Connections.Select(static connection => connection.State).OfType<ClientSession>();
-        foreach (((string name, string version), int count) in sessions.CountBy(static one => (one.SoftwareName, one.SoftwareVersion)))
+        foreach (((string name, string version), int count)
+            in sessions.CountBy(static client => (client.SoftwareName, client.SoftwareVersion)))
             writer.Add(metric, count, ("client_software_name", name), ("client_software_version", version));
     }
 
@@ -78,7 +79,7 @@ internal sealed class ServerMetrics(NodeHealth health, NetworkServer network, Le
             Channel.Gauge("RequestQueueSize", "Connections that network threads have found ready and not come to yet."),
             network.Threads.Sum(static thread => thread.Waiting));
         writer.Add(
-            Channel.Gauge("ResponseQueueSize", "Connections with answers that their peers have not taken yet."),
+            Channel.Gauge("ResponseQueueSize", "Connections with responses that their peers have not read yet."),
             network.Connections.Count(static connection => connection.UnsentBytes > 0));
         if (writer.Config.HasJvmNames)
             writer.Add(Metric.Gauge("jvm_threads_deadlocked", "Network threads that have hung for 30 seconds."), health.HungThreads);

@@ -13,21 +13,21 @@ namespace KafkaCompatBroker.Metrics;
 /// </summary>
 /// <param name="cluster">The newest image.</param>
 /// <param name="quorum">The quorum as this node sees it.</param>
-/// <param name="askQuorum">Asks the active controller for the quorum, in this node's name.</param>
-internal sealed class StopCheck(ClusterView cluster, IQuorumView quorum, Func<Task<DescribeQuorumResponse>> askQuorum)
+/// <param name="describeQuorum">Sends DescribeQuorum to the active controller, as this node.</param>
+internal sealed class StopCheck(ClusterView cluster, IQuorumView quorum, Func<Task<DescribeQuorumResponse>> describeQuorum)
 {
     // A voter that follows is caught up twice a second; one that has just stopped must not count for long.
     private const long VoterLagMsMax = 2_000;
 
-    /// <summary>The partitions that would be hurt, in no order.</summary>
+    /// <summary>The partitions that would go offline or below min.insync.replicas, in no order.</summary>
     /// <param name="acceptsUnavoidable">
     /// Leaves out those that have no replica to spare: whenever one of theirs stops they are hurt, and waiting does not help.
     /// </param>
-    public IReadOnlyList<TopicPartition> FindHurt(bool acceptsUnavoidable)
+    public IReadOnlyList<TopicPartition> FindPartitionsAtRisk(bool acceptsUnavoidable)
     {
         MetadataImage image = cluster.Image;
         TopicSettingsSource settings = new(cluster.Configs, cluster.NodeId);
-        List<TopicPartition> hurt = [];
+        List<TopicPartition> atRisk = [];
         foreach (TopicImage topic in image.TopicsByName.Values)
         {
             int inSyncMin = 0;
@@ -41,11 +41,11 @@ internal sealed class StopCheck(ClusterView cluster, IQuorumView quorum, Func<Ta
                 int needed = Math.Min(inSyncMin, partition.Replicas.Length);
                 bool isUnavoidable = partition.Replicas.Length - 1 < needed;
                 if (partition.Isr.Count(id => id != cluster.NodeId) < needed && !(isUnavoidable && acceptsUnavoidable))
-                    hurt.Add(new(topic.Name, index));
+                    atRisk.Add(new(topic.Name, index));
             }
         }
 
-        return hurt;
+        return atRisk;
     }
 
     /// <summary>Why the quorum needs this node; null when it does not.</summary>
@@ -55,17 +55,17 @@ internal sealed class StopCheck(ClusterView cluster, IQuorumView quorum, Func<Ta
         (int Id, long CaughtUpMs)[] voters;
         if (quorum.Describe() is { } described)
         {
-            voters = [.. described.Voters.Select(static one => (one.Key.Id, one.LastCaughtUpMs))];
+            voters = [.. described.Voters.Select(static voter => (voter.Key.Id, voter.LastCaughtUpMs))];
         }
         else
         {
             try
             {
-                DescribeQuorumResponse answer = await askQuorum().ConfigureAwait(false);
-                DescribeQuorumResponse.PartitionData? found = answer.Topics.FirstOrDefault()?.Partitions.FirstOrDefault();
+                DescribeQuorumResponse response = await describeQuorum().ConfigureAwait(false);
+                DescribeQuorumResponse.PartitionData? found = response.Topics.FirstOrDefault()?.Partitions.FirstOrDefault();
                 if (found is not { ErrorCode: ErrorCode.None })
-                    return $"the active controller does not describe the quorum: {found?.ErrorCode ?? answer.ErrorCode}";
-                voters = [.. found.CurrentVoters.Select(static one => (one.ReplicaId, one.LastCaughtUpTimestamp))];
+                    return $"the active controller does not describe the quorum: {found?.ErrorCode ?? response.ErrorCode}";
+                voters = [.. found.CurrentVoters.Select(static voter => (voter.ReplicaId, voter.LastCaughtUpTimestamp))];
             }
             catch (TimeoutException)
             {
@@ -73,12 +73,12 @@ internal sealed class StopCheck(ClusterView cluster, IQuorumView quorum, Func<Ta
             }
         }
 
-        if (!voters.Any(one => one.Id == cluster.NodeId))
+        if (!voters.Any(voter => voter.Id == cluster.NodeId))
             return null;
 
         // The times are those of the leader's clock, and the leader is always caught up.
-        long nowMs = voters.Max(static one => one.CaughtUpMs);
-        int others = voters.Count(one => one.Id != cluster.NodeId && nowMs - one.CaughtUpMs <= VoterLagMsMax);
+        long nowMs = voters.Max(static voter => voter.CaughtUpMs);
+        int others = voters.Count(voter => voter.Id != cluster.NodeId && nowMs - voter.CaughtUpMs <= VoterLagMsMax);
         int majority = (voters.Length / 2) + 1;
         return others >= majority || (acceptsUnavoidable && voters.Length - 1 < majority)
             ? null : $"of {voters.Length} controllers {majority} are needed, and {others} others have all metadata";

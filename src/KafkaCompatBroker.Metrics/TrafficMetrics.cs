@@ -52,7 +52,7 @@ internal sealed class TrafficMetrics(PartitionHost host) : IMetricsSource
     /// <summary>One topic, or all of them when it has no name.</summary>
     private sealed record WatchedTopic(string? Name, TopicTraffic Traffic) : IMetricSubject<WatchedTopic>
     {
-        /// <summary>What seldom happens gets a series for a topic when it has happened there.</summary>
+        /// <summary>A rare event gets a series for a topic only once it has happened there.</summary>
         public long? IfAny(long count) => count > 0 || Name is null ? count : null;
 
         public void Label(MetricsWriter writer, bool isFolded)

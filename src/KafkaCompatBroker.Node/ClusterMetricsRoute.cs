@@ -28,54 +28,55 @@ internal sealed class ClusterMetricsRoute(ConsoleNode node)
     private async Task WriteAsync(MetricsWriter writer, CancellationToken cancellation)
     {
         using ClusterLink link = new(node, node.InterBroker);
-        Survey survey = await Survey.TakeAsync(link, node.Time.GetUtcNow().ToUnixTimeMilliseconds())
+        ClusterSnapshot snapshot = await ClusterSnapshot.TakeAsync(link, node.Time.GetUtcNow().ToUnixTimeMilliseconds())
             .WaitAsync(cancellation).ConfigureAwait(false);
         BrokerListMetrics.Write(writer, node.Image, node.Config.InterBrokerListener);
         writer.Add(
             Metric.Gauge("kafka_brokers_silent", "Brokers that did not answer: their offsets and groups are missing here."),
-            survey.Silent.Length);
+            snapshot.Unresponsive.Length);
         List<LeaderSeries> partitions =
         [
-            .. from topic in survey.Topics
+            .. from topic in snapshot.Topics
                where writer.Config.Topics.Admits(topic.Name!)
-               from one in topic.Partitions
-               let name = new TopicPartition(topic.Name!, one.PartitionIndex)
-               let log = survey.Ranges.GetValueOrDefault(name)
-               select new LeaderSeries(name, one.LeaderId, one.ReplicaNodes, one.IsrNodes.Length, log?.Start, log?.End),
+               from partition in topic.Partitions
+               let name = new TopicPartition(topic.Name!, partition.PartitionIndex)
+               let log = snapshot.Ranges.GetValueOrDefault(name)
+               select new LeaderSeries(name, partition.LeaderId, partition.ReplicaNodes, partition.IsrNodes.Length, log?.Start, log?.End),
         ];
         writer.Add(LeaderSeries.Rows, partitions);
-        foreach ((string topic, int count) in partitions.CountBy(static one => one.Name.Topic))
+        foreach ((string topic, int count) in partitions.CountBy(static series => series.Name.Topic))
             writer.Add(LeaderSeries.Partitions, count, ("topic", topic));
 
         List<GroupProgress> groups = [];
-        IEnumerable<GroupFacts> wanted = survey.Groups.Values.Where(one => writer.Config.Groups.Admits(one.Name));
-        foreach (IEnumerable<GroupFacts> same in wanted.GroupBy(static one => (one.Coordinator, one.State)))
+        IEnumerable<GroupSummary> wanted = snapshot.Groups.Values.Where(summary => writer.Config.Groups.Admits(summary.Name));
+        foreach (IEnumerable<GroupSummary> same in wanted.GroupBy(static summary => (summary.Coordinator, summary.State)))
         {
             await AddAsync(link, same, groups).WaitAsync(cancellation).ConfigureAwait(false);
         }
 
         LagSeries.Write(
             writer, groups,
-            partitions.ToDictionary(static one => one.Name, one => one.End is { } end ? new PartitionEnd(end, null, survey.AtMs) : null),
-            tellsAges: false);
+            partitions.ToDictionary(static series => series.Name,
+            series => series.End is { } end ? new PartitionEnd(end, null, snapshot.AtMs) : null),
+            reportsAges: false);
         writer.AddFolded();
     }
 
-    private static async Task AddAsync(ClusterLink link, IEnumerable<GroupFacts> coordinated, List<GroupProgress> groups)
+    private static async Task AddAsync(ClusterLink link, IEnumerable<GroupSummary> coordinated, List<GroupProgress> groups)
     {
-        foreach (GroupFacts[] some in coordinated.Chunk(GroupsAtOnce))
+        foreach (GroupSummary[] some in coordinated.Chunk(GroupsAtOnce))
         {
-            GroupProgress?[] answers = await Task.WhenAll(some.Select(one => AskAsync(link, one))).ConfigureAwait(false);
+            GroupProgress?[] responses = await Task.WhenAll(some.Select(summary => SendAsync(link, summary))).ConfigureAwait(false);
 
-            // A coordinator that has fallen silent is not waited for again and again.
-            if (answers.All(static one => one is null)) return;
-            groups.AddRange(answers.OfType<GroupProgress>());
+            // A coordinator that does not respond is not waited for again and again.
+            if (responses.All(static progress => progress is null)) return;
+            groups.AddRange(responses.OfType<GroupProgress>());
         }
     }
 
-    private static async Task<GroupProgress?> AskAsync(ClusterLink link, GroupFacts group)
+    private static async Task<GroupProgress?> SendAsync(ClusterLink link, GroupSummary group)
     {
-        int? members = group.State == "Empty" ? 0 : (await GroupDetails.AskAsync(link, group).ConfigureAwait(false))?.Members.Count;
+        int? members = group.State == "Empty" ? 0 : (await GroupDetails.SendAsync(link, group).ConfigureAwait(false))?.Members.Count;
         return members is null ? null : new(
             group.Name, Enum.TryParse(group.Type, ignoreCase: true, out GroupKind kind) ? kind : GroupKind.Classic, group.State,
             members.Value,

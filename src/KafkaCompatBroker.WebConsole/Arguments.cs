@@ -6,7 +6,7 @@ using KafkaCompatBroker.Http;
 
 namespace KafkaCompatBroker.WebConsole;
 
-/// <summary>What a call was given, in its query or as a JSON object. Whatever is missing or of another kind refuses the call.</summary>
+/// <summary>The arguments of a call, from its query or its JSON body. A missing or mistyped argument refuses the call.</summary>
 internal sealed class Arguments(JsonObject given)
 {
     // In characters: as UTF-8 it fits every string of the protocol.

@@ -70,30 +70,30 @@ internal sealed class ConsoleRoutes(IConsoleNode node) : IDisposable
     private async Task<HttpResponse> CallAsync(string name, HttpRequest request, CancellationToken cancellation)
     {
         RequestOrigin.Check(request, node.Config);
-        Entrance entrance = _sessions.FindEntrance();
+        ConsoleListener access = _sessions.FindListener();
         bool mayChange = Config.Mode == ConsoleMode.Full
-            || (Config.Mode == ConsoleMode.Auto && (entrance.KnowsVisitors || RequestOrigin.IsThisMachine(request)));
-        Visit visit = new(KeyOf(request), request.RemoteAddress, RequestOrigin.IsProxied(request), request.ClientCertificate);
+            || (Config.Mode == ConsoleMode.Auto && (access.AuthenticatesUsers || RequestOrigin.IsThisMachine(request)));
+        Caller caller = new(KeyOf(request), request.RemoteAddress, RequestOrigin.IsProxied(request), request.ClientCertificate);
         switch (name)
         {
             case "login" when request.Method == "POST":
-                return WithCookie(request, await _sessions.LogInAsync(Arguments.Of(request), visit).ConfigureAwait(false));
+                return WithCookie(request, await _sessions.LogInAsync(Arguments.Of(request), caller).ConfigureAwait(false));
             case "logout" when request.Method == "POST":
-                if (entrance.NeedsLogIn) _sessions.End(visit.Key);
+                if (access.NeedsLogIn) _sessions.End(caller.Key);
                 return WithCookie(request, null);
             case "session":
-                return Json(await DescribeAsync(entrance, _sessions.Find(visit), mayChange).ConfigureAwait(false));
+                return Json(await DescribeAsync(access, _sessions.Find(caller), mayChange).ConfigureAwait(false));
             default:
                 break;
         }
 
-        ConsoleSession session = _sessions.Find(visit) ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "Log in first.");
-        bool isStranger = !entrance.KnowsVisitors && !RequestOrigin.IsThisMachine(request);
+        ConsoleSession session = _sessions.Find(caller) ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "Log in first.");
+        bool isStranger = !access.AuthenticatesUsers && !RequestOrigin.IsThisMachine(request);
         if (isStranger && ApiCalls.MessageQueries.Contains(name) && MessageAccess.IsLocalOnly(node))
         {
             throw RefusedCallException.Forbidden(
                 "This broker's Kafka listeners are on loopback only, so messages are shown only to a browser that opens localhost on "
-                + $"its machine. To show them to everybody, set {ConsoleConfig.ListenerProperty}={entrance.Listener.Name}.");
+                + $"its machine. To show them to everybody, set {ConsoleConfig.ListenerProperty}={access.Listener.Name}.");
         }
 
         if (ApiCalls.Queries.TryGetValue(name, out ApiCall? query))
@@ -109,25 +109,25 @@ internal sealed class ConsoleRoutes(IConsoleNode node) : IDisposable
         string subject = string.Join(' ', SubjectNames.Select(given.TextOrNull).OfType<string>());
         // A change runs to its end even if the user leaves, so that it is logged.
         JsonObject outcome = await change(new(node, session, given, CancellationToken.None)).ConfigureAwait(false);
-        session.Watch.Outdate();
+        session.Cache.Invalidate();
         ConsoleLog.ChangedByConsole(node.Logger, session.Principal.Text, request.RemoteAddress, name, subject);
         return Json(outcome);
     }
 
-    private async Task<JsonObject> DescribeAsync(Entrance entrance, ConsoleSession? session, bool mayChange)
+    private async Task<JsonObject> DescribeAsync(ConsoleListener access, ConsoleSession? session, bool mayChange)
     {
-        JsonObject response = new() { ["takesPasswords"] = entrance.TakesPasswords, ["takesTokens"] = entrance.TakesTokens };
+        JsonObject response = new() { ["takesPasswords"] = access.TakesPasswords, ["takesTokens"] = access.TakesTokens };
         if (session is null) return response;
         response["user"] = session.Principal.Name;
-        response["isKnown"] = entrance.KnowsVisitors;
+        response["isKnown"] = access.AuthenticatesUsers;
         response["cluster"] = node.ClusterId;
         response["node"] = node.Config.NodeId;
         response["mayChange"] = mayChange;
         response["hasAuthorizer"] = node.Authorizer is not null;
-        response["may"] = (await session.Link.FindRightsAsync().ConfigureAwait(false)).ToJson();
+        response["may"] = (await session.Link.FindAuthorizedOperationsAsync().ConfigureAwait(false)).ToJson();
 
-        // Nearly every page needs the picture next: it is made while the browser prepares.
-        _ = session.Watch.LookAsync();
+        // Nearly every page needs the overview next, so it is made while the browser loads the page.
+        _ = session.Cache.GetOverviewAsync();
         return response;
     }
 

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace KafkaCompatBroker.WebConsole;
 
-/// <summary>Lists as the console gets them.</summary>
+/// <summary>Converts lists to JSON arrays.</summary>
 internal static class JsonLists
 {
     public static JsonArray ToJson<T>(this IEnumerable<T> items, Func<T, JsonNode?> write) => new([.. items.Select(write)]);

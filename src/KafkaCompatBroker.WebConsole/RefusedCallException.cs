@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.WebConsole;
 
-/// <summary>A call of the console is not carried out; the message tells the visitor why.</summary>
+/// <summary>A call of the console is refused; the message tells the user why.</summary>
 internal sealed class RefusedCallException(HttpStatusCode status, string message) : Exception(message)
 {
     public HttpStatusCode Status { get; } = status;
@@ -12,7 +12,7 @@ internal sealed class RefusedCallException(HttpStatusCode status, string message
 
     public static RefusedCallException Forbidden(string message) => new(HttpStatusCode.Forbidden, message);
 
-    /// <summary>Passes on an error that the cluster answered.</summary>
+    /// <summary>Turns the error code of a Kafka response into a refusal.</summary>
     public static void ThrowIfError(ErrorCode code, string? message = null)
     {
         if (code == ErrorCode.None) return;

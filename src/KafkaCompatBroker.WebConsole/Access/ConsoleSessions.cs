@@ -9,10 +9,10 @@ using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Access;
 
-/// <summary>Who is at the console. Without visitors there is no timer, no connection and no history. Any thread.</summary>
+/// <summary>The sessions of the console. Without sessions there is no timer, no connection and no history. Thread-safe.</summary>
 internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
 {
-    // Each has a connection to every broker, and a picture of the cluster.
+    // Each has a connection to every broker and a snapshot of the cluster.
     private const int SessionsMax = 64;
     private const int KeyLength = 64;
 
@@ -20,12 +20,12 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
 
     // Changed under the lock; concurrent for the socket callback, which must not wait for it.
     private readonly ConcurrentDictionary<string, ConsoleSession> _sessions = [];
-    private Entrance? _entrance;
+    private ConsoleListener? _access;
     private ITimer? _timer;
 
-    /// <summary>The way into the cluster as the listeners are now. When it becomes another, all sessions end.</summary>
+    /// <summary>The listener that the console uses now. When that changes, all sessions end.</summary>
     /// <exception cref="RefusedCallException">There is none.</exception>
-    public Entrance FindEntrance()
+    public ConsoleListener FindListener()
     {
         if (!node.Config.IsBroker)
             throw new RefusedCallException(HttpStatusCode.NotFound, "This node is only a controller: open the console of a broker.");
@@ -33,37 +33,37 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
         {
             if (!node.IsRunning)
                 throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "This broker is starting or stopping.");
-            ListenerIdentity listener = Entrance.Choose(node);
-            if (_entrance is not null && _entrance.Listener == listener) return _entrance;
+            ListenerIdentity listener = ConsoleListener.Choose(node);
+            if (_access is not null && _access.Listener == listener) return _access;
             EndAll();
-            return _entrance = new Entrance(node, listener);
+            return _access = new ConsoleListener(node, listener);
         }
     }
 
     /// <summary>Whether a cookie is that of a log-in. The keys of other sessions can be guessed, and contain a blank.</summary>
     public bool IsLoggedIn(string? key) => key is not null && !key.Contains(' ') && _sessions.ContainsKey(key);
 
-    /// <summary>The session of a visit; null when the visitor has to log in.</summary>
-    public ConsoleSession? Find(Visit visit)
+    /// <summary>The session of a caller; null when the user has to log in.</summary>
+    public ConsoleSession? Find(Caller caller)
     {
-        string? key = visit.Key;
-        Entrance entrance;
+        string? key = caller.Key;
+        ConsoleListener access;
         ConsoleSession? session;
         lock (_lock)
         {
-            entrance = FindEntrance();
-            if (!entrance.NeedsLogIn)
+            access = FindListener();
+            if (!access.NeedsLogIn)
             {
-                Principal visitor = entrance.Identify(visit);
-                IPAddress? host = HostOf(visitor, visit, entrance);
-                key = $"{host} {visitor}";
-                if (!_sessions.ContainsKey(key)) Add(key, new ConsoleSession(node, entrance, visitor, host));
+                Principal user = access.Identify(caller);
+                IPAddress? host = HostOf(user, caller, access);
+                key = $"{host} {user}";
+                if (!_sessions.ContainsKey(key)) Add(key, new ConsoleSession(node, access, user, host));
             }
 
             if (key is null || !_sessions.TryGetValue(key, out session)) return null;
         }
 
-        if (entrance.NeedsLogIn && (session.HasEnded() || !Equals(session.Host, HostOf(session.Principal, visit, entrance))))
+        if (access.NeedsLogIn && (session.HasEnded() || !Equals(session.Host, HostOf(session.Principal, caller, access))))
         {
             End(key);
             return null;
@@ -74,30 +74,30 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
     }
 
     /// <summary>Gives the key of a new session. The delay after a failure cannot be cancelled, or guessing could skip it.</summary>
-    public async Task<string> LogInAsync(Arguments given, Visit visit)
+    public async Task<string> LogInAsync(Arguments given, Caller caller)
     {
-        Entrance entrance = FindEntrance();
+        ConsoleListener access = FindListener();
         Func<ISaslClient>[] ways = given.TextOrNull("token") is { Length: > 0 } token
             ? Credentials.OfToken(token) : Credentials.OfPassword(given.Text("user"), given.Text("password"));
         foreach (Func<ISaslClient> way in ways)
         {
-            if (entrance.Identify(way()) is not { } identity) continue;
-            Principal visitor = new(Principal.UserType, identity.Name);
-            ConsoleSession session = new(node, entrance, visitor, HostOf(visitor, visit, entrance), way, identity.EndsAtMs);
+            if (access.Identify(way()) is not { } identity) continue;
+            Principal user = new(Principal.UserType, identity.Name);
+            ConsoleSession session = new(node, access, user, HostOf(user, caller, access), way, identity.EndsAtMs);
             string key = RandomNumberGenerator.GetHexString(KeyLength);
             lock (_lock)
             {
                 // The node may have stopped meanwhile, or changed its listeners.
-                if (FindEntrance() != entrance) break;
+                if (FindListener() != access) break;
                 Add(key, session);
             }
 
-            ConsoleLog.ConsoleLogIn(node.Logger, session.Principal.Text, visit.Address);
+            ConsoleLog.ConsoleLogIn(node.Logger, session.Principal.Text, caller.Address);
             return key;
         }
 
-        ConsoleLog.ConsoleLogInFailed(node.Logger, visit.Address);
-        await Task.Delay(entrance.FailureDelay, node.Time).ConfigureAwait(false);
+        ConsoleLog.ConsoleLogInFailed(node.Logger, caller.Address);
+        await Task.Delay(access.FailureDelay, node.Time).ConfigureAwait(false);
         throw new RefusedCallException(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
     }
 
@@ -121,35 +121,35 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
 
     private void Add(string key, ConsoleSession session)
     {
-        // Whoever has the most makes room, so that nobody can log the others out.
+        // The user with the most sessions loses one, so that nobody can log the others out.
         if (_sessions.Count >= SessionsMax)
         {
-            End(_sessions.GroupBy(static one => one.Value.Principal).MaxBy(static all => all.Count())!
-                .MinBy(static one => one.Value.UsedAtMs).Key);
+            End(_sessions.GroupBy(static entry => entry.Value.Principal).MaxBy(static all => all.Count())!
+                .MinBy(static entry => entry.Value.UsedAtMs).Key);
         }
 
         _sessions[key] = session;
         TimeSpan interval = TimeSpan.FromMilliseconds(Trend.StepMs);
-        _timer ??= node.Time.CreateTimer(_ => KeepUp(), null, interval, interval);
+        _timer ??= node.Time.CreateTimer(_ => Refresh(), null, interval, interval);
     }
 
-    /// <summary>Goes on with the history of those who were here lately, and ends the sessions of the others.</summary>
-    private void KeepUp()
+    /// <summary>Continues the history of recently used sessions, and ends the others.</summary>
+    private void Refresh()
     {
         KeyValuePair<string, ConsoleSession>[] sessions;
         lock (_lock) sessions = [.. _sessions];
         foreach ((string key, ConsoleSession session) in sessions)
         {
             if (node.NowMs - session.UsedAtMs >= Trend.SpanMs || session.HasEnded()) End(key);
-            else _ = session.Watch.LookAsync();
+            else _ = session.Cache.GetOverviewAsync();
         }
     }
 
-    // Brokers see the address of this node unless they are told the browser's, which an ACL that tells hosts apart is about.
-    private IPAddress? HostOf(Principal principal, Visit visit, Entrance entrance)
+    // Brokers see this node's address unless it passes on the browser's, which ACLs that name a host need.
+    private IPAddress? HostOf(Principal principal, Caller caller, ConsoleListener access)
     {
-        if (!IsBoundToHosts(principal)) return entrance.TakesCertificates ? visit.Address : null;
-        return !visit.IsProxied ? visit.Address : throw RefusedCallException.Forbidden(
+        if (!IsBoundToHosts(principal)) return access.TakesCertificates ? caller.Address : null;
+        return !caller.IsProxied ? caller.Address : throw RefusedCallException.Forbidden(
             $"The ACLs of {principal} depend on the client's host, which a proxy hides. Open the console without one.");
     }
 

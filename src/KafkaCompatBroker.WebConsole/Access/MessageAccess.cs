@@ -23,7 +23,7 @@ internal static class MessageAccess
         if (!node.Config.IsBroker || node.Config.Observation.Console.Mode == ConsoleMode.Off || IsLocalOnly(node)) return false;
         try
         {
-            return Entrance.Choose(node) is { Sasl: null } listener && listener != node.Https;
+            return ConsoleListener.Choose(node) is { Sasl: null } listener && listener != node.Https;
         }
         catch (RefusedCallException)
         {

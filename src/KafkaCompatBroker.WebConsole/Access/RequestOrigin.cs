@@ -4,26 +4,26 @@ using KafkaCompatBroker.Http;
 
 namespace KafkaCompatBroker.WebConsole.Access;
 
-/// <summary>Keeps the pages of other sites from using a visitor's browser against the console.</summary>
+/// <summary>Protects the console against cross-site requests and DNS rebinding.</summary>
 internal static class RequestOrigin
 {
-    // No form can send it, and a script of another site only after a question that is never answered with yes.
+    // A form cannot send this header, and another site's script only after a CORS preflight, which is never granted.
     private const string OwnHeader = "X-Kafka-Console";
 
     /// <exception cref="RefusedCallException">The request may be another site's.</exception>
     public static void Check(HttpRequest request, BrokerConfig config)
     {
-        // A site that points its name at this node is of the same origin for the browser: only the name gives it away.
+        // To the browser, a site that points its name at this node has the same origin; only the Host header shows it.
         string host = HostOf(request);
         if (!IsOwn(host, config))
             throw RefusedCallException.Forbidden($"This node is not known as {host}: add that name to {ConsoleConfig.HostsProperty}.");
         if (!IsOfSameOrigin(request))
-            throw RefusedCallException.Forbidden("The console answers only its own page. A proxy has to pass on the Host header.");
+            throw RefusedCallException.Forbidden("The console serves only its own page. A proxy has to pass on the Host header.");
         if (request.Method is not ("GET" or "HEAD") && request.Header(OwnHeader) is null)
             throw RefusedCallException.Forbidden($"The header {OwnHeader} is missing.");
     }
 
-    /// <summary>Whether the visitor sits at this machine, and not behind a proxy that does.</summary>
+    /// <summary>Whether the user is on this machine, and not behind a proxy on it.</summary>
     public static bool IsThisMachine(HttpRequest request) =>
         IPAddress.IsLoopback(request.RemoteAddress) && IsLoopback(HostOf(request))
         && (request.Header("Origin") is not { } origin || IsLoopback(HostOf(origin)))
@@ -32,7 +32,7 @@ internal static class RequestOrigin
     public static bool IsProxied(HttpRequest request) =>
         (request.Header("Forwarded") ?? request.Header("X-Forwarded-For") ?? request.Header("X-Real-IP")) is not null;
 
-    // Browsers tell the site only to HTTPS and to this machine.
+    // Browsers send Sec-Fetch-Site only to HTTPS and to localhost.
     private static bool IsOfSameOrigin(HttpRequest request) => request.Header("Sec-Fetch-Site") is { } site
         ? site is "same-origin" or "none"
         : request.Header("Origin") is not { } origin || AreSame(origin.Split("://", 2)[^1], request.Header("Host"));
@@ -49,5 +49,5 @@ internal static class RequestOrigin
 
     private static string HostOf(string origin) => Uri.TryCreate(origin, UriKind.Absolute, out Uri? address) ? address.DnsSafeHost : "";
 
-    private static bool AreSame(string one, string? other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
+    private static bool AreSame(string name, string? other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
 }

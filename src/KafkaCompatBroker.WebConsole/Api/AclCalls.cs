@@ -6,12 +6,12 @@ using KafkaCompatBroker.Security.OAuth;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
-/// <summary>ACLs, and what follows from them.</summary>
+/// <summary>Lists, creates, deletes and evaluates ACLs.</summary>
 internal static class AclCalls
 {
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        var answer = await call.Link.AskAsync<DescribeAclsRequest, DescribeAclsResponse>(new()
+        var response = await call.Link.SendAsync<DescribeAclsRequest, DescribeAclsResponse>(new()
         {
             ResourceTypeFilter = (sbyte)AclResourceType.Any,
             ResourceNameFilter = null,
@@ -21,8 +21,8 @@ internal static class AclCalls
             Operation = (sbyte)AclOperation.Any,
             PermissionType = (sbyte)AclPermission.Any,
         }).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.ErrorCode, answer.ErrorMessage);
-        return call.PageOf(answer.Resources.SelectMany(static resource => resource.Acls, static (resource, acl) => Describe(new()
+        RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
+        return call.PageOf(response.Resources.SelectMany(static resource => resource.Acls, static (resource, acl) => Describe(new()
         {
             Principal = acl.Principal,
             PermissionType = acl.PermissionType,
@@ -34,7 +34,7 @@ internal static class AclCalls
         })));
     }
 
-    /// <summary>Whether somebody may do something, as this broker would decide it, and why.</summary>
+    /// <summary>Whether this broker would authorize an operation for a principal, and why.</summary>
     public static async Task<JsonObject> CheckAsync(ConsoleCall call)
     {
         await call.Link.DemandDescribeAsync().ConfigureAwait(false);
@@ -50,9 +50,9 @@ internal static class AclCalls
 
     public static async Task<JsonObject> CreateAsync(ConsoleCall call)
     {
-        var answer = await call.Link.AskAsync<CreateAclsRequest, CreateAclsResponse>(new() { Creations = [Read(call.Given)] })
+        var response = await call.Link.SendAsync<CreateAclsRequest, CreateAclsResponse>(new() { Creations = [Read(call.Given)] })
             .ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.Results[0].ErrorCode, answer.Results[0].ErrorMessage);
+        RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }
 
@@ -69,8 +69,8 @@ internal static class AclCalls
             ResourceNameFilter = acl.ResourceName,
             PatternTypeFilter = acl.ResourcePatternType,
         };
-        var answer = await call.Link.AskAsync<DeleteAclsRequest, DeleteAclsResponse>(new() { Filters = [filter] }).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.FilterResults[0].ErrorCode, answer.FilterResults[0].ErrorMessage);
+        var response = await call.Link.SendAsync<DeleteAclsRequest, DeleteAclsResponse>(new() { Filters = [filter] }).ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(response.FilterResults[0].ErrorCode, response.FilterResults[0].ErrorMessage);
         return [];
     }
 

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
-/// <summary>Who is connected to this node. Connections that differ only by their port are one row.</summary>
+/// <summary>The clients of this node. Connections that differ only by their port are one row.</summary>
 internal static class ClientCalls
 {
     private const string Prefix = "org_apache_kafka_";
@@ -31,15 +31,15 @@ internal static class ClientCalls
     {
         await call.Link.DemandDescribeAsync().ConfigureAwait(false);
         List<PushedMetric> pushed = await call.Node.ReadPushedMetricsAsync(Prefix).ConfigureAwait(false);
-        ListPage<PushedMetric> page = new(call.Given, pushed, static one => $"{one["client_id"]} {one.Name}");
-        return page.ToJson(static one => new JsonObject
+        ListPage<PushedMetric> page = new(call.Given, pushed, static metric => $"{metric["client_id"]} {metric.Name}");
+        return page.ToJson(static metric => new JsonObject
         {
-            ["clientId"] = one["client_id"],
-            ["instanceId"] = one["client_instance_id"],
-            ["name"] = one.Name[Prefix.Length..],
-            ["labels"] = one.Labels.Where(static label => !label.Name.StartsWith("client_", StringComparison.Ordinal))
+            ["clientId"] = metric["client_id"],
+            ["instanceId"] = metric["client_instance_id"],
+            ["name"] = metric.Name[Prefix.Length..],
+            ["labels"] = metric.Labels.Where(static label => !label.Name.StartsWith("client_", StringComparison.Ordinal))
                 .ToJson(static label => $"{label.Name}={label.Value}"),
-            ["value"] = double.IsFinite(one.Value) ? one.Value : null,
+            ["value"] = double.IsFinite(metric.Value) ? metric.Value : null,
         });
     }
 }

@@ -21,21 +21,21 @@ internal static class ConfigCalls
             IncludeSynonyms = true,
             IncludeDocumentation = true,
         };
-        var answer = await call.Link.AskAsync<DescribeConfigsRequest, DescribeConfigsResponse>(request, broker).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.Results[0].ErrorCode, answer.Results[0].ErrorMessage);
+        var response = await call.Link.SendAsync<DescribeConfigsRequest, DescribeConfigsResponse>(request, broker).ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         ListPage<DescribeConfigsResponse.DescribeConfigsResourceResult> page = new(
-            call.Given, answer.Results[0].Configs, static one => one.Name,
-            isPinned: static one => one.ConfigSource != (sbyte)ConfigSource.Default);
-        return page.ToJson(static one => new JsonObject
+            call.Given, response.Results[0].Configs, static config => config.Name,
+            isPinned: static config => config.ConfigSource != (sbyte)ConfigSource.Default);
+        return page.ToJson(static config => new JsonObject
         {
-            ["name"] = one.Name,
-            ["value"] = one.Value,
-            ["source"] = ((ConfigSource)one.ConfigSource).ToString(),
-            ["otherwise"] = one.Synonyms.Where(weaker => weaker.Source != one.ConfigSource)
-                .Select(weaker => weaker.Name == one.Name ? weaker.Value : $"{weaker.Name}={weaker.Value}").FirstOrDefault(),
-            ["isReadOnly"] = one.ReadOnly,
-            ["isSensitive"] = one.IsSensitive,
-            ["text"] = one.Documentation,
+            ["name"] = config.Name,
+            ["value"] = config.Value,
+            ["source"] = ((ConfigSource)config.ConfigSource).ToString(),
+            ["otherwise"] = config.Synonyms.Where(weaker => weaker.Source != config.ConfigSource)
+                .Select(weaker => weaker.Name == config.Name ? weaker.Value : $"{weaker.Name}={weaker.Value}").FirstOrDefault(),
+            ["isReadOnly"] = config.ReadOnly,
+            ["isSensitive"] = config.IsSensitive,
+            ["text"] = config.Documentation,
         });
     }
 
@@ -43,25 +43,26 @@ internal static class ConfigCalls
     public static async Task<JsonObject> SetAsync(ConsoleCall call)
     {
         (sbyte type, string name, int? broker) = ResourceOf(call.Given);
-        var configs = call.Given.Items("configs").Select(static one => new IncrementalAlterConfigsRequest.AlterableConfig
+        var configs = call.Given.Items("configs").Select(static config => new IncrementalAlterConfigsRequest.AlterableConfig
         {
-            Name = one.Text("name"),
-            Value = one.TextOrNull("value"),
-            ConfigOperation = one.TextOrNull("value") is null ? Delete : Set,
+            Name = config.Text("name"),
+            Value = config.TextOrNull("value"),
+            ConfigOperation = config.TextOrNull("value") is null ? Delete : Set,
         });
-        var answer = await call.Link.AskAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+        var response = await call.Link.SendAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
             new() { Resources = [new() { ResourceType = type, ResourceName = name, Configs = [.. configs] }] }, broker)
             .ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.Responses[0].ErrorCode, answer.Responses[0].ErrorMessage);
+        RefusedCallException.ThrowIfError(response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage);
         return [];
     }
 
     public static async Task<JsonObject> ListSubscriptionsAsync(ConsoleCall call)
     {
-        var answer = await call.Link.AskAsync<ListConfigResourcesRequest, ListConfigResourcesResponse>(
+        var response = await call.Link.SendAsync<ListConfigResourcesRequest, ListConfigResourcesResponse>(
             new() { ResourceTypes = [(sbyte)ConfigResourceType.ClientMetrics] }).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.ErrorCode);
-        ListPage<string> page = new(call.Given, answer.ConfigResources.Select(static one => one.ResourceName), static name => name);
+        RefusedCallException.ThrowIfError(response.ErrorCode);
+        ListPage<string> page =
+            new(call.Given, response.ConfigResources.Select(static resource => resource.ResourceName), static name => name);
         var values = await FindValuesAsync(call.Link, ConfigResourceType.ClientMetrics, page.Rows, keys: null).ConfigureAwait(false);
         return page.ToJson(name => new JsonObject { ["name"] = name, ["configs"] = values.GetValueOrDefault(name) });
     }
@@ -76,14 +77,15 @@ internal static class ConfigCalls
             ResourceName = name,
             ConfigurationKeys = keys,
         });
-        var answer = await link.AskAsync<DescribeConfigsRequest, DescribeConfigsResponse>(new() { Resources = [.. resources] })
+        var response = await link.SendAsync<DescribeConfigsRequest, DescribeConfigsResponse>(new() { Resources = [.. resources] })
             .ConfigureAwait(false);
-        return answer.Results.Where(static one => one.ErrorCode == ErrorCode.None).ToDictionary(
-            static one => one.ResourceName,
-            static one => new JsonObject(one.Configs.Select(static config => KeyValuePair.Create(config.Name, (JsonNode?)config.Value))));
+        return response.Results.Where(static result => result.ErrorCode == ErrorCode.None).ToDictionary(
+            static result => result.ResourceName,
+            static result => new JsonObject(
+                result.Configs.Select(static config => KeyValuePair.Create(config.Name, (JsonNode?)config.Value))));
     }
 
-    // Only a broker itself knows its file.
+    // Only the broker itself knows its static configuration.
     private static (sbyte Type, string Name, int? Broker) ResourceOf(Arguments given)
     {
         ConfigResourceType type = given.Choice<ConfigResourceType>("type");

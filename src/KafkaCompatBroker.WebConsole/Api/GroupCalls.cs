@@ -10,83 +10,85 @@ internal static class GroupCalls
 {
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        ClusterPicture picture = await call.LookAsync().ConfigureAwait(false);
-        ListPage<GroupFacts> page = new(
-            call.Given, picture.Survey.Groups.Values, static one => one.Name, static (one, column) => column == "lag" ? one.Lag : null);
-        var details = page.Rows.ToDictionary(static one => one.Name, one => GroupDetails.AskAsync(call.Link, one));
+        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
+        ListPage<GroupSummary> page = new(
+            call.Given, overview.Snapshot.Groups.Values, static summary => summary.Name,
+            static (summary, column) => column == "lag" ? summary.Lag : null);
+        var details = page.Rows.ToDictionary(static summary => summary.Name, summary => GroupDetails.SendAsync(call.Link, summary));
         return await page.ToJsonAsync(
-            async row => await SummarizeAsync(call, picture, row, await details[row.Name].ConfigureAwait(false)).ConfigureAwait(false),
+            async row => await SummarizeAsync(call, overview, row, await details[row.Name].ConfigureAwait(false)).ConfigureAwait(false),
             call.Cancellation).ConfigureAwait(false);
     }
 
     /// <summary>The group, and a page of its partitions.</summary>
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
-        (ClusterPicture picture, GroupFacts group) = await FindAsync(call).ConfigureAwait(false);
-        GroupDetails? details = await GroupDetails.AskAsync(call.Link, group).ConfigureAwait(false);
+        (ClusterOverview overview, GroupSummary group) = await FindAsync(call).ConfigureAwait(false);
+        GroupDetails? details = await GroupDetails.SendAsync(call.Link, group).ConfigureAwait(false);
         ListPage<GroupPosition> page = new(
-            call.Given, group.Positions.OrderBy(static one => one.Partition.Index), static one => one.Partition.Topic,
-            static (one, column) => column == "lag" ? one.Lag : null);
-        JsonObject answer = await page.ToJsonAsync(async one => new JsonObject
+            call.Given, group.Positions.OrderBy(static position => position.Partition.Index), static position => position.Partition.Topic,
+            static (position, column) => column == "lag" ? position.Lag : null);
+        JsonObject response = await page.ToJsonAsync(async position => new JsonObject
         {
-            ["topic"] = one.Partition.Topic,
-            ["partition"] = one.Partition.Index,
-            ["committed"] = one.Committed,
-            ["end"] = one.Log?.End,
-            ["lag"] = one.Lag,
-            ["lagMs"] = await call.Session.Watch.Times.FindLagMsAsync(one, picture.Survey).ConfigureAwait(false),
+            ["topic"] = position.Partition.Topic,
+            ["partition"] = position.Partition.Index,
+            ["committed"] = position.Committed,
+            ["end"] = position.Log?.End,
+            ["lag"] = position.Lag,
+            ["lagMs"] = await call.Session.Cache.Times.FindLagMsAsync(position, overview.Snapshot).ConfigureAwait(false),
         }, call.Cancellation).ConfigureAwait(false);
-        answer["group"] = await SummarizeAsync(call, picture, group, details).ConfigureAwait(false);
-        answer["may"] = (details?.Rights ?? default).ToJson();
-        answer["members"] = (details?.Members ?? []).ToJson(static one => new JsonObject
+        response["group"] = await SummarizeAsync(call, overview, group, details).ConfigureAwait(false);
+        response["may"] = (details?.AuthorizedOperations ?? default).ToJson();
+        response["members"] = (details?.Members ?? []).ToJson(static member => new JsonObject
         {
-            ["id"] = one.Id,
-            ["instanceId"] = one.InstanceId,
-            ["clientId"] = one.ClientId,
-            ["host"] = one.Host.TrimStart('/'),
-            ["assigned"] = one.Assigned.ToJson(
+            ["id"] = member.Id,
+            ["instanceId"] = member.InstanceId,
+            ["clientId"] = member.ClientId,
+            ["host"] = member.Host.TrimStart('/'),
+            ["assigned"] = member.Assigned.ToJson(
                 static part => new JsonObject { ["topic"] = part.Topic, ["partitions"] = part.Partitions.Order().ToJson() }),
         });
-        return answer;
+        return response;
     }
 
     public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
     {
-        (_, GroupFacts group) = await FindAsync(call).ConfigureAwait(false);
-        var answer = await call.Link.AskAsync<DeleteGroupsRequest, DeleteGroupsResponse>(
+        (_, GroupSummary group) = await FindAsync(call).ConfigureAwait(false);
+        var response = await call.Link.SendAsync<DeleteGroupsRequest, DeleteGroupsResponse>(
             new() { GroupsNames = [group.Name] }, group.Coordinator).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.Results[0].ErrorCode, answer.Results[0].ErrorMessage);
+        RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }
 
     public static async Task<JsonObject> RemoveMemberAsync(ConsoleCall call)
     {
-        (_, GroupFacts group) = await FindAsync(call).ConfigureAwait(false);
+        (_, GroupSummary group) = await FindAsync(call).ConfigureAwait(false);
         LeaveGroupRequest.MemberIdentity member = new()
         {
             MemberId = call.Given.Text("member"),
             GroupInstanceId = call.Given.TextOrNull("instanceId"),
             Reason = "removed in the console",
         };
-        var answer = await call.Link.AskAsync<LeaveGroupRequest, LeaveGroupResponse>(
+        var response = await call.Link.SendAsync<LeaveGroupRequest, LeaveGroupResponse>(
             new() { GroupId = group.Name, Members = [member] }, group.Coordinator).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.ErrorCode);
-        RefusedCallException.ThrowIfError(answer.Members[0].ErrorCode);
+        RefusedCallException.ThrowIfError(response.ErrorCode);
+        RefusedCallException.ThrowIfError(response.Members[0].ErrorCode);
         return [];
     }
 
     /// <summary>The group that a call names.</summary>
-    public static async Task<(ClusterPicture Picture, GroupFacts Group)> FindAsync(ConsoleCall call)
+    public static async Task<(ClusterOverview Picture, GroupSummary Group)> FindAsync(ConsoleCall call)
     {
         string name = call.Given.TextOrNull("group") ?? "";
-        ClusterPicture picture = await call.LookAsync().ConfigureAwait(false);
-        return picture.Survey.Groups.TryGetValue(name, out GroupFacts? group) ? (picture, group)
+        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
+        return overview.Snapshot.Groups.TryGetValue(name, out GroupSummary? group) ? (overview, group)
             : throw new RefusedCallException(HttpStatusCode.NotFound, $"There is no group {name} that you may see.");
     }
 
-    private static async Task<JsonObject> SummarizeAsync(ConsoleCall call, ClusterPicture picture, GroupFacts group, GroupDetails? details)
+    private static async Task<JsonObject> SummarizeAsync(
+        ConsoleCall call, ClusterOverview overview, GroupSummary group, GroupDetails? details)
     {
-        GroupPosition? worst = group.Positions.MaxBy(static one => one.Lag);
+        GroupPosition? worst = group.Positions.MaxBy(static position => position.Lag);
         return new()
         {
             ["name"] = group.Name,
@@ -94,10 +96,11 @@ internal static class GroupCalls
             ["state"] = group.State,
             ["coordinator"] = group.Coordinator,
             ["members"] = details?.Members.Count,
-            ["topics"] = group.Positions.Select(static one => one.Partition.Topic).Distinct().Order(StringComparer.Ordinal).ToJson(),
+            ["topics"] =
+                group.Positions.Select(static position => position.Partition.Topic).Distinct().Order(StringComparer.Ordinal).ToJson(),
             ["lag"] = group.Lag,
-            ["lagMs"] = await call.Session.Watch.Times.FindLagMsAsync(worst, picture.Survey).ConfigureAwait(false),
-            ["trend"] = picture.TrendOf(group.Name).ToJson(),
+            ["lagMs"] = await call.Session.Cache.Times.FindLagMsAsync(worst, overview.Snapshot).ConfigureAwait(false),
+            ["trend"] = overview.TrendOf(group.Name).ToJson(),
         };
     }
 }

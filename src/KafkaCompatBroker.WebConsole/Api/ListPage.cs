@@ -39,7 +39,7 @@ internal sealed class ListPage<T>
 
     public JsonObject ToJson(Func<T, JsonNode> write) => ToJson(Rows.ToJson(write));
 
-    /// <summary>For rows that each ask the cluster something; one after the other, since answers may be large.</summary>
+    /// <summary>For rows that each need a request. They run one after the other, because responses may be large.</summary>
     public async Task<JsonObject> ToJsonAsync(Func<T, Task<JsonObject>> write, CancellationToken cancellation)
     {
         List<JsonNode> rows = [];

@@ -4,7 +4,7 @@ using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
-/// <summary>Resets the offsets of a group in two calls, so that exactly those are set that the visitor has seen.</summary>
+/// <summary>Resets the offsets of a group in two calls, so that exactly the offsets of the preview are committed.</summary>
 internal static class OffsetCalls
 {
     private enum Target
@@ -22,16 +22,18 @@ internal static class OffsetCalls
         Target target = call.Given.Choice<Target>("to");
         long at = target is Target.Start or Target.End ? 0 : call.Given.Number<long>("at");
         int? index = call.Given.NumberOrNull<int>("partition");
-        call.Session.Watch.Outdate();
-        (ClusterPicture picture, GroupFacts group) = await GroupCalls.FindAsync(call).ConfigureAwait(false);
-        var committed = group.Positions.ToDictionary(static one => one.Partition.Key, static one => (long?)one.Committed);
+        call.Session.Cache.Invalidate();
+        (ClusterOverview overview, GroupSummary group) = await GroupCalls.FindAsync(call).ConfigureAwait(false);
+        var committed =
+            group.Positions.ToDictionary(static position => position.Partition.Key, static position => (long?)position.Committed);
         HashSet<string> topics =
-            call.Given.TextOrNull("topic") is { Length: > 0 } topic ? [topic] : [.. committed.Keys.Select(static one => one.Topic)];
-        List<LedPartition> partitions = picture.Survey.Partitions.FindAll(one =>
-            topics.Contains(one.Topic) && (index ?? one.Index) == one.Index && (target != Target.Shift || committed.ContainsKey(one.Key)));
+            call.Given.TextOrNull("topic") is { Length: > 0 } topic ? [topic] : [.. committed.Keys.Select(static key => key.Topic)];
+        List<LedPartition> partitions = overview.Snapshot.Partitions.FindAll(candidate =>
+            topics.Contains(candidate.Topic) && (index ?? candidate.Index) == candidate.Index
+            && (target != Target.Shift || committed.ContainsKey(candidate.Key)));
         if (partitions.Count == 0) throw RefusedCallException.Invalid("The group has no such partition.");
-        var logs = target == Target.Time ? await call.Link.FindRangesAsync(partitions, at).ConfigureAwait(false) : picture.Survey.Ranges;
-        return new() { ["offsets"] = partitions.OrderBy(static one => one.Topic, StringComparer.Ordinal).ToJson(Plan) };
+        var logs = target == Target.Time ? await call.Link.FindRangesAsync(partitions, at).ConfigureAwait(false) : overview.Snapshot.Ranges;
+        return new() { ["offsets"] = partitions.OrderBy(static partition => partition.Topic, StringComparer.Ordinal).ToJson(Plan) };
 
         JsonObject Plan(LedPartition partition)
         {
@@ -57,12 +59,13 @@ internal static class OffsetCalls
 
     public static async Task<JsonObject> SetAsync(ConsoleCall call)
     {
-        (ClusterPicture picture, GroupFacts group) = await GroupCalls.FindAsync(call).ConfigureAwait(false);
+        (ClusterOverview overview, GroupSummary group) = await GroupCalls.FindAsync(call).ConfigureAwait(false);
         ILookup<string, (int, long)> offsets = call.Given.Items("offsets")
-            .ToLookup(static one => one.Text("topic"), static one => (one.Number<int>("partition"), one.Number<long>("offset")));
-        List<ErrorCode> errors = await (group.Type == GroupFacts.Share
-            ? StartSharesAsync(call.Link, group, offsets) : CommitAsync(call.Link, group, offsets, picture.Survey)).ConfigureAwait(false);
-        ErrorCode error = errors.Find(static one => one != ErrorCode.None);
+            .ToLookup(static item => item.Text("topic"), static item => (item.Number<int>("partition"), item.Number<long>("offset")));
+        List<ErrorCode> errors = await (group.Type == GroupSummary.Share
+            ? StartSharesAsync(call.Link, group, offsets)
+            : CommitAsync(call.Link, group, offsets, overview.Snapshot)).ConfigureAwait(false);
+        ErrorCode error = errors.Find(static code => code != ErrorCode.None);
         RefusedCallException.ThrowIfError(
             error,
             error is ErrorCode.UnknownMemberId or ErrorCode.NonEmptyGroup ? "The group has members: stop its consumers first."
@@ -71,42 +74,46 @@ internal static class OffsetCalls
     }
 
     private static async Task<List<ErrorCode>> CommitAsync(
-        ClusterLink link, GroupFacts group, ILookup<string, (int Partition, long Offset)> offsets, Survey survey)
+        ClusterLink link, GroupSummary group, ILookup<string, (int Partition, long Offset)> offsets, ClusterSnapshot snapshot)
     {
-        var known = survey.Topics.ToDictionary(static topic => topic.Name!);
+        var known = snapshot.Topics.ToDictionary(static topic => topic.Name!);
         var topics = offsets.Select(topic => new OffsetCommitRequest.OffsetCommitRequestTopic
         {
             Name = topic.Key,
             TopicId = known.GetValueOrDefault(topic.Key)?.TopicId ?? throw RefusedCallException.Invalid($"There is no topic {topic.Key}."),
             Partitions =
             [
-                .. topic.Select(static one =>
-                    new OffsetCommitRequest.OffsetCommitRequestPartition { PartitionIndex = one.Partition, CommittedOffset = one.Offset }),
+                .. topic.Select(static entry =>
+                    new OffsetCommitRequest.OffsetCommitRequestPartition
+                    {
+                        PartitionIndex = entry.Partition,
+                        CommittedOffset = entry.Offset,
+                    }),
             ],
         });
-        var answer = await link.AskAsync<OffsetCommitRequest, OffsetCommitResponse>(
+        var response = await link.SendAsync<OffsetCommitRequest, OffsetCommitResponse>(
             new() { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).ConfigureAwait(false);
-        return [.. answer.Topics.SelectMany(static topic => topic.Partitions).Select(static one => one.ErrorCode)];
+        return [.. response.Topics.SelectMany(static topic => topic.Partitions).Select(static partition => partition.ErrorCode)];
     }
 
     private static async Task<List<ErrorCode>> StartSharesAsync(
-        ClusterLink link, GroupFacts group, ILookup<string, (int Partition, long Offset)> offsets)
+        ClusterLink link, GroupSummary group, ILookup<string, (int Partition, long Offset)> offsets)
     {
         var topics = offsets.Select(static topic => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic
         {
             TopicName = topic.Key,
             Partitions =
             [
-                .. topic.Select(static one => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
+                .. topic.Select(static entry => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
                 {
-                    PartitionIndex = one.Partition,
-                    StartOffset = one.Offset,
+                    PartitionIndex = entry.Partition,
+                    StartOffset = entry.Offset,
                 }),
             ],
         });
-        var answer = await link.AskAsync<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
+        var response = await link.SendAsync<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
             new() { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).ConfigureAwait(false);
-        return answer.ErrorCode != ErrorCode.None ? [answer.ErrorCode]
-            : [.. answer.Responses.SelectMany(static topic => topic.Partitions).Select(static one => one.ErrorCode)];
+        return response.ErrorCode != ErrorCode.None ? [response.ErrorCode]
+            : [.. response.Responses.SelectMany(static topic => topic.Partitions).Select(static partition => partition.ErrorCode)];
     }
 }

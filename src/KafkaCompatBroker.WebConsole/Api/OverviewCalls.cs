@@ -15,32 +15,33 @@ internal static class OverviewCalls
 
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
-        ClusterPicture picture = await call.LookAsync().ConfigureAwait(false);
-        Survey survey = picture.Survey;
+        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
+        ClusterSnapshot snapshot = overview.Snapshot;
         bool hasController = call.Node.HasActiveController;
-        bool asksQuorum = hasController && survey.Rights.Has(AclOperation.Describe);
+        bool asksQuorum = hasController && snapshot.AuthorizedOperations.Has(AclOperation.Describe);
         JsonArray? voters = asksQuorum ? await DescribeVotersAsync(call).ConfigureAwait(false) : null;
         return new()
         {
             ["hasController"] = asksQuorum ? voters is not null : hasController,
-            ["problems"] = picture.Problems.ToJson(static one => new JsonObject
+            ["problems"] = overview.Problems.ToJson(static problem => new JsonObject
             {
-                ["kind"] = one.Kind,
-                ["since"] = one.SinceMs,
-                ["brokers"] = one.Brokers.ToJson(),
-                ["topics"] = one.Topics.Order(StringComparer.Ordinal).Take(TopicsNamedMax).ToJson(),
-                ["moreTopics"] = Math.Max(0, one.Topics.Length - TopicsNamedMax),
+                ["kind"] = problem.Kind,
+                ["since"] = problem.SinceMs,
+                ["brokers"] = problem.Brokers.ToJson(),
+                ["topics"] = problem.Topics.Order(StringComparer.Ordinal).Take(TopicsNamedMax).ToJson(),
+                ["moreTopics"] = Math.Max(0, problem.Topics.Length - TopicsNamedMax),
             }),
-            ["damage"] = await Task.Run(() => DescribeDamage(call.Node, survey)).ConfigureAwait(false),
-            ["topics"] = survey.Topics.Count(static one => !one.IsInternal),
-            ["partitions"] = survey.Topics.Sum(static one => one.IsInternal ? 0 : one.Partitions.Length),
-            ["groups"] = survey.Groups.Count,
-            ["traffic"] = picture.Traffic.ToJson(),
-            ["stock"] = picture.Stock.ToJson(),
-            ["brokers"] = survey.Cluster.Brokers.OrderBy(static one => one.BrokerId).ToJson(one => Describe(one, picture)),
+            ["damage"] = await Task.Run(() => DescribeDamage(call.Node, snapshot)).ConfigureAwait(false),
+            ["topics"] = snapshot.Topics.Count(static topic => !topic.IsInternal),
+            ["partitions"] = snapshot.Topics.Sum(static topic => topic.IsInternal ? 0 : topic.Partitions.Length),
+            ["groups"] = snapshot.Groups.Count,
+            ["traffic"] = overview.Traffic.ToJson(),
+            ["stock"] = overview.Stock.ToJson(),
+            ["brokers"] = snapshot.Cluster.Brokers.OrderBy(static broker => broker.BrokerId).ToJson(broker => Describe(broker, overview)),
             ["voters"] = voters,
-            // Lines of the log may name any topic, group or user: they are for those who could give themselves every right.
-            ["warnings"] = !survey.Rights.Has(AclOperation.Alter) ? null : call.Node.Warnings.Lines.ToJson(static line => new JsonObject
+            // Log lines may name any topic, group or user, so only users who could grant themselves every right see them.
+            ["warnings"] = !snapshot.AuthorizedOperations.Has(AclOperation.Alter) ? null
+                : call.Node.Warnings.Lines.ToJson(static line => new JsonObject
             {
                 ["at"] = line.AtMs,
                 ["level"] = line.Level == LogLevel.Warning ? "WARN" : "ERROR",
@@ -50,8 +51,8 @@ internal static class OverviewCalls
     }
 
     // Only of topics that the user may see.
-    private static JsonArray DescribeDamage(IConsoleNode node, Survey survey) => node.FindDamage()
-        .Where(range => survey.Topics.Any(topic => topic.Name == range.Topic)).Take(DamagedRangesNamedMax)
+    private static JsonArray DescribeDamage(IConsoleNode node, ClusterSnapshot snapshot) => node.FindDamage()
+        .Where(range => snapshot.Topics.Any(topic => topic.Name == range.Topic)).Take(DamagedRangesNamedMax)
         .ToJson(static range => new JsonObject
         {
             ["topic"] = range.Topic,
@@ -61,13 +62,15 @@ internal static class OverviewCalls
             ["isLost"] = range.IsLost,
         });
 
-    private static JsonObject Describe(DescribeClusterResponse.DescribeClusterBroker broker, ClusterPicture picture)
+    private static JsonObject Describe(DescribeClusterResponse.DescribeClusterBroker broker, ClusterOverview overview)
     {
-        Survey survey = picture.Survey;
-        List<TopicPartition> led = [.. survey.Partitions.Where(one => one.Leader == broker.BrokerId).Select(static one => one.Key)];
-        DescribeLogDirsResponse.DescribeLogDirsResult[]? directories = survey.Directories.GetValueOrDefault(broker.BrokerId);
-        var fullest = directories?.Where(static one => one.TotalBytes > 0).MinBy(static one => one.UsableBytes / (double)one.TotalBytes);
-        bool isUp = !broker.IsFenced && !survey.Silent.Contains(broker.BrokerId);
+        ClusterSnapshot snapshot = overview.Snapshot;
+        List<TopicPartition> led =
+            [.. snapshot.Partitions.Where(partition => partition.Leader == broker.BrokerId).Select(static partition => partition.Key)];
+        DescribeLogDirsResponse.DescribeLogDirsResult[]? directories = snapshot.Directories.GetValueOrDefault(broker.BrokerId);
+        var fullest = directories?.Where(static directory => directory.TotalBytes > 0)
+            .MinBy(static directory => directory.UsableBytes / (double)directory.TotalBytes);
+        bool isUp = !broker.IsFenced && !snapshot.Unresponsive.Contains(broker.BrokerId);
         return new()
         {
             ["id"] = broker.BrokerId,
@@ -75,9 +78,9 @@ internal static class OverviewCalls
             ["rack"] = broker.Rack,
             ["state"] = isUp ? "running" : broker.IsFenced ? "fenced" : "silent",
             ["leads"] = led.Count,
-            ["written"] = isUp ? picture.WrittenTo(led) : null,
-            ["consumed"] = isUp ? picture.ConsumedOf(led) : null,
-            ["bytes"] = directories?.SelectMany(static one => one.Topics).SelectMany(static topic => topic.Partitions)
+            ["written"] = isUp ? overview.WrittenTo(led) : null,
+            ["consumed"] = isUp ? overview.ConsumedOf(led) : null,
+            ["bytes"] = directories?.SelectMany(static directory => directory.Topics).SelectMany(static topic => topic.Partitions)
                 .Sum(static replica => replica.PartitionSize),
             ["diskBytes"] = fullest?.TotalBytes,
             ["freeBytes"] = fullest?.UsableBytes,
@@ -87,16 +90,16 @@ internal static class OverviewCalls
     private static async Task<JsonArray?> DescribeVotersAsync(ConsoleCall call)
     {
         DescribeQuorumRequest request = new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] };
-        var answer = await call.Link.TryAskAsync<DescribeQuorumRequest, DescribeQuorumResponse>(request, call.Node.Config.NodeId)
+        var response = await call.Link.TrySendAsync<DescribeQuorumRequest, DescribeQuorumResponse>(request, call.Node.Config.NodeId)
             .ConfigureAwait(false);
-        if (answer?.Topics is not [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }]) return null;
-        return quorum.CurrentVoters.OrderBy(static one => one.ReplicaId).ToJson(voter => new JsonObject
+        if (response?.Topics is not [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }]) return null;
+        return quorum.CurrentVoters.OrderBy(static voter => voter.ReplicaId).ToJson(voter => new JsonObject
         {
             ["id"] = voter.ReplicaId,
             ["isLeader"] = voter.ReplicaId == quorum.LeaderId,
             ["lag"] = voter.LogEndOffset < 0 ? null : Math.Max(0, quorum.HighWatermark - voter.LogEndOffset),
             ["silentMs"] = voter.LastFetchTimestamp < 0 ? null
-                : quorum.CurrentVoters.Max(static one => one.LastFetchTimestamp) - voter.LastFetchTimestamp,
+                : quorum.CurrentVoters.Max(static other => other.LastFetchTimestamp) - voter.LastFetchTimestamp,
         });
     }
 }

@@ -8,9 +8,9 @@ internal static class QuotaCalls
 {
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        var answer = await call.Link.AskAsync<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(new()).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.ErrorCode, answer.ErrorMessage);
-        return call.PageOf((answer.Entries ?? []).SelectMany(static entry => entry.Values, static (entry, quota) => new JsonObject
+        var response = await call.Link.SendAsync<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(new()).ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
+        return call.PageOf((response.Entries ?? []).SelectMany(static entry => entry.Values, static (entry, quota) => new JsonObject
         {
             ["entity"] = entry.Entity.ToJson(static part => new JsonObject { ["type"] = part.EntityType, ["name"] = part.EntityName }),
             ["key"] = quota.Key,
@@ -31,9 +31,9 @@ internal static class QuotaCalls
             ],
             Ops = [new() { Key = call.Given.Text("key"), Value = value ?? 0, Remove = value is null }],
         };
-        var answer = await call.Link.AskAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>(new() { Entries = [entry] })
+        var response = await call.Link.SendAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>(new() { Entries = [entry] })
             .ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.Entries[0].ErrorCode, answer.Entries[0].ErrorMessage);
+        RefusedCallException.ThrowIfError(response.Entries[0].ErrorCode, response.Entries[0].ErrorMessage);
         return [];
     }
 }

@@ -33,7 +33,7 @@ internal static class RecordCalls
         Live,
     }
 
-    /// <summary>One step. The answer's cursor, given with the same arguments, is the next.</summary>
+    /// <summary>Runs one step of a search. The next step takes the same arguments and the cursor of the response.</summary>
     public static async Task<JsonObject> SearchAsync(ConsoleCall call)
     {
         Arguments given = call.Given;
@@ -44,16 +44,16 @@ internal static class RecordCalls
         List<LedPartition> partitions =
             given.NumberOrNull<int>("partition") is { } index ? [LedPartition.Of(topic, index)] : [.. LedPartition.AllOf(topic)];
         Dictionary<int, OffsetRange> cursor = [];
-        foreach (Arguments one in given.Items("cursor"))
-            cursor[one.Number<int>("partition")] = new(one.Number<long>("start"), one.Number<long>("end"));
+        foreach (Arguments range in given.Items("cursor"))
+            cursor[range.Number<int>("partition")] = new(range.Number<long>("start"), range.Number<long>("end"));
         Dictionary<TopicPartition, OffsetRange> logs = await (origin == Origin.Time
             ? call.Link.FindRangesAsync(partitions, given.Number<long>("at"))
             : call.Link.FindRangesAsync(partitions)).ConfigureAwait(false);
         long first = origin == Origin.Offset ? given.Number<long>("at") : 0;
         List<(LedPartition Partition, OffsetRange Range)> ranges =
         [
-            .. partitions.Where(one => logs.ContainsKey(one.Key))
-                .Select(one => (one, Narrow(logs[one.Key], cursor.GetValueOrDefault(one.Index), origin, first))),
+            .. partitions.Where(partition => logs.ContainsKey(partition.Key))
+                .Select(partition => (partition, Narrow(logs[partition.Key], cursor.GetValueOrDefault(partition.Index), origin, first))),
         ];
         RecordSearch search = new(call.Link, new TextFilter(text), call.Node.Time)
         {
@@ -65,12 +65,12 @@ internal static class RecordCalls
             cursor[scan.Index] = origin == Origin.Live ? range : scan.Rest;
         return new()
         {
-            ["records"] = found.ToJson(static one => one.Json),
+            ["records"] = found.ToJson(static record => record.Json),
             ["cursor"] = cursor.ToJson(
-                static one => new JsonObject { ["partition"] = one.Key, ["start"] = one.Value.Start, ["end"] = one.Value.End }),
-            ["total"] = ranges.Sum(static one => one.Range.Count),
+                static entry => new JsonObject { ["partition"] = entry.Key, ["start"] = entry.Value.Start, ["end"] = entry.Value.End }),
+            ["total"] = ranges.Sum(static entry => entry.Range.Count),
             ["left"] = scans.Sum(static scan => scan.Rest.Count),
-            ["unavailable"] = partitions.Where(one => !logs.ContainsKey(one.Key)).ToJson(static one => one.Index),
+            ["unavailable"] = partitions.Where(partition => !logs.ContainsKey(partition.Key)).ToJson(static partition => partition.Index),
             ["hasSkipped"] = search.HasSkipped,
         };
     }
@@ -102,8 +102,8 @@ internal static class RecordCalls
             TimeoutMs = ClusterLink.ChangeTimeoutMs,
             TopicData = [new() { Name = partition.Topic, TopicId = partition.TopicId, PartitionData = [data] }],
         };
-        var answer = await call.Link.AskAsync<ProduceRequest, ProduceResponse>(request, partition.Leader).ConfigureAwait(false);
-        ProduceResponse.PartitionProduceResponse sent = answer.Responses[0].PartitionResponses[0];
+        var response = await call.Link.SendAsync<ProduceRequest, ProduceResponse>(request, partition.Leader).ConfigureAwait(false);
+        ProduceResponse.PartitionProduceResponse sent = response.Responses[0].PartitionResponses[0];
         RefusedCallException.ThrowIfError(sent.ErrorCode, sent.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage ?? sent.ErrorMessage);
         return new() { ["partition"] = partition.Index, ["offset"] = sent.BaseOffset };
     }
@@ -115,7 +115,7 @@ internal static class RecordCalls
     private static async Task<Topic> FindReadableAsync(ConsoleCall call)
     {
         Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).ConfigureAwait(false);
-        return new Rights(topic.TopicAuthorizedOperations).Has(AclOperation.Read)
+        return new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.Read)
             ? topic : throw RefusedCallException.Forbidden($"{call.Session.Principal} may not read {topic.Name}.");
     }
 

@@ -17,20 +17,20 @@ internal static class TopicCalls
 
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        ClusterPicture picture = await call.LookAsync().ConfigureAwait(false);
+        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
         bool wantsInternal = call.Given.Flag("internal");
         HashSet<string> stars = [.. call.Given.Items("stars").Select(static star => star.Text("topic"))];
         ListPage<Topic> page = new(
-            call.Given, picture.Survey.Topics.Where(one => wantsInternal || !one.IsInternal), static one => one.Name!,
-            (one, column) => FigureOf(one, column, picture), one => stars.Contains(one.Name!));
+            call.Given, overview.Snapshot.Topics.Where(topic => wantsInternal || !topic.IsInternal), static topic => topic.Name!,
+            (topic, column) => FigureOf(topic, column, overview), topic => stars.Contains(topic.Name!));
         IEnumerable<string> configurable = page.Rows
-            .Where(static one => new Rights(one.TopicAuthorizedOperations).Has(AclOperation.DescribeConfigs))
-            .Select(static one => one.Name!);
+            .Where(static topic => new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.DescribeConfigs))
+            .Select(static topic => topic.Name!);
         Dictionary<string, JsonObject> configs =
             await ConfigCalls.FindValuesAsync(call.Link, ConfigResourceType.Topic, configurable, RetentionKeys).ConfigureAwait(false);
         return page.ToJson(topic =>
         {
-            JsonObject row = Summarize(topic, picture);
+            JsonObject row = Summarize(topic, overview);
             row["configs"] = configs.GetValueOrDefault(topic.Name!);
             return row;
         });
@@ -39,28 +39,28 @@ internal static class TopicCalls
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
         Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).ConfigureAwait(false);
-        ClusterPicture picture = await call.LookAsync().ConfigureAwait(false);
-        Survey survey = picture.Survey;
-        JsonObject answer = Summarize(topic, picture);
-        answer["may"] = new Rights(topic.TopicAuthorizedOperations).ToJson();
-        answer["readers"] = survey.Readers[topic.Name!].OrderByDescending(static one => one.Lag).ToJson(
-            static one => new JsonObject { ["name"] = one.Group.Name, ["state"] = one.Group.State, ["lag"] = one.Lag });
-        answer["logs"] = topic.Partitions.OrderBy(static one => one.PartitionIndex).ToJson(one =>
+        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
+        ClusterSnapshot snapshot = overview.Snapshot;
+        JsonObject response = Summarize(topic, overview);
+        response["may"] = new AuthorizedOperations(topic.TopicAuthorizedOperations).ToJson();
+        response["readers"] = snapshot.Readers[topic.Name!].OrderByDescending(static reader => reader.Lag).ToJson(
+            static reader => new JsonObject { ["name"] = reader.Group.Name, ["state"] = reader.Group.State, ["lag"] = reader.Lag });
+        response["logs"] = topic.Partitions.OrderBy(static partition => partition.PartitionIndex).ToJson(partition =>
         {
-            TopicPartition key = new(topic.Name!, one.PartitionIndex);
+            TopicPartition key = new(topic.Name!, partition.PartitionIndex);
             return new JsonObject
             {
-                ["partition"] = one.PartitionIndex,
-                ["leader"] = one.LeaderId < 0 ? null : one.LeaderId,
-                ["replicas"] = one.ReplicaNodes.ToJson(),
-                ["inSync"] = one.IsrNodes.ToJson(),
-                ["start"] = survey.Ranges.GetValueOrDefault(key)?.Start,
-                ["end"] = survey.Ranges.GetValueOrDefault(key)?.End,
-                ["bytes"] = survey.BytesOf(key),
-                ["rate"] = picture.WrittenTo([key]),
+                ["partition"] = partition.PartitionIndex,
+                ["leader"] = partition.LeaderId < 0 ? null : partition.LeaderId,
+                ["replicas"] = partition.ReplicaNodes.ToJson(),
+                ["inSync"] = partition.IsrNodes.ToJson(),
+                ["start"] = snapshot.Ranges.GetValueOrDefault(key)?.Start,
+                ["end"] = snapshot.Ranges.GetValueOrDefault(key)?.End,
+                ["bytes"] = snapshot.BytesOf(key),
+                ["rate"] = overview.WrittenTo([key]),
             };
         });
-        return answer;
+        return response;
     }
 
     public static async Task<JsonObject> CreateAsync(ConsoleCall call)
@@ -72,61 +72,61 @@ internal static class TopicCalls
             ReplicationFactor = call.Given.NumberOrNull<short>("replicas") ?? -1,
             Configs =
             [
-                .. call.Given.Items("configs").Select(static one =>
-                    new CreateTopicsRequest.CreatableTopicConfig { Name = one.Text("name"), Value = one.TextOrNull("value") }),
+                .. call.Given.Items("configs").Select(static config =>
+                    new CreateTopicsRequest.CreatableTopicConfig { Name = config.Text("name"), Value = config.TextOrNull("value") }),
             ],
         };
-        var answer = await call.Link.AskAsync<CreateTopicsRequest, CreateTopicsResponse>(
+        var response = await call.Link.SendAsync<CreateTopicsRequest, CreateTopicsResponse>(
             new() { Topics = [topic], TimeoutMs = ClusterLink.ChangeTimeoutMs }).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.Topics[0].ErrorCode, answer.Topics[0].ErrorMessage);
+        RefusedCallException.ThrowIfError(response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage);
         return [];
     }
 
     public static async Task<JsonObject> GrowAsync(ConsoleCall call)
     {
-        var answer = await call.Link.AskAsync<CreatePartitionsRequest, CreatePartitionsResponse>(new()
+        var response = await call.Link.SendAsync<CreatePartitionsRequest, CreatePartitionsResponse>(new()
         {
             Topics = [new() { Name = call.Given.Text("topic"), Count = call.Given.Number<int>("partitions"), Assignments = null }],
             TimeoutMs = ClusterLink.ChangeTimeoutMs,
         }).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.Results[0].ErrorCode, answer.Results[0].ErrorMessage);
+        RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }
 
     public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
     {
-        var answer = await call.Link.AskAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
+        var response = await call.Link.SendAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
             new() { Topics = [new() { Name = call.Given.Text("topic") }], TimeoutMs = ClusterLink.ChangeTimeoutMs }).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.Responses[0].ErrorCode, answer.Responses[0].ErrorMessage);
+        RefusedCallException.ThrowIfError(response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage);
         return [];
     }
 
-    private static JsonObject Summarize(Topic topic, ClusterPicture picture)
+    private static JsonObject Summarize(Topic topic, ClusterOverview overview)
     {
         JsonObject summary = new()
         {
             ["name"] = topic.Name,
             ["isInternal"] = topic.IsInternal,
-            ["problem"] = picture.Problems.Find(problem => problem.Topics.Contains(topic.Name))?.Kind,
+            ["problem"] = overview.Problems.Find(problem => problem.Topics.Contains(topic.Name))?.Kind,
         };
         foreach (string figure in Figures)
-            summary[figure] = FigureOf(topic, figure, picture);
+            summary[figure] = FigureOf(topic, figure, overview);
         return summary;
     }
 
-    private static double? FigureOf(Topic topic, string figure, ClusterPicture picture)
+    private static double? FigureOf(Topic topic, string figure, ClusterOverview overview)
     {
-        Survey survey = picture.Survey;
-        IEnumerable<TopicPartition> keys = topic.Partitions.Select(one => new TopicPartition(topic.Name!, one.PartitionIndex));
+        ClusterSnapshot snapshot = overview.Snapshot;
+        IEnumerable<TopicPartition> keys = topic.Partitions.Select(partition => new TopicPartition(topic.Name!, partition.PartitionIndex));
         return figure switch
         {
             "partitions" => topic.Partitions.Length,
             "replicas" => topic.Partitions.FirstOrDefault()?.ReplicaNodes.Length,
-            "records" => keys.Total(key => survey.Ranges.GetValueOrDefault(key)?.Count),
-            "rate" => picture.WrittenTo(keys),
-            "bytes" => keys.Total(survey.BytesOf),
-            "groups" => survey.Readers[topic.Name!].Count(),
-            "lag" => survey.Readers[topic.Name!].Max(static one => one.Lag),
+            "records" => keys.Total(key => snapshot.Ranges.GetValueOrDefault(key)?.Count),
+            "rate" => overview.WrittenTo(keys),
+            "bytes" => keys.Total(snapshot.BytesOf),
+            "groups" => snapshot.Readers[topic.Name!].Count(),
+            "lag" => snapshot.Readers[topic.Name!].Max(static reader => reader.Lag),
             _ => null,
         };
     }

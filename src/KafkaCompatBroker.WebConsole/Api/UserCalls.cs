@@ -14,11 +14,11 @@ internal static class UserCalls
 
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        var answer = await call.Link.AskAsync<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
+        var response = await call.Link.SendAsync<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
             new() { Users = null }).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.ErrorCode, answer.ErrorMessage);
+        RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         IEnumerable<JsonObject> rows =
-            from user in answer.Results
+            from user in response.Results
             from credential in user.CredentialInfos
             select new JsonObject
             {
@@ -52,9 +52,9 @@ internal static class UserCalls
 
     private static async Task<JsonObject> AlterAsync(ConsoleCall call, AlterUserScramCredentialsRequest request)
     {
-        var answer = await call.Link.AskAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(request)
+        var response = await call.Link.SendAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(request)
             .ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.Results[0].ErrorCode, answer.Results[0].ErrorMessage);
+        RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }
 }

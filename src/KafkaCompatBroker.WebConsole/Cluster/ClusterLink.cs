@@ -8,7 +8,7 @@ using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataRespo
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
-/// <summary>The connections of one visitor to the brokers, this one included. Nothing is repeated: the page asks again.</summary>
+/// <summary>The connections of one session to the brokers, this one included. Nothing is retried: the page calls again.</summary>
 internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : IDisposable
 {
     /// <summary>How long the cluster may work on a change.</summary>
@@ -21,19 +21,19 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     // A page that lacks one broker is better than one that waits for it.
     private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(4);
 
-    // What is advertised for this node may lead to it only from outside, as with a container.
+    // This node's advertised address may work only from outside, as with a container.
     private readonly PeerConnections _brokers = new(listener, ClientId, () => node.Image)
     {
         Shortcut = id => id == node.Config.NodeId && node.Endpoints.TryGetValue(listener.Name, out IPEndPoint? own) ? Reach(own) : null,
     };
 
-    /// <summary>Asks a broker; this one when none is named.</summary>
-    public Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, int? broker = null)
+    /// <summary>Sends a request to a broker; to this one when none is named.</summary>
+    public Task<TResponse> SendAsync<TRequest, TResponse>(TRequest request, int? broker = null)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> => _brokers.CallAsync<TRequest, TResponse>(broker ?? node.Config.NodeId, request, Timeout);
 
-    /// <summary>Asks a broker for its part of a page; null when it does not answer.</summary>
-    public async Task<TResponse?> TryAskAsync<TRequest, TResponse>(TRequest request, int broker)
+    /// <summary>Sends a request for one broker's part of a page; null when the broker does not respond.</summary>
+    public async Task<TResponse?> TrySendAsync<TRequest, TResponse>(TRequest request, int broker)
         where TRequest : IRequest<TRequest>
         where TResponse : class, IMessage<TResponse>
     {
@@ -43,28 +43,29 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
-            // Answers come in order: the late one would hold up all that follow.
+            // Responses come in order, so the late one would delay all that follow.
             _brokers.Drop(broker);
             return null;
         }
     }
 
-    /// <summary>What the visitor may do to the cluster.</summary>
-    public async Task<Rights> FindRightsAsync() => new((await DescribeAsync().ConfigureAwait(false)).ClusterAuthorizedOperations);
+    /// <summary>The operations on the cluster for which the user is authorized.</summary>
+    public async Task<AuthorizedOperations> FindAuthorizedOperationsAsync() =>
+        new((await DescribeAsync().ConfigureAwait(false)).ClusterAuthorizedOperations);
 
-    /// <summary>For what no request of Kafka tells: it is for those who may describe the cluster.</summary>
+    /// <summary>Guards data that no Kafka API returns: the user needs Describe on the cluster.</summary>
     public async Task DemandDescribeAsync()
     {
-        if (!(await FindRightsAsync().ConfigureAwait(false)).Has(AclOperation.Describe))
+        if (!(await FindAuthorizedOperationsAsync().ConfigureAwait(false)).Has(AclOperation.Describe))
             RefusedCallException.ThrowIfError(ErrorCode.ClusterAuthorizationFailed);
     }
 
-    public Task<DescribeClusterResponse> DescribeAsync() => AskAsync<DescribeClusterRequest, DescribeClusterResponse>(
+    public Task<DescribeClusterResponse> DescribeAsync() => SendAsync<DescribeClusterRequest, DescribeClusterResponse>(
         new() { IncludeClusterAuthorizedOperations = true, IncludeFencedBrokers = true });
 
-    /// <summary>Topics by name, with their errors; without names, all that the visitor may describe.</summary>
+    /// <summary>Topics by name, with their errors; without names, all that the user may describe.</summary>
     public async Task<Topic[]> FindTopicsAsync(IEnumerable<string>? names = null) =>
-        (await AskAsync<MetadataRequest, MetadataResponse>(new()
+        (await SendAsync<MetadataRequest, MetadataResponse>(new()
         {
             Topics = names?.Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToArray(),
             AllowAutoTopicCreation = false,
@@ -84,10 +85,10 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     {
         FetchRequest.FetchPartition wanted = new() { Partition = partition.Index, FetchOffset = offset, PartitionMaxBytes = bytesMax };
         FetchRequest request = new() { Topics = [new() { Topic = partition.Topic, TopicId = partition.TopicId, Partitions = [wanted] }] };
-        FetchResponse answer =
+        FetchResponse response =
             await _brokers.CallAsync<FetchRequest, FetchResponse>(partition.Leader, request, Timeout, frame).ConfigureAwait(false);
-        RefusedCallException.ThrowIfError(answer.ErrorCode);
-        if (answer.Responses is not [{ Partitions: [var data] }])
+        RefusedCallException.ThrowIfError(response.ErrorCode);
+        if (response.Responses is not [{ Partitions: [var data] }])
             throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "Your quota for reading is used up; go on in a moment.");
         if (data.ErrorCode != ErrorCode.OffsetOutOfRange) RefusedCallException.ThrowIfError(data.ErrorCode);
         return data.Records.GetValueOrDefault();

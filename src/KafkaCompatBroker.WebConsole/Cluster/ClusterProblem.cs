@@ -11,26 +11,29 @@ internal sealed record ClusterProblem(string Kind, string[] Topics, int[] Broker
 {
     private const double FreeShareMin = 0.1;
 
-    /// <summary>The gravest first.</summary>
-    public static IEnumerable<ClusterProblem> FindAll(Survey survey)
+    /// <summary>The most serious first.</summary>
+    public static IEnumerable<ClusterProblem> FindAll(ClusterSnapshot snapshot)
     {
         ClusterProblem[] all =
         [
-            OfTopics("offline", static one => one.LeaderId < 0),
-            OfBrokers("fenced", survey.Cluster.Brokers.Where(static one => one.IsFenced).Select(static one => one.BrokerId)),
-            OfBrokers("silent", survey.Silent),
-            OfDirectories("failedDirectory", static one => one.ErrorCode != ErrorCode.None),
-            OfTopics("underReplicated", static one => one.LeaderId >= 0 && one.IsrNodes.Length < one.ReplicaNodes.Length),
-            OfDirectories("fullDisk", static one => one.TotalBytes > 0 && one.UsableBytes < one.TotalBytes * FreeShareMin),
+            OfTopics("offline", static partition => partition.LeaderId < 0),
+            OfBrokers("fenced", snapshot.Cluster.Brokers.Where(static broker => broker.IsFenced).Select(static broker => broker.BrokerId)),
+            OfBrokers("silent", snapshot.Unresponsive),
+            OfDirectories("failedDirectory", static directory => directory.ErrorCode != ErrorCode.None),
+            OfTopics(
+                "underReplicated",
+                static partition => partition.LeaderId >= 0 && partition.IsrNodes.Length < partition.ReplicaNodes.Length),
+            OfDirectories(
+                "fullDisk", static directory => directory.TotalBytes > 0 && directory.UsableBytes < directory.TotalBytes * FreeShareMin),
         ];
-        return all.Where(static one => one.Topics.Length + one.Brokers.Length > 0);
+        return all.Where(static problem => problem.Topics.Length + problem.Brokers.Length > 0);
 
         ClusterProblem OfTopics(string kind, Func<MetadataResponse.MetadataResponsePartition, bool> has) => new(
-            kind, [.. survey.Topics.Where(topic => topic.Partitions.Any(has)).Select(static topic => topic.Name!)], [], survey.AtMs);
+            kind, [.. snapshot.Topics.Where(topic => topic.Partitions.Any(has)).Select(static topic => topic.Name!)], [], snapshot.AtMs);
 
-        ClusterProblem OfBrokers(string kind, IEnumerable<int> ids) => new(kind, [], [.. ids], survey.AtMs);
+        ClusterProblem OfBrokers(string kind, IEnumerable<int> ids) => new(kind, [], [.. ids], snapshot.AtMs);
 
         ClusterProblem OfDirectories(string kind, Func<DescribeLogDirsResponse.DescribeLogDirsResult, bool> has) =>
-            OfBrokers(kind, survey.Directories.Where(broker => broker.Value.Any(has)).Select(static broker => broker.Key));
+            OfBrokers(kind, snapshot.Directories.Where(broker => broker.Value.Any(has)).Select(static broker => broker.Key));
     }
 }

@@ -7,16 +7,18 @@ namespace KafkaCompatBroker.WebConsole.Cluster;
 internal sealed record CoordinatedGroups(
     int Broker, ListGroupsResponse.ListedGroup[] Listed, ILookup<string, CoordinatedGroups.Commit> Commits)
 {
-    /// <summary>Null when the broker does not answer.</summary>
-    public static async Task<CoordinatedGroups?> AskAsync(ClusterLink link, int broker)
+    /// <summary>Null when the broker does not respond.</summary>
+    public static async Task<CoordinatedGroups?> SendAsync(ClusterLink link, int broker)
     {
-        if (await link.TryAskAsync<ListGroupsRequest, ListGroupsResponse>(new(), broker).ConfigureAwait(false) is not { } listed)
+        if (await link.TrySendAsync<ListGroupsRequest, ListGroupsResponse>(new(), broker).ConfigureAwait(false) is not { } listed)
             return null;
         ILookup<bool, string> names = listed.Groups.ToLookup(
-            static one => one.GroupType.Equals(GroupFacts.Share, StringComparison.OrdinalIgnoreCase), static one => one.GroupId);
+            static entry => entry.GroupType.Equals(GroupSummary.Share, StringComparison.OrdinalIgnoreCase), static entry => entry.GroupId);
         IEnumerable<Commit> commits = names.Contains(false) ? await OfConsumersAsync(link, broker, names[false]).ConfigureAwait(false) : [];
         IEnumerable<Commit> starts = names.Contains(true) ? await OfSharesAsync(link, broker, names[true]).ConfigureAwait(false) : [];
-        return new(broker, listed.Groups, commits.Concat(starts).Where(static one => one.Offset >= 0).ToLookup(static one => one.Group));
+        return new(
+            broker, listed.Groups,
+            commits.Concat(starts).Where(static commit => commit.Offset >= 0).ToLookup(static commit => commit.Group));
     }
 
     private static async Task<IEnumerable<Commit>> OfConsumersAsync(ClusterLink link, int broker, IEnumerable<string> names)
@@ -25,12 +27,12 @@ internal sealed record CoordinatedGroups(
         {
             Groups = [.. names.Select(static name => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = name, Topics = null })],
         };
-        var answer = await link.TryAskAsync<OffsetFetchRequest, OffsetFetchResponse>(request, broker).ConfigureAwait(false);
-        return from one in answer?.Groups ?? []
-               from topic in one.Topics
+        var response = await link.TrySendAsync<OffsetFetchRequest, OffsetFetchResponse>(request, broker).ConfigureAwait(false);
+        return from fetched in response?.Groups ?? []
+               from topic in fetched.Topics
                from partition in topic.Partitions
                where partition.ErrorCode == ErrorCode.None
-               select new Commit(one.GroupId, topic.Name, topic.TopicId, partition.PartitionIndex, partition.CommittedOffset);
+               select new Commit(fetched.GroupId, topic.Name, topic.TopicId, partition.PartitionIndex, partition.CommittedOffset);
     }
 
     private static async Task<IEnumerable<Commit>> OfSharesAsync(ClusterLink link, int broker, IEnumerable<string> names)
@@ -43,15 +45,15 @@ internal sealed record CoordinatedGroups(
                     new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup { GroupId = name, Topics = null }),
             ],
         };
-        var answer = await link.TryAskAsync<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(request, broker)
+        var response = await link.TrySendAsync<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(request, broker)
             .ConfigureAwait(false);
-        return from one in answer?.Groups ?? []
-               from topic in one.Topics
+        return from fetched in response?.Groups ?? []
+               from topic in fetched.Topics
                from partition in topic.Partitions
                where partition.ErrorCode == ErrorCode.None
-               select new Commit(one.GroupId, topic.TopicName, topic.TopicId, partition.PartitionIndex, partition.StartOffset);
+               select new Commit(fetched.GroupId, topic.TopicName, topic.TopicId, partition.PartitionIndex, partition.StartOffset);
     }
 
-    /// <summary>Older brokers tell the name of the topic, newer ones its id.</summary>
+    /// <summary>Older brokers return the name of the topic, newer ones its id.</summary>
     public sealed record Commit(string Group, string Topic, Uuid TopicId, int Partition, long Offset);
 }

@@ -4,13 +4,14 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
-/// <summary>A partition with the broker to ask about it; that is -1 while it has no leader.</summary>
+/// <summary>A partition with its leader, which is -1 while there is none.</summary>
 internal sealed record LedPartition(string Topic, Uuid TopicId, int Index, int Leader)
 {
     public TopicPartition Key => new(Topic, Index);
 
     public static IEnumerable<LedPartition> AllOf(MetadataResponse.MetadataResponseTopic topic) => topic.Partitions
-        .Select(one => new LedPartition(topic.Name!, topic.TopicId, one.PartitionIndex, one.LeaderId)).OrderBy(static one => one.Index);
+        .Select(partition => new LedPartition(topic.Name!, topic.TopicId, partition.PartitionIndex, partition.LeaderId))
+        .OrderBy(static partition => partition.Index);
 
     /// <exception cref="RefusedCallException">There is no such partition, or it has no leader.</exception>
     public static LedPartition Of(MetadataResponse.MetadataResponseTopic topic, int index)

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
-/// <summary>Offsets from the first up to, and without, the second.</summary>
+/// <summary>A range of offsets; the end is exclusive.</summary>
 internal sealed record OffsetRange(long Start, long End)
 {
     public long Count => End - Start;
@@ -12,7 +12,7 @@ internal sealed record OffsetRange(long Start, long End)
     public long Clamp(long offset) => Math.Clamp(offset, Start, End);
 }
 
-/// <summary>Asks all leaders at once for offsets. A partition whose leader does not tell is left out.</summary>
+/// <summary>Sends ListOffsets to all leaders at once. A partition whose leader does not respond is left out.</summary>
 internal static class LogRanges
 {
     private static readonly OffsetListing Listing = new() { TimeoutMs = ClusterLink.ChangeTimeoutMs };
@@ -21,7 +21,7 @@ internal static class LogRanges
     public static async Task<Dictionary<TopicPartition, OffsetRange>> FindRangesAsync(this ClusterLink link, List<LedPartition> partitions)
     {
         Dictionary<TopicPartition, long>[] both = await Task.WhenAll(
-            AskAsync(link, partitions, OffsetListing.Earliest), AskAsync(link, partitions, OffsetListing.Latest)).ConfigureAwait(false);
+            SendAsync(link, partitions, OffsetListing.Earliest), SendAsync(link, partitions, OffsetListing.Latest)).ConfigureAwait(false);
         return both[1].Where(end => both[0].ContainsKey(end.Key))
             .ToDictionary(static end => end.Key, end => new OffsetRange(Math.Min(both[0][end.Key], end.Value), end.Value));
     }
@@ -31,19 +31,19 @@ internal static class LogRanges
         this ClusterLink link, List<LedPartition> partitions, long sinceMs)
     {
         Dictionary<TopicPartition, OffsetRange> ranges = await link.FindRangesAsync(partitions).ConfigureAwait(false);
-        Dictionary<TopicPartition, long> firsts = await AskAsync(link, partitions, Math.Max(0, sinceMs)).ConfigureAwait(false);
-        return ranges.Where(one => firsts.ContainsKey(one.Key)).ToDictionary(
-            static one => one.Key,
-            one => one.Value with { Start = firsts[one.Key] < 0 ? one.Value.End : one.Value.Clamp(firsts[one.Key]) });
+        Dictionary<TopicPartition, long> firsts = await SendAsync(link, partitions, Math.Max(0, sinceMs)).ConfigureAwait(false);
+        return ranges.Where(range => firsts.ContainsKey(range.Key)).ToDictionary(
+            static range => range.Key,
+            range => range.Value with { Start = firsts[range.Key] < 0 ? range.Value.End : range.Value.Clamp(firsts[range.Key]) });
     }
 
-    private static async Task<Dictionary<TopicPartition, long>> AskAsync(ClusterLink link, List<LedPartition> partitions, long time)
+    private static async Task<Dictionary<TopicPartition, long>> SendAsync(ClusterLink link, List<LedPartition> partitions, long time)
     {
-        ListOffsetsResponse?[] answers = await Task.WhenAll(
-            partitions.Where(static one => one.Leader >= 0).GroupBy(static one => one.Leader)
-                .Select(led => link.TryAskAsync<ListOffsetsRequest, ListOffsetsResponse>(Request(led, time), led.Key)))
+        ListOffsetsResponse?[] responses = await Task.WhenAll(
+            partitions.Where(static partition => partition.Leader >= 0).GroupBy(static partition => partition.Leader)
+                .Select(led => link.TrySendAsync<ListOffsetsRequest, ListOffsetsResponse>(Request(led, time), led.Key)))
             .ConfigureAwait(false);
-        return answers.OfType<ListOffsetsResponse>().SelectMany(OffsetListing.Offsets)
+        return responses.OfType<ListOffsetsResponse>().SelectMany(OffsetListing.Offsets)
             .ToDictionary(static result => result.Partition, static result => result.Offset);
     }
 

@@ -6,23 +6,23 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
-/// <summary>Lag in time: finds when the first batch was written that a group has not committed. Any thread.</summary>
+/// <summary>Lag in time: finds when the first batch was written that a group has not committed. Thread-safe.</summary>
 internal sealed class RecordTimes(ClusterLink link)
 {
-    // Groups that stand still ask for the same ones again and again.
+    // An idle group needs the same timestamps again and again.
     private const int KnownMax = 2_000;
 
     private readonly ConcurrentDictionary<(LedPartition, long), long?> _known = new();
 
-    /// <summary>Null when it cannot be told, as for a topic that the visitor may not read.</summary>
-    public async Task<long?> FindLagMsAsync(GroupPosition? position, Survey survey)
+    /// <summary>Null when it is unknown, as for a topic that the user may not read.</summary>
+    public async Task<long?> FindLagMsAsync(GroupPosition? position, ClusterSnapshot snapshot)
     {
         if (position is not { Lag: > 0, Log: { } log }) return position?.Lag;
         LedPartition partition = position.Partition;
         long offset = log.Clamp(position.Committed);
         if (!_known.TryGetValue((partition, offset), out long? timeMs))
         {
-            Rights rights = new(survey.Topics.First(topic => topic.TopicId == partition.TopicId).TopicAuthorizedOperations);
+            AuthorizedOperations rights = new(snapshot.Topics.First(topic => topic.TopicId == partition.TopicId).TopicAuthorizedOperations);
             if (!rights.Has(AclOperation.Read)) return null;
             if (_known.Count >= KnownMax) _known.Clear();
             try
@@ -36,7 +36,7 @@ internal sealed class RecordTimes(ClusterLink link)
             }
         }
 
-        return timeMs is { } known ? Math.Max(0, survey.AtMs - known) : null;
+        return timeMs is { } known ? Math.Max(0, snapshot.AtMs - known) : null;
     }
 
     private static long? TimeOf(ReadOnlySpan<byte> bytes) =>

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
-/// <summary>Two numbers over the last hour: up to one point a second of the last minute, one a minute before. Never changed.</summary>
+/// <summary>Two numbers over the last hour: up to one point a second of the last minute, one a minute before. Immutable.</summary>
 internal sealed class Trend
 {
     public const long SpanMs = 60 * StepMs;

@@ -4,15 +4,15 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.WebConsole.Records;
 
-/// <summary>A record as the page gets it. Key, value and headers are in Base64: what they are is guessed there.</summary>
+/// <summary>A record as JSON. Key, value and headers are in Base64; the page guesses their format.</summary>
 internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Json)
 {
     // What a header takes in memory besides its own bytes.
     private const int HeaderBytesMin = 64;
 
-    /// <param name="partition">Where it is.</param>
+    /// <param name="partition">The record's partition.</param>
     /// <param name="batch">Its batch.</param>
-    /// <param name="record">It.</param>
+    /// <param name="record">The record.</param>
     /// <param name="fieldBytesMax">Key, value and headers are each cut there.</param>
     public static FoundRecord Of(int partition, RecordBatchView batch, RecordView record, int fieldBytesMax)
     {

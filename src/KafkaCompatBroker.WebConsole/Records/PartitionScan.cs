@@ -26,10 +26,10 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
 
     public FoundRecord? Next => (search.IsBackward ? _held.Last : _held.First)?.Value;
 
-    /// <summary>Whether it is not known yet what comes next.</summary>
+    /// <summary>Whether a fetch is needed to know the next record.</summary>
     public bool MustRead => _held.Count == 0 && _unread.Count > 0;
 
-    /// <summary>What was not given out; a later search goes on with it.</summary>
+    /// <summary>The range that was not returned; the next step continues with it.</summary>
     public OffsetRange Rest => Next is not { } next ? _unread
         : search.IsBackward ? _unread with { End = next.Offset + 1 } : _unread with { Start = next.Offset };
 
@@ -40,10 +40,10 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
         return next;
     }
 
-    /// <summary>Drops what a read has found that did not come to its end.</summary>
+    /// <summary>Drops the records of a read that was interrupted.</summary>
     public void Forget() => _held.Clear();
 
-    /// <summary>Reads a bounded piece further.</summary>
+    /// <summary>Reads the next part of the range, of bounded size.</summary>
     public async Task ReadAsync()
     {
         if (search.IsBackward) await ReadWindowAsync().ConfigureAwait(false);

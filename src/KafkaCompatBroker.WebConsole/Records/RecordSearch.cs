@@ -12,7 +12,7 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
 {
     private const int HeldMin = 2;
 
-    // Then the visitor sees progress and what was found, and can stop.
+    // After each step the user sees the progress and the results, and can stop.
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(500);
 
     private readonly ReusedFrame _frame = new();
@@ -35,23 +35,23 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
     public async Task<(List<FoundRecord> Found, List<PartitionScan> Scans)> RunAsync(
         List<(LedPartition Partition, OffsetRange Range)> ranges, int limit, CancellationToken cancellation)
     {
-        int heldMax = Math.Max(HeldMin, limit / Math.Max(1, ranges.Count(static one => one.Range.Count > 0)));
-        List<PartitionScan> scans = ranges.ConvertAll(one => new PartitionScan(this, one.Partition, one.Range, heldMax));
+        int heldMax = Math.Max(HeldMin, limit / Math.Max(1, ranges.Count(static entry => entry.Range.Count > 0)));
+        List<PartitionScan> scans = ranges.ConvertAll(entry => new PartitionScan(this, entry.Partition, entry.Range, heldMax));
         List<FoundRecord> found = [];
         long began = time.GetTimestamp();
         while (found.Count < limit)
         {
             // Without a filter little is read, and the order is worth waiting for.
-            while (scans.Exists(static one => one.MustRead) && HasTime())
+            while (scans.Exists(static scan => scan.MustRead) && HasTime())
             {
-                foreach (PartitionScan scan in scans.Where(one => one.MustRead && HasTime()))
+                foreach (PartitionScan scan in scans.Where(scan => scan.MustRead && HasTime()))
                 {
                     cancellation.ThrowIfCancellationRequested();
                     await ReadAsync(scan).ConfigureAwait(false);
                 }
             }
 
-            IEnumerable<PartitionScan> ready = scans.Where(static one => one.Next is not null);
+            IEnumerable<PartitionScan> ready = scans.Where(static scan => scan.Next is not null);
             if ((IsBackward ? ready.MaxBy(TimeOfNext) : ready.MinBy(TimeOfNext)) is not { } first) break;
             found.Add(first.Take());
         }
@@ -72,7 +72,7 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
 
     public async Task<long> FindStartAsync(LedPartition partition) =>
         (await link.FindRangesAsync([partition]).ConfigureAwait(false)).GetValueOrDefault(partition.Key)?.Start
-        ?? throw new IOException($"The leader of {partition.Key} does not answer.");
+        ?? throw new IOException($"The leader of {partition.Key} does not respond.");
 
     private async Task ReadAsync(PartitionScan scan)
     {
@@ -83,7 +83,7 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
         }
         catch (RefusedCallException cause) when (_hasProgressed && cause.Status == HttpStatusCode.ServiceUnavailable)
         {
-            // A quota would stop every step at the same place. What lasts is told by the next one.
+            // A quota would stop every step at the same place. If the error lasts, the next step reports it.
             scan.Forget();
             _isInterrupted = true;
         }

@@ -2,48 +2,49 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
-/// <summary>A survey with what only the ones before it can tell: rates, trends, and since when something is wrong. Never changed.</summary>
-internal sealed class ClusterPicture
+/// <summary>A snapshot with what follows from earlier ones: rates, trends, and since when a problem exists. Immutable.</summary>
+internal sealed class ClusterOverview
 {
-    // Those with the largest lag; each takes up to 2 KB.
+    // Only the groups with the largest lag have a trend; each takes up to 2 KB.
     private const int GroupTrendsMax = 1_000;
 
-    // Surveys follow each other closely after a change, and one record in a few milliseconds is no high rate.
+    // Snapshots follow each other closely after a change, and one record in a few milliseconds is no high rate.
     private const int RateSpanMsMin = 2_000;
 
-    private readonly Survey _ratesSince;
+    private readonly ClusterSnapshot _ratesSince;
     private readonly Dictionary<string, Trend> _groups;
     private readonly Dictionary<TopicPartition, double> _written = [];
     private readonly Dictionary<TopicPartition, double> _consumed = [];
     private readonly bool _hasRates;
 
-    public ClusterPicture(Survey survey, ClusterPicture? earlier)
+    public ClusterOverview(ClusterSnapshot snapshot, ClusterOverview? earlier)
     {
-        Survey = _ratesSince = survey;
+        Snapshot = _ratesSince = snapshot;
         Traffic = earlier?.Traffic ?? Trend.Empty;
-        if (earlier is not null && survey.AtMs - earlier._ratesSince.AtMs < RateSpanMsMin)
+        if (earlier is not null && snapshot.AtMs - earlier._ratesSince.AtMs < RateSpanMsMin)
         {
             (_ratesSince, _hasRates, _written, _consumed) = (earlier._ratesSince, earlier._hasRates, earlier._written, earlier._consumed);
         }
         else if (earlier is not null)
         {
             _hasRates = true;
-            Compare(earlier._ratesSince, (survey.AtMs - earlier._ratesSince.AtMs) / 1000.0);
-            Traffic = Traffic.With(survey.AtMs, _written.Values.Sum(), _consumed.Values.Sum());
+            Compare(earlier._ratesSince, (snapshot.AtMs - earlier._ratesSince.AtMs) / 1000.0);
+            Traffic = Traffic.With(snapshot.AtMs, _written.Values.Sum(), _consumed.Values.Sum());
         }
 
         Stock = (earlier?.Stock ?? Trend.Empty).With(
-            survey.AtMs, survey.Partitions.Sum(one => survey.BytesOf(one.Key) ?? 0), survey.Groups.Values.Sum(static one => one.Lag ?? 0));
-        _groups = survey.Groups.Values.OrderByDescending(static one => one.Lag).Take(GroupTrendsMax)
-            .ToDictionary(static one => one.Name, one => Continue(earlier?.TrendOf(one.Name) ?? Trend.Empty, one));
+            snapshot.AtMs, snapshot.Partitions.Sum(partition => snapshot.BytesOf(partition.Key) ?? 0),
+            snapshot.Groups.Values.Sum(static summary => summary.Lag ?? 0));
+        _groups = snapshot.Groups.Values.OrderByDescending(static summary => summary.Lag).Take(GroupTrendsMax)
+            .ToDictionary(static summary => summary.Name, summary => Continue(earlier?.TrendOf(summary.Name) ?? Trend.Empty, summary));
         Problems =
         [
-            .. ClusterProblem.FindAll(survey).Select(
+            .. ClusterProblem.FindAll(snapshot).Select(
                 now => now with { SinceMs = earlier?.Problems.Find(old => old.Kind == now.Kind)?.SinceMs ?? now.SinceMs }),
         ];
     }
 
-    public Survey Survey { get; }
+    public ClusterSnapshot Snapshot { get; }
 
     /// <summary>Records a second: written, and committed by groups.</summary>
     public Trend Traffic { get; }
@@ -56,27 +57,28 @@ internal sealed class ClusterPicture
     /// <summary>The sums of a group's end offsets and of its committed ones.</summary>
     public Trend TrendOf(string group) => _groups.GetValueOrDefault(group, Trend.Empty);
 
-    /// <summary>Records a second; null before the second survey.</summary>
+    /// <summary>Records a second; null before the second snapshot.</summary>
     public double? WrittenTo(IEnumerable<TopicPartition> partitions) => _hasRates ? partitions.Sum(_written.GetValueOrDefault) : null;
 
-    /// <summary>Records a second that groups commit; null before the second survey.</summary>
+    /// <summary>Records a second that groups commit; null before the second snapshot.</summary>
     public double? ConsumedOf(IEnumerable<TopicPartition> partitions) => _hasRates ? partitions.Sum(_consumed.GetValueOrDefault) : null;
 
-    private Trend Continue(Trend trend, GroupFacts group) =>
-        group.Lag is { } lag ? trend.With(Survey.AtMs, group.Committed + lag, group.Committed) : trend;
+    private Trend Continue(Trend trend, GroupSummary group) =>
+        group.Lag is { } lag ? trend.With(Snapshot.AtMs, group.Committed + lag, group.Committed) : trend;
 
-    private void Compare(Survey before, double seconds)
+    private void Compare(ClusterSnapshot before, double seconds)
     {
-        foreach ((TopicPartition partition, OffsetRange range) in Survey.Ranges)
+        foreach ((TopicPartition partition, OffsetRange range) in Snapshot.Ranges)
         {
             if (before.Ranges.TryGetValue(partition, out OffsetRange? old) && range.End > old.End)
                 _written[partition] = (range.End - old.End) / seconds;
         }
 
         var steps =
-            from one in Survey.Groups.Values
-            from step in one.Positions.Join(
-                before.Groups.GetValueOrDefault(one.Name)?.Positions ?? [], static at => at.Partition.Key, static at => at.Partition.Key,
+            from summary in Snapshot.Groups.Values
+            from step in summary.Positions.Join(
+                before.Groups.GetValueOrDefault(summary.Name)?.Positions ?? [],
+                static at => at.Partition.Key, static at => at.Partition.Key,
                 static (now, old) => (now.Partition.Key, Records: now.Committed - old.Committed))
             where step.Records > 0
             select step;

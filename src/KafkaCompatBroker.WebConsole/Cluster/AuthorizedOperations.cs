@@ -3,8 +3,8 @@ using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
-/// <summary>What the cluster says that a visitor may do to something (KIP-430).</summary>
-internal readonly record struct Rights(int Operations)
+/// <summary>The operations on a resource for which the user is authorized (KIP-430).</summary>
+internal readonly record struct AuthorizedOperations(int Operations)
 {
     public bool Has(AclOperation operation) => (Operations & (1 << (int)operation)) != 0;
 

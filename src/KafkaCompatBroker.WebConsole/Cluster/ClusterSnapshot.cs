@@ -1,0 +1,105 @@
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
+
+namespace KafkaCompatBroker.WebConsole.Cluster;
+
+/// <summary>The cluster at one moment as one user may see it, from a few requests to each broker. Immutable.</summary>
+internal sealed class ClusterSnapshot
+{
+    public required long AtMs { get; init; }
+
+    public required DescribeClusterResponse Cluster { get; init; }
+
+    public required Topic[] Topics { get; init; }
+
+    public required List<LedPartition> Partitions { get; init; }
+
+    public required Dictionary<TopicPartition, OffsetRange> Ranges { get; init; }
+
+    public required Dictionary<string, GroupSummary> Groups { get; init; }
+
+    /// <summary>By broker; empty for a user who may not describe the cluster.</summary>
+    public required Dictionary<int, DescribeLogDirsResponse.DescribeLogDirsResult[]> Directories { get; init; }
+
+    /// <summary>Brokers that are in the cluster and did not respond.</summary>
+    public required int[] Unresponsive { get; init; }
+
+    public AuthorizedOperations AuthorizedOperations => new(Cluster.ClusterAuthorizedOperations);
+
+    /// <summary>The bytes of each partition, by its largest replica.</summary>
+    private Dictionary<TopicPartition, long> Sizes => field ??= new(
+        Directories.Values.SelectMany(static all => all).SelectMany(static directory => directory.Topics)
+            .SelectMany(static topic => topic.Partitions, static (topic, replica) => (topic.Name, replica))
+            .AggregateBy(
+                static entry => new TopicPartition(entry.Name, entry.replica.PartitionIndex), 0L,
+                static (largest, entry) => Math.Max(largest, entry.replica.PartitionSize)));
+
+    /// <summary>By topic, the groups that have offsets in it, with their lag there.</summary>
+    public ILookup<string, (GroupSummary Group, long? Lag)> Readers => field ??= Groups.Values
+        .SelectMany(
+            static summary => summary.Positions.GroupBy(static at => at.Partition.Topic), static (summary, topic) => (summary, topic))
+        .ToLookup(static pair => pair.topic.Key, static pair => (pair.summary, pair.topic.Total(static at => at.Lag)));
+
+    public long? BytesOf(TopicPartition partition) => Sizes.TryGetValue(partition, out long bytes) ? bytes : null;
+
+    public static async Task<ClusterSnapshot> TakeAsync(ClusterLink link, long nowMs)
+    {
+        DescribeClusterResponse cluster = await link.DescribeAsync().ConfigureAwait(false);
+        Topic[] topics = await link.FindTopicsAsync().ConfigureAwait(false);
+        List<LedPartition> partitions = [.. topics.SelectMany(LedPartition.AllOf)];
+        int[] live = [.. cluster.Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.BrokerId)];
+        // Before the ends of the logs, so that no group seems to be ahead of them.
+        CoordinatedGroups?[] responses = await Task.WhenAll(live.Select(id => CoordinatedGroups.SendAsync(link, id))).ConfigureAwait(false);
+        CoordinatedGroups[] coordinated = [.. responses.OfType<CoordinatedGroups>()];
+        int[] responding = [.. coordinated.Select(static groups => groups.Broker)];
+        bool seesDirectories = new AuthorizedOperations(cluster.ClusterAuthorizedOperations).Has(AclOperation.Describe);
+        var ranges = await link.FindRangesAsync(partitions.FindAll(partition => responding.Contains(partition.Leader)))
+            .ConfigureAwait(false);
+        return new ClusterSnapshot
+        {
+            AtMs = nowMs,
+            Cluster = cluster,
+            Topics = topics,
+            Partitions = partitions,
+            Ranges = ranges,
+            Groups = Place(coordinated, partitions, ranges),
+            Directories = await DescribeDirectoriesAsync(link, seesDirectories ? responding : []).ConfigureAwait(false),
+            Unresponsive = [.. live.Except(responding)],
+        };
+    }
+
+    private static async Task<Dictionary<int, DescribeLogDirsResponse.DescribeLogDirsResult[]>> DescribeDirectoriesAsync(
+        ClusterLink link, int[] brokers)
+    {
+        DescribeLogDirsResponse?[] responses = await Task.WhenAll(brokers.Select(
+            id => link.TrySendAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new() { Topics = null }, id))).ConfigureAwait(false);
+        return brokers.Zip(responses).Where(static pair => pair.Second is { ErrorCode: ErrorCode.None })
+            .ToDictionary(static pair => pair.First, static pair => pair.Second!.Results);
+    }
+
+    private static Dictionary<string, GroupSummary> Place(
+        CoordinatedGroups[] coordinated, List<LedPartition> partitions, Dictionary<TopicPartition, OffsetRange> ranges)
+    {
+        var byId = partitions.ToDictionary(static partition => (partition.TopicId, partition.Index));
+        var byName = partitions.ToDictionary(static partition => partition.Key);
+        Dictionary<string, GroupSummary> groups = [];
+        foreach (CoordinatedGroups broker in coordinated)
+        {
+            foreach (ListGroupsResponse.ListedGroup listed in broker.Listed)
+            {
+                IEnumerable<GroupPosition> positions =
+                    from commit in broker.Commits[listed.GroupId]
+                    let partition = byId.GetValueOrDefault((commit.TopicId, commit.Partition))
+                        ?? byName.GetValueOrDefault(new(commit.Topic, commit.Partition))
+                    where partition is not null
+                    select new GroupPosition(partition, commit.Offset, ranges.GetValueOrDefault(partition.Key));
+                groups[listed.GroupId] =
+                    new(listed.GroupId, listed.GroupType.ToLowerInvariant(), listed.GroupState, broker.Broker, [.. positions]);
+            }
+        }
+
+        return groups;
+    }
+}

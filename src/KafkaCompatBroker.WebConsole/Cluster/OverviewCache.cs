@@ -1,0 +1,38 @@
+using KafkaCompatBroker.Coordination.Image;
+
+namespace KafkaCompatBroker.WebConsole.Cluster;
+
+/// <summary>Caches a session's overview of the cluster, so that typing, sorting and paging send no requests. Thread-safe.</summary>
+internal sealed class OverviewCache(ClusterLink link, IConsoleNode node)
+{
+    private const long FreshMs = 3_000;
+
+    private readonly Lock _lock = new();
+    private Task<ClusterOverview>? _current;
+    private volatile ClusterOverview? _last;
+    private long _freshUntilMs;
+    private object? _acls;
+    private object? _topics;
+
+    /// <summary>The timestamps of the records at the groups' committed offsets.</summary>
+    public RecordTimes Times { get; } = new(link);
+
+    public Task<ClusterOverview> GetOverviewAsync()
+    {
+        lock (_lock)
+        {
+            MetadataImage image = node.Image;
+            bool isFresh = node.NowMs < _freshUntilMs && _topics == image.TopicsById;
+            if (_current is { IsFaulted: false } known && _acls == image.Acls && (isFresh || !known.IsCompleted)) return known;
+            (_acls, _topics, _freshUntilMs) = (image.Acls, image.TopicsById, node.NowMs + FreshMs);
+            return _current = Task.Run(
+                async () => _last = new ClusterOverview(await ClusterSnapshot.TakeAsync(link, node.NowMs).ConfigureAwait(false), _last));
+        }
+    }
+
+    /// <summary>The next call takes a new snapshot.</summary>
+    public void Invalidate()
+    {
+        lock (_lock) _current = null;
+    }
+}
