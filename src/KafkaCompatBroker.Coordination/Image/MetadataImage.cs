@@ -8,8 +8,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Image;
 
 /// <summary>
-/// The state of the cluster after some record of the metadata log. Immutable, so any thread may read one without a lock;
-/// <see cref="MetadataDelta"/> makes the next one and shares what did not change.
+/// The cluster metadata as of one offset of the metadata log. It is immutable, so any thread may read it without a lock. <see
+/// cref="MetadataDelta"/> builds the next image and shares the unchanged parts.
 /// </summary>
 public sealed record MetadataImage
 {
@@ -42,10 +42,10 @@ public sealed record MetadataImage
     public ImmutableSortedDictionary<string, short> Features { get; init; } = ImmutableSortedDictionary.Create<string, short>(
         StringComparer.Ordinal);
 
-    /// <summary>First producer id that no broker has got yet.</summary>
+    /// <summary>First producer id that has not been allocated to a broker.</summary>
     public long NextProducerId { get; init; }
 
-    /// <summary>The last record that gave out producer ids; null before the first.</summary>
+    /// <summary>The last record that allocated producer ids; null before the first.</summary>
     public ProducerIdsRecord? LastProducerIds { get; init; }
 
     public ImmutableDictionary<QuotaEntity, ImmutableSortedDictionary<string, double>> ClientQuotas { get; init; } =
@@ -58,7 +58,7 @@ public sealed record MetadataImage
     public ImmutableDictionary<Uuid, AccessControlEntryRecord> Acls { get; init; } =
         ImmutableDictionary<Uuid, AccessControlEntryRecord>.Empty;
 
-    /// <summary>The same ACLs, arranged for questions.</summary>
+    /// <summary>The same ACLs, indexed for authorization.</summary>
     public AclIndex AclIndex { get; init; } = AclIndex.Empty;
 
     /// <summary>Delegation tokens by token id.</summary>
@@ -80,7 +80,7 @@ public sealed record MetadataImage
     /// <summary>Dynamic properties of a resource; empty when it has none.</summary>
     public ImmutableSortedDictionary<string, string> ConfigsOf(ConfigResource resource) => Configs.GetValueOrDefault(resource, NoConfigs);
 
-    /// <summary>Dynamic properties of one broker and of all.</summary>
+    /// <summary>The dynamic configs of one broker and the cluster-wide defaults.</summary>
     public DynamicBrokerConfigs DynamicConfigsOf(int brokerId) =>
         new(ConfigsOf(ConfigResource.Broker(brokerId)), ConfigsOf(ConfigResource.AllBrokers));
 
@@ -88,8 +88,8 @@ public sealed record MetadataImage
     public bool IsActive(int brokerId) => Brokers.TryGetValue(brokerId, out BrokerImage? broker) && broker.IsActive;
 
     /// <summary>
-    /// False when a broker lost a log directory (KIP-858). Replicas without a directory yet are given one that works; a broker that names
-    /// no directories registered when they were not kept.
+    /// False when a broker has lost the log directory (KIP-858). True for an unassigned directory, because the replica will get a working
+    /// one, and for a broker that registered without directories before they were tracked.
     /// </summary>
     public bool HasDirectory(int brokerId, Uuid directory) =>
         directory == Uuid.UnassignedDirectory || directory == Uuid.MigratingDirectory

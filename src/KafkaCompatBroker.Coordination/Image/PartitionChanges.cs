@@ -6,12 +6,14 @@ namespace KafkaCompatBroker.Coordination.Image;
 /// <summary>The meaning of a PartitionChangeRecord.</summary>
 internal static class PartitionChanges
 {
-    /// <summary>In a record: the leader stays.</summary>
+    /// <summary>The value of a record's Leader field when the leader does not change.</summary>
     public const int SameLeader = -2;
 
     private const sbyte SameRecoveryState = -1;
 
-    /// <summary>The partition after the change. Every change raises the partition epoch; a named leader raises the leader epoch.</summary>
+    /// <summary>
+    /// The partition after the change. Every change bumps the partition epoch; a record that sets the leader also bumps the leader epoch.
+    /// </summary>
     public static PartitionImage Apply(PartitionImage before, PartitionChangeRecord change) => before with
     {
         Replicas = change.Replicas ?? before.Replicas,

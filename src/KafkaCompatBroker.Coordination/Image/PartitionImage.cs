@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Coordination.Image;
 /// <summary>One partition as the controller decided it. Immutable: the arrays are never changed after construction.</summary>
 public sealed record PartitionImage
 {
-    /// <summary>The leader of a partition without one.</summary>
+    /// <summary>The leader id of a partition that has no leader.</summary>
     public const int NoLeader = -1;
 
     /// <summary>Broker ids in order of preference.</summary>
@@ -24,7 +24,7 @@ public sealed record PartitionImage
     /// <summary>Replicas that have everything up to the high watermark although they left the ISR (KIP-966).</summary>
     public int[] EligibleLeaderReplicas { get; init; } = [];
 
-    /// <summary>The leader before the last one was lost; others that left after it.</summary>
+    /// <summary>The last known leader of a partition that has lost its leader, and replicas that left after it.</summary>
     public int[] LastKnownElr { get; init; } = [];
 
     /// <summary>Broker id, or <see cref="NoLeader"/>.</summary>

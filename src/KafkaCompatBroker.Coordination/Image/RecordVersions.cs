@@ -13,13 +13,13 @@ public static class RecordVersions
     /// <summary>True when brokers' log directories are kept (KIP-858).</summary>
     public static bool KeepsDirectories(short metadataVersion) => metadataVersion >= DirectoryAssignment;
 
-    /// <summary>True when a new leader epoch must tell that a replica left the ISR (before 3.6-IV0).</summary>
+    /// <summary>True when shrinking the ISR must bump the leader epoch (before 3.6-IV0).</summary>
     public static bool RaisesEpochWhenIsrShrinks(short metadataVersion) => metadataVersion < 12;
 
     /// <summary>True when cordoned log directories are kept (KIP-1066).</summary>
     public static bool KeepsCordons(short metadataVersion) => metadataVersion >= CordonedDirectories;
 
-    /// <summary>Why a cluster that does not keep them takes no cordoned.log.dirs.</summary>
+    /// <summary>The error message for cordoned.log.dirs when the metadata.version does not support it.</summary>
     public static string WhyNoCordons { get; } = "The cordoned.log.dirs configuration value cannot be set because it requires "
         + $"metadata.version >= {FeatureCatalog.NameOf(CordonedDirectories)}";
 
@@ -63,7 +63,7 @@ public static class RecordVersions
         _ => 0,
     };
 
-    // As Kafka does: the oldest version that can carry what the change says.
+    // As in Kafka: the oldest version that has all fields of the change.
     private static short OfChange(BrokerRegistrationChangeRecord change)
     {
         if (change.CordonedLogDirs is not null) return 3;

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Image;
 
-/// <summary>The image that a snapshot holds, and what it changes for those who have an earlier one.</summary>
+/// <summary>Builds the image of a snapshot, and the changes relative to an earlier image.</summary>
 public static class SnapshotImage
 {
     /// <summary>Builds the image.</summary>
@@ -10,7 +10,7 @@ public static class SnapshotImage
     /// <param name="offset">Offset of the last record that the snapshot replaces.</param>
     /// <param name="epoch">Leader epoch of that record.</param>
     /// <param name="before">The image that listeners have seen last.</param>
-    /// <returns>The image, and everything in either of both: what did not change may be named too.</returns>
+    /// <returns>The image and the changes. These cover everything in either image, so they may include unchanged items.</returns>
     public static (MetadataImage Image, MetadataChanges Changes) Of(
         IEnumerable<IMessage> records, long offset, int epoch, MetadataImage before)
     {

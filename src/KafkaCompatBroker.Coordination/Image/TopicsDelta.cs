@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Image;
 
-/// <summary>The part of <see cref="MetadataDelta"/> that concerns topics; a topic's partitions are copied once a delta.</summary>
+/// <summary>The part of <see cref="MetadataDelta"/> that handles topics. A topic's partitions are copied once per delta.</summary>
 internal sealed class TopicsDelta(MetadataImage image, MetadataChanges changes)
 {
     private readonly Dictionary<Uuid, (string Name, ImmutableArray<PartitionImage>.Builder Partitions)> _changed = [];

@@ -2,7 +2,7 @@ namespace KafkaCompatBroker.Coordination.Partitions;
 
 /// <summary>Bytes per second over some windows of time, the newest of which is still filling. Pure and not thread-safe.</summary>
 /// <param name="windows">How many windows are remembered.</param>
-/// <param name="windowMs">Length of each in milliseconds. Less time than that counts as that much.</param>
+/// <param name="windowMs">Length of each window in milliseconds; also the minimum time over which the rate is computed.</param>
 public sealed class ByteRate(int windows, long windowMs)
 {
     private readonly Queue<Window> _windows = new();

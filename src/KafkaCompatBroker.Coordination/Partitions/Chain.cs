@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Partitions;
 
-/// <summary>What can be in one <see cref="Chain{TLink}"/> at a time, and knows its neighbours there.</summary>
+/// <summary>A node of an intrusive linked list. It can be in one <see cref="Chain{TLink}"/> at a time.</summary>
 /// <typeparam name="TLink">The deriving type.</typeparam>
 public abstract class ChainLink<TLink>
     where TLink : ChainLink<TLink>
@@ -10,9 +10,7 @@ public abstract class ChainLink<TLink>
     internal bool IsChained;
 }
 
-/// <summary>
-/// A list that runs through its members, so that putting one in or taking it out allocates nothing and looks for nothing.
-/// </summary>
+/// <summary>An intrusive doubly linked list: inserting and removing need no allocation and no search.</summary>
 internal sealed class Chain<TLink>
     where TLink : ChainLink<TLink>
 {
@@ -22,7 +20,7 @@ internal sealed class Chain<TLink>
 
     public int Count { get; private set; }
 
-    /// <summary>Puts a link behind another, or before all when that is null.</summary>
+    /// <summary>Inserts a link after another, or at the head when that is null.</summary>
     public void Insert(TLink link, TLink? previous)
     {
         TLink? next = previous is null ? First : previous.Next;
@@ -38,7 +36,7 @@ internal sealed class Chain<TLink>
             next.Previous = link;
     }
 
-    /// <summary>Takes a link out; false when it is in no chain.</summary>
+    /// <summary>Removes a link; false when it is in no list.</summary>
     public bool Remove(TLink link)
     {
         if (!link.IsChained)

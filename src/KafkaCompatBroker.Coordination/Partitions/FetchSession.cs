@@ -3,13 +3,13 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Partitions;
 
-/// <summary>Names a partition as a fetcher does: by topic id since Fetch v13, by topic name before.</summary>
+/// <summary>Identifies a partition as the Fetch request does: by topic id since v13, by topic name before.</summary>
 /// <param name="TopicId">The id, <see cref="Uuid.Zero"/> when the fetcher uses names.</param>
 /// <param name="Topic">The name, empty when the fetcher uses ids.</param>
 /// <param name="Partition">Partition index.</param>
 public readonly record struct FetchedPartitionKey(Uuid TopicId, string Topic, int Partition);
 
-/// <summary>One partition of a fetch: what is asked, and in a session also what was answered last.</summary>
+/// <summary>One partition of a fetch: the requested values and, in a session, the values last sent in a response.</summary>
 /// <param name="key">The partition as the fetcher names it.</param>
 public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<FetchedPartition>
 {
@@ -22,19 +22,19 @@ public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<Fetche
     /// <summary>First offset wanted.</summary>
     public long FetchOffset { get; set; }
 
-    /// <summary>Most bytes wanted from this partition.</summary>
+    /// <summary>Maximum bytes to return for this partition.</summary>
     public int BytesMax { get; set; }
 
-    /// <summary>Leader epoch that the fetcher believes in, -1 when it does not say.</summary>
+    /// <summary>The fetcher's current leader epoch, -1 when it sends none.</summary>
     public int CurrentLeaderEpoch { get; set; } = -1;
 
-    /// <summary>Epoch of the last record the fetcher has, -1 when it does not say (KIP-595).</summary>
+    /// <summary>Epoch of the fetcher's last record, -1 when it sends none (KIP-595).</summary>
     public int LastFetchedEpoch { get; set; } = -1;
 
     /// <summary>Log start offset of a follower, -1 for consumers.</summary>
     public long FollowerLogStartOffset { get; set; } = -1;
 
-    /// <summary>Takes over what a later fetch of the session asks.</summary>
+    /// <summary>Copies the requested values from a later fetch of the session.</summary>
     /// <param name="asked">The partition in the later request.</param>
     public void Ask(FetchedPartition asked)
     {
@@ -45,7 +45,7 @@ public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<Fetche
         FollowerLogStartOffset = asked.FollowerLogStartOffset;
     }
 
-    /// <summary>Whether an incremental answer must name this partition (KIP-227): it has news for the fetcher.</summary>
+    /// <summary>Whether an incremental response must include this partition because something has changed (KIP-227).</summary>
     /// <param name="answer">The outcome of reading it.</param>
     public bool HasNews(in FetchedPartitionAnswer answer) =>
         answer.RecordsSizeBytes > 0
@@ -55,38 +55,39 @@ public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<Fetche
         || answer.HighWatermark != _answeredHighWatermark
         || answer.LogStartOffset != _answeredLogStartOffset;
 
-    /// <summary>The high watermark that the session's fetcher was told last; <see cref="long.MaxValue"/> when that is not known.</summary>
+    /// <summary>The high watermark last sent to the session's fetcher; <see cref="long.MaxValue"/> when it is unknown.</summary>
     public long KnownHighWatermark => _answeredHighWatermark >= 0 ? _answeredHighWatermark : long.MaxValue;
 
-    /// <summary>The same of the log start offset.</summary>
+    /// <summary>The log start offset last sent to the session's fetcher; <see cref="long.MaxValue"/> when it is unknown.</summary>
     public long KnownLogStartOffset => _answeredLogStartOffset >= 0 ? _answeredLogStartOffset : long.MaxValue;
 
-    /// <summary>Remembers what the fetcher is told now.</summary>
+    /// <summary>Records the values that the response sends to the fetcher.</summary>
     /// <param name="answer">The outcome of reading it.</param>
     public void Answered(in FetchedPartitionAnswer answer)
     {
-        // An error must be told again next time, and recovery from it too. Who is told to cut his log takes nothing else of the answer.
+        // The next response must repeat an error or report the recovery from it. A fetcher that gets a diverging epoch ignores the rest of
+        // the partition's response.
         _answeredHighWatermark = answer.HasError || answer.IsDiverging ? -1 : answer.HighWatermark;
         _answeredLogStartOffset = answer.LogStartOffset;
     }
 }
 
-/// <summary>The part of a partition's answer that decides whether an incremental fetch names it.</summary>
-/// <param name="HasError">Whether the answer is an error.</param>
-/// <param name="IsDiverging">Whether it tells the fetcher to truncate.</param>
+/// <summary>The fields of a partition's result that decide whether an incremental fetch response includes it.</summary>
+/// <param name="HasError">Whether the result is an error.</param>
+/// <param name="IsDiverging">Whether it has a diverging epoch, which makes the fetcher truncate.</param>
 /// <param name="RecordsSizeBytes">Bytes of records.</param>
-/// <param name="HighWatermark">The high watermark answered.</param>
-/// <param name="LogStartOffset">The log start offset answered.</param>
+/// <param name="HighWatermark">The high watermark in the response.</param>
+/// <param name="LogStartOffset">The log start offset in the response.</param>
 public readonly record struct FetchedPartitionAnswer(
     bool HasError, bool IsDiverging, int RecordsSizeBytes, long HighWatermark, long LogStartOffset)
 {
-    /// <summary>Whether it sends the fetcher to another replica (KIP-392).</summary>
+    /// <summary>Whether it names a preferred read replica (KIP-392).</summary>
     public bool NamesAnotherReplica { get; init; }
 }
 
 /// <summary>
-/// An incremental fetch session (KIP-227): the partitions a fetcher follows, in the order in which they are read. Pure and not
-/// thread-safe: the shell locks it. Lost at restart; the fetcher then opens another.
+/// An incremental fetch session (KIP-227): a fetcher's partitions, in the order in which they are read. Pure and not thread-safe: the
+/// caller holds a lock. A restart loses the session, and the fetcher opens a new one.
 /// </summary>
 public sealed class FetchSession
 {
@@ -123,7 +124,7 @@ public sealed class FetchSession
     /// <summary>Number of partitions.</summary>
     public int Count => _byKey.Count;
 
-    /// <summary>Number of partitions when the cache looked last.</summary>
+    /// <summary>Number of partitions when the cache last indexed the session.</summary>
     internal int CachedCount { get; set; }
 
     /// <summary>Checks that a request continues this session.</summary>
@@ -140,10 +141,10 @@ public sealed class FetchSession
         return usesTopicIds == UsesTopicIds ? ErrorCode.None : ErrorCode.FetchSessionTopicIdError;
     }
 
-    /// <summary>Moves to the next epoch, which wraps to 1: 0 and -1 have meanings of their own.</summary>
+    /// <summary>Moves to the next epoch. It wraps to 1, because 0 and -1 have special meanings.</summary>
     public void Advance() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
 
-    /// <summary>Adds a partition or takes over what is asked of it now.</summary>
+    /// <summary>Adds a partition, or updates it with the values of the latest request.</summary>
     /// <param name="asked">The partition in the request.</param>
     public void Ask(FetchedPartition asked)
     {
@@ -166,18 +167,18 @@ public sealed class FetchSession
             _inOrder.Remove(partition);
     }
 
-    /// <summary>Leaves a partition out of the reading until it is roused, or named by a request.</summary>
+    /// <summary>Parks a partition: it is not read until it is unparked or a request names it.</summary>
     /// <param name="partition">A partition of this session.</param>
     public void Rest(FetchedPartition partition) => _inOrder.Remove(partition);
 
-    /// <summary>Has a partition read again.</summary>
-    /// <param name="partition">The partition; one that was forgotten meanwhile stays so.</param>
+    /// <summary>Unparks a partition, so that it is read again.</summary>
+    /// <param name="partition">The partition; ignored if it has been removed from the session.</param>
     public void Rouse(FetchedPartition partition)
     {
         if (!partition.IsChained && _byKey.GetValueOrDefault(partition.Key) == partition) _inOrder.Insert(partition, _inOrder.Last);
     }
 
-    /// <summary>Copies the partitions that do not rest, in reading order.</summary>
+    /// <summary>Copies the partitions that are not parked, in reading order.</summary>
     public FetchedPartition[] Partitions()
     {
         FetchedPartition[] partitions = new FetchedPartition[_inOrder.Count];
@@ -187,7 +188,7 @@ public sealed class FetchSession
         return partitions;
     }
 
-    /// <summary>Puts a partition behind all others after it gave records, so that a byte limit starves none.</summary>
+    /// <summary>Moves a partition that returned records to the end, so that the byte limit starves no partition.</summary>
     /// <param name="partition">A partition of this session.</param>
     public void ReadLater(FetchedPartition partition)
     {

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Partitions;
 
 /// <summary>
-/// The fetch sessions of a broker, limited in number (KIP-227). A new session takes a free slot, or the slot of one that was unused
-/// for long, or that of a smaller one of a lower rank that had its time. Pure and not thread-safe: the shell locks it.
+/// A broker's bounded cache of fetch sessions (KIP-227). A new session takes a free slot, or evicts a session that has been unused for too
+/// long, or evicts an old enough session that is less privileged or smaller. Pure and not thread-safe: the caller holds a lock.
 /// </summary>
 /// <param name="slots"><c>max.incremental.fetch.session.cache.slots</c>; 0 turns sessions off.</param>
 /// <param name="evictionMs">A session may be replaced when it is older, or unused for longer, than this many milliseconds.</param>
@@ -18,14 +18,14 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
     /// <summary>Number of partitions in all sessions.</summary>
     public long PartitionCount { get; private set; }
 
-    /// <summary>Number of sessions that lost their slot to another.</summary>
+    /// <summary>Number of evicted sessions.</summary>
     public long EvictedCount { get; private set; }
 
     /// <summary>Finds a session.</summary>
     /// <param name="id">The id that the fetcher sent.</param>
     public FetchSession? Find(int id) => _sessions.GetValueOrDefault(id);
 
-    /// <summary>Opens a session, when there is room or something may make room.</summary>
+    /// <summary>Opens a session if a slot is free or another session can be evicted.</summary>
     /// <param name="id">A positive id that is not in use; see <see cref="IsFree"/>.</param>
     /// <param name="partitions">The partitions of the first fetch.</param>
     /// <param name="isPrivileged">Whether the fetcher is a follower.</param>

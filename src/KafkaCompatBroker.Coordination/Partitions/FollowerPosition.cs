@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Coordination.Partitions;
 
-/// <summary>How far a follower's copy reaches.</summary>
-/// <param name="LogStartOffset">First offset that exists in it.</param>
+/// <summary>The offsets and last epoch of a follower's log.</summary>
+/// <param name="LogStartOffset">The log start offset.</param>
 /// <param name="LogEndOffset">Offset of the next record.</param>
-/// <param name="LastEpoch">Leader epoch of its end, -1 when it knows none.</param>
+/// <param name="LastEpoch">The latest leader epoch in the log, -1 when there is none.</param>
 public readonly record struct FollowerPosition(long LogStartOffset, long LogEndOffset, int LastEpoch);

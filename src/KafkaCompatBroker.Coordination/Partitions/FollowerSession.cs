@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Partitions;
 
-/// <summary>The follower's end of a fetch session (KIP-227): which id and epoch the next request has.</summary>
+/// <summary>The follower's side of a fetch session (KIP-227): the session id and epoch for the next request.</summary>
 internal sealed class FollowerSession
 {
     private const int None = 0;
@@ -12,17 +12,17 @@ internal sealed class FollowerSession
 
     public int Epoch { get; private set; }
 
-    /// <summary>Whether the next request names all partitions.</summary>
+    /// <summary>Whether the next request is a full fetch.</summary>
     public bool IsFull => Epoch == OpenEpoch;
 
-    /// <summary>Takes over what an answer without error says.</summary>
+    /// <summary>Advances the session after a successful response.</summary>
     public void Answered(int sessionId)
     {
         Id = sessionId;
         Epoch = sessionId == None ? OpenEpoch : Epoch == int.MaxValue ? 1 : Epoch + 1;
     }
 
-    /// <summary>The leader refused the session; a new one is opened, in the place of the old one if that is left.</summary>
+    /// <summary>Handles a session error. The next request opens a new session, replacing the old one if the leader still has it.</summary>
     public void Refused(ErrorCode error)
     {
         if (error == ErrorCode.FetchSessionIdNotFound)
@@ -30,6 +30,6 @@ internal sealed class FollowerSession
         Epoch = OpenEpoch;
     }
 
-    /// <summary>No answer came: nobody knows what the leader remembers.</summary>
+    /// <summary>Handles a request that got no response: the leader's session state is now unknown.</summary>
     public void Lost() => Epoch = OpenEpoch;
 }

@@ -2,24 +2,24 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Partitions;
 
-/// <summary>What a follower does with the leader's answer about one partition.</summary>
+/// <summary>What a follower does with one partition of the leader's Fetch response.</summary>
 public enum FollowerStepKind
 {
     /// <summary>Appends the records if there are any, then takes over the high watermark and the log start offset.</summary>
     Append,
 
-    /// <summary>Cuts what the leader does not have (KIP-595): see <see cref="FollowerTruncation.Target"/>.</summary>
+    /// <summary>Truncates the records that the leader does not have (KIP-595): see <see cref="FollowerTruncation.Target"/>.</summary>
     Truncate,
 
-    /// <summary>Asks the leader for its first and its next offset: the copy ends outside of its log.</summary>
+    /// <summary>Requests the leader's log start and end offsets, because the fetch offset is out of range.</summary>
     FindOffsets,
 
-    /// <summary>Nothing: the partition rests for a while after an error.</summary>
+    /// <summary>Nothing: the partition backs off after an error.</summary>
     Rest,
 }
 
-/// <summary>One partition of a leader's answer.</summary>
+/// <summary>One partition of a leader's Fetch response, with the action to take.</summary>
 /// <param name="Kind">What to do.</param>
 /// <param name="Replica">The replica.</param>
-/// <param name="Answer">What the leader said; its records are valid as long as its frame.</param>
+/// <param name="Answer">The partition's response; its records are valid only as long as the response frame.</param>
 public readonly record struct FollowerStep(FollowerStepKind Kind, FollowingReplica Replica, FetchResponse.PartitionData Answer);

@@ -2,20 +2,19 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Coordination.Partitions;
 
-/// <summary>Where a follower cuts its copy, and which of the leader's batches it may keep.</summary>
+/// <summary>Computes where a follower truncates its log, and which of the leader's batches it may keep.</summary>
 public static class FollowerTruncation
 {
     /// <summary>
-    /// The end of the largest epoch that both logs have in common (KIP-279). When the copy does not know the leader's epoch, it is cut to
-    /// the end of the largest older one, and the next fetch compares again.
+    /// The end of the largest epoch that both logs have in common (KIP-279). If the follower does not have the leader's epoch, it truncates
+    /// to the end of the largest older one, and the next fetch compares again.
     /// </summary>
     /// <param name="leaderEpoch">The largest epoch of the leader that is not above the follower's last; -1 when it names none.</param>
     /// <param name="leaderEndOffset">Where that epoch ends on the leader.</param>
-    /// <param name="ownEpoch">The largest epoch of the copy that is not above <paramref name="leaderEpoch"/>; -1 when there is
-    /// none.</param>
-    /// <param name="ownEndOffset">Where that epoch ends in the copy.</param>
-    /// <param name="logEndOffset">Offset of the next record of the copy.</param>
-    /// <returns>The offset from which on everything goes.</returns>
+    /// <param name="ownEpoch">The follower's largest epoch that is not above <paramref name="leaderEpoch"/>; -1 when there is none.</param>
+    /// <param name="ownEndOffset">Where that epoch ends on the follower.</param>
+    /// <param name="logEndOffset">The follower's log end offset.</param>
+    /// <returns>The offset to truncate to.</returns>
     public static long Target(int leaderEpoch, long leaderEndOffset, int ownEpoch, long ownEndOffset, long logEndOffset)
     {
         if (leaderEpoch < 0 || ownEpoch < 0)
@@ -25,20 +24,20 @@ public static class FollowerTruncation
             : Math.Min(ownEndOffset, logEndOffset);
     }
 
-    /// <summary>What a copy does that ends outside of the leader's log.</summary>
-    /// <param name="position">How far the copy reaches.</param>
-    /// <param name="leaderStartOffset">First offset that exists on the leader.</param>
-    /// <param name="leaderEndOffset">Offset of the leader's next record.</param>
-    /// <param name="startsAnew">True when nothing of the copy is worth keeping: it becomes empty and starts at the offset.</param>
-    /// <returns>The offset at which the copy ends afterwards; its end when there is nothing to do.</returns>
+    /// <summary>Handles a follower whose log end offset is out of the range of the leader's log.</summary>
+    /// <param name="position">The follower's position.</param>
+    /// <param name="leaderStartOffset">The leader's log start offset.</param>
+    /// <param name="leaderEndOffset">The leader's log end offset.</param>
+    /// <param name="startsAnew">True when the follower must truncate fully and start at the returned offset.</param>
+    /// <returns>The follower's new log end offset; the current one when there is nothing to do.</returns>
     public static long EndInside(in FollowerPosition position, long leaderStartOffset, long leaderEndOffset, out bool startsAnew)
     {
         startsAnew = leaderStartOffset > position.LogEndOffset || leaderEndOffset < position.LogStartOffset;
         return startsAnew ? leaderStartOffset : Math.Min(position.LogEndOffset, leaderEndOffset);
     }
 
-    /// <summary>The leading batches that were written up to an epoch: what a leader of a later one adds is not for this fetch.</summary>
-    /// <param name="batches">Records as the leader sent them; what cannot be read is left for the log to refuse.</param>
+    /// <summary>The leading batches that were written up to an epoch. Batches of a later epoch do not belong to this fetch.</summary>
+    /// <param name="batches">Records as the leader sent them; unreadable bytes are left for the log to reject.</param>
     /// <param name="leaderEpoch">The epoch in which the follower fetched.</param>
     public static ReadOnlyMemory<byte> UpToEpoch(ReadOnlyMemory<byte> batches, int leaderEpoch)
     {

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Partitions;
 
 /// <summary>
-/// A replica that copies a leader in one leader epoch; another epoch makes another object. The shell says how far the copy reaches.
+/// A follower replica in one leader epoch; a new epoch gets a new object. The broker's subclass supplies the log position.
 /// </summary>
 /// <param name="id">The partition.</param>
 /// <param name="topic">Name of its topic.</param>
@@ -19,18 +19,18 @@ public abstract class FollowingReplica(TopicIdPartition id, string topic, int le
     /// <summary>The leader epoch in which it follows.</summary>
     public int LeaderEpoch { get; } = leaderEpoch;
 
-    /// <summary>How far the copy reaches now.</summary>
+    /// <summary>The current position of the follower's log.</summary>
     public abstract FollowerPosition Position { get; }
 
-    /// <summary>Whether it must wait for a throttle before it asks for more (KIP-73).</summary>
+    /// <summary>Whether the replica is throttled and must not fetch now (KIP-73).</summary>
     public virtual bool IsHeldBack => false;
 
-    /// <summary>What the leader was asked last; null when the open session does not hold this replica.</summary>
+    /// <summary>The position last sent to the leader; null when the open session does not contain this replica.</summary>
     internal FollowerPosition? Asked { get; set; }
 
-    /// <summary>It is left out until then, in milliseconds of the caller's clock.</summary>
+    /// <summary>The replica is left out of fetches until this time, in milliseconds of the caller's clock.</summary>
     internal long RetryAtMs { get; set; } = long.MinValue;
 
-    /// <summary>How long it rested last for a leader that did not know of its epoch, in milliseconds.</summary>
+    /// <summary>The last backoff, in milliseconds, after a leader that did not know this leader epoch yet.</summary>
     public long EarlyRestMs { get; internal set; }
 }

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Partitions;
 
 /// <summary>
-/// The followers of a partition as its leader sees them, the in-sync replicas as the controller decided them, and the change that the
-/// leader has proposed. The high watermark waits for both (KIP-497).
+/// The leader's view of a partition's followers: their progress, the ISR that the controller committed, and the pending ISR proposal. The
+/// high watermark waits for the union of both, the maximal ISR (KIP-497).
 /// </summary>
 internal sealed class InSyncReplicas(int localId)
 {
@@ -13,7 +13,7 @@ internal sealed class InSyncReplicas(int localId)
     /// <summary>Whether no follower can hold the high watermark back.</summary>
     public bool IsAlone { get; private set; } = true;
 
-    /// <summary>Members that are decided or proposed.</summary>
+    /// <summary>Size of the maximal ISR: the committed and the proposed members.</summary>
     public int MaximalCount
     {
         get
@@ -29,7 +29,7 @@ internal sealed class InSyncReplicas(int localId)
 
     public bool Contains(int replica) => _followers.ContainsKey(replica);
 
-    /// <summary>Takes over a newer assignment. A proposal stays only while the controller has decided nothing since.</summary>
+    /// <summary>Applies a newer assignment. A pending proposal survives only if the controller has made no change since.</summary>
     public void Assign(in PartitionAssignment assignment, bool isNewEpoch, long nowMs)
     {
         if (isNewEpoch || assignment.PartitionEpoch > _assignment.PartitionEpoch)
@@ -51,7 +51,7 @@ internal sealed class InSyncReplicas(int localId)
         LookAround();
     }
 
-    /// <summary>The lowest end of those logs that a record must have reached to be committed.</summary>
+    /// <summary>The lowest log end offset among the replicas that the high watermark waits for.</summary>
     public long LowestEnd(long leaderLogEndOffset)
     {
         long lowest = leaderLogEndOffset;
@@ -77,7 +77,7 @@ internal sealed class InSyncReplicas(int localId)
         return lowest;
     }
 
-    /// <summary>The in-sync follower in the reader's rack that holds the offset and is furthest; -1 when there is none.</summary>
+    /// <summary>The most caught-up in-sync follower in the consumer's rack that has the offset; -1 when there is none.</summary>
     public int Nearest(NearbyReader reader, long fetchOffset)
     {
         ReplicaProgress? best = null;
@@ -101,7 +101,7 @@ internal sealed class InSyncReplicas(int localId)
         if (_proposal is not null || _assignment.Isr.Contains(replica) || !_followers.TryGetValue(replica, out ReplicaProgress? follower))
             return null;
 
-        // Behind the start of the epoch it might lack what the previous leader committed.
+        // A follower that has not reached the start of the epoch might lack records that the previous leader committed.
         return follower.IsEligible && follower.LogEndOffset >= highWatermark && follower.LogEndOffset >= epochStartOffset
             ? Propose([.. _assignment.Isr, replica])
             : null;
@@ -176,7 +176,7 @@ internal sealed class InSyncReplicas(int localId)
             bool isKnown = _followers.TryGetValue(replica, out ReplicaProgress? follower);
             if (isKnown && !isNewEpoch)
             {
-                // What the controller took out must show itself again before anything waits for it.
+                // A follower that the controller removed from the ISR must fetch again before the high watermark waits for it.
                 follower!.IsJoining = false;
                 continue;
             }

@@ -3,9 +3,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Partitions;
 
 /// <summary>
-/// State of one partition that this broker hosts: role, epochs, in-sync replicas, offsets, and the produces and fetches that wait.
-/// Pure and not thread-safe: the shell calls it under the partition's lock, then completes what <see cref="TakeReady"/> returns after
-/// releasing it. Nothing here survives a crash; the log and the high watermark checkpoint give it back through <see cref="Open"/>.
+/// The state of one partition on this broker: role, epochs, ISR, offsets, and delayed produces and fetches. Pure and not thread-safe: the
+/// broker calls it under the partition's lock, releases the lock, and then completes what <see cref="TakeReady"/> returned. Nothing here is
+/// persistent; <see cref="Open"/> restores it from the log and the high watermark checkpoint.
 /// </summary>
 /// <param name="localId">Id of this broker.</param>
 public sealed class LocalReplica(int localId)
@@ -17,7 +17,7 @@ public sealed class LocalReplica(int localId)
     private long _syncTargetOffset;
     private PartitionAssignment _assignment = new(-1, -1, -1, [], []);
 
-    /// <summary><c>replica.lag.time.max.ms</c>: how long a follower may lag and still count.</summary>
+    /// <summary><c>replica.lag.time.max.ms</c>: how long a follower may lag and stay in the ISR.</summary>
     public long LagTimeMaxMs { get; init; } = 30_000;
 
     /// <summary>Whether this broker leads the partition.</summary>
@@ -50,10 +50,10 @@ public sealed class LocalReplica(int localId)
     /// <summary>False while a new leader has not yet learned how far its predecessor had committed (KIP-207).</summary>
     public bool IsHighWatermarkKnown => HighWatermark >= EpochStartOffset;
 
-    /// <summary>How many replicas must be in sync for a producer that wants all of them.</summary>
+    /// <summary>The ISR size that a produce with acks=all requires.</summary>
     public int InSyncRequired => Math.Min(MinInSyncReplicas, Math.Max(_assignment.Replicas.Count, 1));
 
-    /// <summary>Whether records must reach the device before they count as held by this replica.</summary>
+    /// <summary>Whether records must be flushed to disk before they count as held by this replica.</summary>
     public bool AwaitsSync => _syncedEndOffset != long.MaxValue;
 
     private bool HasEnoughInSync => _assignment.Isr.Count >= InSyncRequired;
@@ -71,10 +71,10 @@ public sealed class LocalReplica(int localId)
         _ => LogEndOffset,
     };
 
-    /// <summary>Takes over the offsets of a log that was just opened.</summary>
+    /// <summary>Initializes the offsets from a log that was just opened.</summary>
     /// <param name="logStartOffset">First offset that exists.</param>
     /// <param name="logEndOffset">Offset of the next record.</param>
-    /// <param name="highWatermark">The checkpointed high watermark; it is brought into the range of the log.</param>
+    /// <param name="highWatermark">The checkpointed high watermark; it is clamped to the range of the log.</param>
     public void Open(long logStartOffset, long logEndOffset, long highWatermark)
     {
         LogStartOffset = logStartOffset;
@@ -103,12 +103,12 @@ public sealed class LocalReplica(int localId)
         return isNewEpoch;
     }
 
-    /// <summary>Checks the leader epoch that a client believes in (KIP-320).</summary>
-    /// <param name="currentLeaderEpoch">The client's epoch, -1 when it does not say.</param>
-    /// <param name="mustLead">Whether only the leader may answer.</param>
+    /// <summary>Validates a client's current leader epoch (KIP-320).</summary>
+    /// <param name="currentLeaderEpoch">The client's epoch, -1 when it sends none.</param>
+    /// <param name="mustLead">Whether only the leader may serve the request.</param>
     /// <returns>
-    /// <see cref="ErrorCode.FencedLeaderEpoch"/> for an older epoch, <see cref="ErrorCode.UnknownLeaderEpoch"/> for one that this
-    /// broker has not heard of, <see cref="ErrorCode.NotLeaderOrFollower"/>, or <see cref="ErrorCode.None"/>.
+    /// <see cref="ErrorCode.FencedLeaderEpoch"/> for an older epoch, <see cref="ErrorCode.UnknownLeaderEpoch"/> for a newer one, <see
+    /// cref="ErrorCode.NotLeaderOrFollower"/>, or <see cref="ErrorCode.None"/>.
     /// </returns>
     public ErrorCode CheckEpoch(int currentLeaderEpoch, bool mustLead)
     {
@@ -119,8 +119,8 @@ public sealed class LocalReplica(int localId)
         return mustLead && !IsLeader ? ErrorCode.NotLeaderOrFollower : ErrorCode.None;
     }
 
-    /// <summary>Says whether a produce may be appended now.</summary>
-    /// <param name="acks">The acknowledgements asked for: -1, 0 or 1.</param>
+    /// <summary>Checks whether a produce may be appended now.</summary>
+    /// <param name="acks">The request's acks: -1, 0 or 1.</param>
     /// <returns>
     /// <see cref="ErrorCode.NotLeaderOrFollower"/>, <see cref="ErrorCode.NotEnoughReplicas"/> when acks is -1 and too few replicas
     /// are in sync, or <see cref="ErrorCode.None"/>.
@@ -157,13 +157,13 @@ public sealed class LocalReplica(int localId)
         AdvanceHighWatermark();
     }
 
-    /// <summary>Keeps the high watermark from passing records that <c>flush.messages</c> wants on the device first.</summary>
-    /// <param name="recoveryPoint">Everything below is on the device.</param>
-    /// <param name="logEndOffset">Everything below has to be.</param>
+    /// <summary>Keeps the high watermark below records that <c>flush.messages</c> requires to be flushed first.</summary>
+    /// <param name="recoveryPoint">Everything below this offset is flushed.</param>
+    /// <param name="logEndOffset">Everything below this offset must be flushed.</param>
     public void RequireSync(long recoveryPoint, long logEndOffset) => (_syncedEndOffset, _syncTargetOffset) = (recoveryPoint, logEndOffset);
 
     /// <summary>Notes the end of a sync.</summary>
-    /// <param name="recoveryPoint">Everything below is on the device.</param>
+    /// <param name="recoveryPoint">Everything below this offset is flushed.</param>
     public void Synced(long recoveryPoint)
     {
         if (AwaitsSync) _syncedEndOffset = recoveryPoint >= _syncTargetOffset ? long.MaxValue : recoveryPoint;
@@ -191,7 +191,7 @@ public sealed class LocalReplica(int localId)
         MoveLastStableOffset(Math.Max(LastStableOffset, LogStartOffset));
     }
 
-    /// <summary>Notes that the log was cut.</summary>
+    /// <summary>Notes that the log was truncated.</summary>
     /// <param name="logStartOffset">First offset that exists.</param>
     /// <param name="logEndOffset">The new log end offset.</param>
     public void Truncated(long logStartOffset, long logEndOffset)
@@ -204,7 +204,7 @@ public sealed class LocalReplica(int localId)
         _readable.Truncated();
     }
 
-    /// <summary>Notes the high watermark that the leader told a follower.</summary>
+    /// <summary>Applies the high watermark from the leader's fetch response on a follower.</summary>
     /// <param name="highWatermark">The leader's high watermark.</param>
     public void Follow(long highWatermark) => MoveHighWatermark(Math.Min(highWatermark, LogEndOffset));
 
@@ -212,12 +212,12 @@ public sealed class LocalReplica(int localId)
     /// <param name="isAlive">Whether a broker is registered and not fenced.</param>
     public long LowWatermark(Func<int, bool> isAlive) => _inSync.LowestStart(LogStartOffset, isAlive);
 
-    /// <summary>Checks that a follower that fetches holds a replica.</summary>
+    /// <summary>Checks that a fetching broker is a replica of the partition.</summary>
     /// <param name="replicaId">Broker id of the follower.</param>
-    /// <param name="currentLeaderEpoch">The leader epoch that it believes in, -1 when it does not say.</param>
+    /// <param name="currentLeaderEpoch">The follower's current leader epoch, -1 when it sends none.</param>
     /// <returns>
-    /// <see cref="ErrorCode.UnknownLeaderEpoch"/> for one that may have learned of its replica before this broker did,
-    /// <see cref="ErrorCode.NotLeaderOrFollower"/> for one that names no epoch, or <see cref="ErrorCode.None"/>.
+    /// For a broker that is not a replica, <see cref="ErrorCode.UnknownLeaderEpoch"/> (its metadata may be newer) or, if it sends no epoch,
+    /// <see cref="ErrorCode.NotLeaderOrFollower"/>. Otherwise <see cref="ErrorCode.None"/>.
     /// </returns>
     public ErrorCode CheckReplica(int replicaId, int currentLeaderEpoch)
     {
@@ -226,18 +226,16 @@ public sealed class LocalReplica(int localId)
         return currentLeaderEpoch >= 0 ? ErrorCode.UnknownLeaderEpoch : ErrorCode.NotLeaderOrFollower;
     }
 
-    /// <summary>
-    /// Finds the replica that a consumer should rather read, because it is in the same rack and the leader is not (KIP-392).
-    /// </summary>
+    /// <summary>Finds the preferred read replica: a follower in the consumer's rack, if the leader is in another (KIP-392).</summary>
     /// <param name="reader">The consumer.</param>
     /// <param name="fetchOffset">The offset that it wants to read.</param>
-    /// <returns>Broker id of the follower, or -1 when the consumer is right here.</returns>
+    /// <returns>Broker id of the follower, or -1 when the consumer should keep reading from this broker.</returns>
     public int NearestReplica(NearbyReader reader, long fetchOffset) =>
         IsLeader && reader.RackOf(Assignment.Leader) != reader.Rack ? _inSync.Nearest(reader, fetchOffset) : -1;
 
-    /// <summary>Notes a follower's fetch, which says how far its copy reaches.</summary>
-    /// <param name="fetch">What it says.</param>
-    /// <param name="proposal">The in-sync replicas with the follower among them, when it may enter now.</param>
+    /// <summary>Updates a follower's progress from its fetch request.</summary>
+    /// <param name="fetch">The state that the follower reports.</param>
+    /// <param name="proposal">The expanded ISR, if the follower may join it now.</param>
     /// <returns><see cref="ErrorCode.NotLeaderOrFollower"/> when the broker holds no replica, else <see cref="ErrorCode.None"/>.</returns>
     public ErrorCode FollowerFetched(in IncomingFetch fetch, out IsrProposal? proposal)
     {
@@ -247,7 +245,8 @@ public sealed class LocalReplica(int localId)
 
         _inSync.Fetched(fetch, LogEndOffset, LagTimeMaxMs);
 
-        // What a copy has below the start of this log was compared with nothing: it has to give that up before it may lead.
+        // The follower's records below this log's start offset were never checked for divergence. It must delete them before it may join
+        // the ISR and so become leader.
         bool isUnchecked = fetch.Offset == LogStartOffset && fetch.LogStartOffset >= 0 && fetch.LogStartOffset < LogStartOffset;
         proposal = isUnchecked ? null : _inSync.Expand(fetch.ReplicaId, HighWatermark, EpochStartOffset);
         AdvanceHighWatermark();
@@ -255,10 +254,10 @@ public sealed class LocalReplica(int localId)
     }
 
     /// <summary>
-    /// Looks for in-sync followers that lag. The present in-sync replicas count for the high watermark until the controller has decided.
+    /// Proposes to shrink the ISR by the followers that lag. The high watermark waits for the current ISR until the controller has decided.
     /// </summary>
     /// <param name="nowMs">The time in milliseconds.</param>
-    /// <returns>The in-sync replicas without them, or null when nobody lags or a proposal is under way.</returns>
+    /// <returns>The shrunk ISR, or null when no follower lags or a proposal is in flight.</returns>
     public IsrProposal? ProposeShrinking(long nowMs)
     {
         if (!IsLeader || _inSync.IsAlone) return null;
@@ -272,10 +271,10 @@ public sealed class LocalReplica(int localId)
     /// <param name="proposal">The proposal.</param>
     public bool IsProposed(IsrProposal proposal) => _inSync.IsCurrent(proposal);
 
-    /// <summary>Takes the controller's answer to a proposal.</summary>
-    /// <param name="proposal">The proposal; one that is not under way any more is ignored.</param>
-    /// <param name="error">The error of the answer.</param>
-    /// <param name="decided">Without an error: the assignment as it is now.</param>
+    /// <summary>Handles the controller's AlterPartition response to a proposal.</summary>
+    /// <param name="proposal">The proposal; ignored if it is no longer in flight.</param>
+    /// <param name="error">The error code of the response.</param>
+    /// <param name="decided">On success, the new assignment.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
     /// <returns>True when the same proposal must be sent again.</returns>
     public bool ProposalAnswered(IsrProposal proposal, ErrorCode error, in PartitionAssignment decided, long nowMs)
@@ -294,13 +293,13 @@ public sealed class LocalReplica(int localId)
 
                 return false;
             case ErrorCode.OperationNotAttempted or ErrorCode.IneligibleReplica:
-                // Only these say that no controller has done it or ever will.
+                // Only these errors guarantee that no controller has applied the proposal or ever will.
                 _inSync.Drop();
                 AdvanceHighWatermark();
                 return false;
             case ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.FencedLeaderEpoch
                 or ErrorCode.InvalidUpdateVersion or ErrorCode.InvalidRequest or ErrorCode.NewLeaderElected:
-                // It may have been carried out: the proposal counts until the metadata log tells.
+                // The proposal may have been applied, so it stays pending until the metadata log shows the outcome.
                 return false;
             default:
                 return true;
@@ -329,10 +328,10 @@ public sealed class LocalReplica(int localId)
         return false;
     }
 
-    /// <summary>Parks a fetch until the next change that concerns it, unless there was one since it looked.</summary>
+    /// <summary>Parks a fetch until the next relevant change, unless there has been one since it read the log.</summary>
     /// <param name="wait">The fetch.</param>
-    /// <param name="seenBytes">The value of <see cref="ReadableBytes"/> when it looked.</param>
-    /// <returns>False when it should look again at once; it is not parked then.</returns>
+    /// <param name="seenBytes">The value of <see cref="ReadableBytes"/> when it read the log.</param>
+    /// <returns>False when the fetch was not parked and should read again at once.</returns>
     public bool TryPark(FetchWait wait, long seenBytes)
     {
         if (_readable.Of(wait.Limit) != seenBytes || wait.KnownHighWatermark < HighWatermark)
@@ -354,10 +353,10 @@ public sealed class LocalReplica(int localId)
 
     /// <summary>Takes a produce out of the waiting list, after its deadline.</summary>
     /// <param name="wait">The produce.</param>
-    /// <returns>False when it was handed back already.</returns>
+    /// <returns>False when it has already been taken for completion.</returns>
     public bool Unpark(ProduceWait wait) => _waits.Remove(wait);
 
-    /// <summary>Unlinks every wait that the changes so far have ended.</summary>
+    /// <summary>Removes and returns the delayed produces and fetches that can be completed.</summary>
     public ReadyWaits TakeReady()
     {
         if (_waits.IsEmpty)
@@ -366,11 +365,13 @@ public sealed class LocalReplica(int localId)
         return new(_waits.TakeProduces(HighWatermark, CommitResult), _waits.TakeFetches(_readable, HighWatermark));
     }
 
-    /// <summary>Unlinks every wait, because the partition is led by somebody else, offline or deleted.</summary>
-    /// <param name="result">What the produces are answered.</param>
+    /// <summary>
+    /// Removes and returns all delayed produces and fetches, because the partition has another leader, is offline or was deleted.
+    /// </summary>
+    /// <param name="result">The error code for the produces.</param>
     public ReadyWaits TakeAll(ErrorCode result)
     {
-        // A fetch that has looked already and parks after this must not miss it.
+        // A fetch that has already read the log and parks after this call must not miss the change.
         _readable.AllConcerned();
         return new(_waits.TakeProduces(long.MaxValue, result), _waits.TakeFetches(_readable, HighWatermark));
     }

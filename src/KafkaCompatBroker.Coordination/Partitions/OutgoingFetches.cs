@@ -4,16 +4,17 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Partitions;
 
 /// <summary>
-/// The replicas that copy one leader: makes the Fetch requests, incremental ones where the leader gives a session (KIP-227), and turns
-/// answers into steps. How far a copy reaches is always asked of the copy itself, so nothing here can contradict a log. Pure and not
-/// thread-safe; one request is under way at a time.
+/// The state of a replica fetcher for one leader. It builds Fetch requests, incremental ones if the leader grants a session (KIP-227), and
+/// turns responses into steps. A replica's position is always read from the replica itself, so this state cannot contradict a log. Pure and
+/// not thread-safe; one request is in flight at a time.
 /// </summary>
 /// <param name="limits">How to fetch.</param>
 public sealed class OutgoingFetches(FollowerLimits limits)
 {
     private const long EarlyRestMsMin = 5;
 
-    // Of more replicas, those of which the leader said nothing are looked at only now and then: retention may have moved their start.
+    // Above this number, replicas that were not in a response are checked only periodically, in case retention has moved their log start
+    // offset.
     private const int FewReplicas = 16;
     private const long RoundMs = 10_000;
 
@@ -24,11 +25,11 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     private long _roundMs;
     private bool _wasRefused;
 
-    /// <summary>Number of replicas, those that rest included.</summary>
+    /// <summary>Number of replicas, including those that are backing off.</summary>
     public int Count => _replicas.Count;
 
     /// <summary>
-    /// When the first replica that rests or is held back is due, in milliseconds; <see cref="long.MaxValue"/> when there is none.
+    /// When the first replica that is backing off or throttled is due, in milliseconds; <see cref="long.MaxValue"/> when there is none.
     /// </summary>
     public long NextRetryMs { get; private set; } = long.MaxValue;
 
@@ -51,7 +52,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         LeaveOut(replica);
     }
 
-    /// <summary>Lets a replica rest after an error that only time can heal.</summary>
+    /// <summary>Backs a replica off after an error that can only be waited out.</summary>
     /// <param name="replica">The replica; one that is not followed any more is ignored.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
     public void Rest(FollowingReplica replica, long nowMs)
@@ -60,10 +61,10 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             replica.RetryAtMs = nowMs + limits.BackoffMs;
     }
 
-    /// <summary>Makes the next request.</summary>
+    /// <summary>Builds the next request.</summary>
     /// <param name="brokerEpoch">The follower's broker epoch (KIP-903).</param>
     /// <param name="nowMs">The time in milliseconds.</param>
-    /// <returns>Null when there is nothing to ask before <see cref="NextRetryMs"/>.</returns>
+    /// <returns>Null when there is nothing to fetch before <see cref="NextRetryMs"/>.</returns>
     public FetchRequest? Next(long brokerEpoch, long nowMs)
     {
         if (_session.IsFull)
@@ -99,12 +100,10 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             : Request(asked, brokerEpoch, (int)(Math.Min(nowMs + limits.WaitMsMax, NextRetryMs) - nowMs));
     }
 
-    /// <summary>
-    /// Turns an answer into steps, in its order. Replicas that were given another epoch or leader meanwhile are left out.
-    /// </summary>
-    /// <param name="response">The answer to the last request.</param>
+    /// <summary>Turns a response into steps, in order. Replicas whose epoch or leader has changed since the request are skipped.</summary>
+    /// <param name="response">The response to the last request.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
-    /// <param name="mustPause">True when the leader refuses the fetch as a whole and goes on doing so.</param>
+    /// <param name="mustPause">True when this response and the previous one both have a top-level error.</param>
     public IReadOnlyList<FollowerStep> Digest(FetchResponse response, long nowMs, out bool mustPause)
     {
         mustPause = response.ErrorCode != ErrorCode.None && _wasRefused;
@@ -133,7 +132,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         return steps;
     }
 
-    /// <summary>No answer came to the last request.</summary>
+    /// <summary>Handles a request that got no response.</summary>
     public void Lost() => _session.Lost();
 
     private IEnumerable<FollowingReplica> TakeUnsettled(long nowMs)
@@ -157,7 +156,8 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                 return new(FollowerStepKind.FindOffsets, replica, partition);
             case ErrorCode.UnknownLeaderEpoch or ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition
                 or ErrorCode.NotLeaderOrFollower:
-                // The leader is about to read what this broker has read in the metadata log, and producers wait for this copy.
+                // The leader's metadata is behind this broker's and will catch up soon. Retry quickly, because producers are waiting for
+                // this replica.
                 replica.EarlyRestMs = Math.Min(Math.Max(EarlyRestMsMin, 2 * replica.EarlyRestMs), limits.BackoffMs);
                 replica.RetryAtMs = nowMs + replica.EarlyRestMs;
                 return new(FollowerStepKind.Rest, replica, partition);

@@ -3,8 +3,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Partitions;
 
 /// <summary>
-/// A produce with acks=-1 that waits until the high watermark reaches its end. Owned by one partition's waiting list; the shell
-/// derives from it and answers when <see cref="LocalReplica.TakeReady"/> hands it back.
+/// A delayed produce (acks=-1) that waits for the high watermark to reach its end offset. One partition's waiting list owns it. The broker
+/// derives from it and responds when <see cref="LocalReplica.TakeReady"/> returns it.
 /// </summary>
 public abstract class ProduceWait : ChainLink<ProduceWait>
 {
@@ -14,10 +14,10 @@ public abstract class ProduceWait : ChainLink<ProduceWait>
     /// <summary>The high watermark that satisfies the produce: the last appended offset plus one.</summary>
     public long RequiredOffset { get; set; }
 
-    /// <summary>The outcome, valid once the wait was handed back.</summary>
+    /// <summary>The outcome, valid once the wait has been taken for completion.</summary>
     public ErrorCode Result { get; internal set; }
 
-    /// <summary>The wait after this one in a list that was handed back.</summary>
+    /// <summary>The next wait in the list of those that are ready for completion.</summary>
     public ProduceWait? NextReady { get; internal set; }
 
     /// <summary>The outcome is known. Called without the partition's lock; must not block.</summary>
@@ -27,8 +27,8 @@ public abstract class ProduceWait : ChainLink<ProduceWait>
 }
 
 /// <summary>
-/// A fetch of one partition that waits for more bytes. A fetch of several partitions parks one of these in each. Being handed back is
-/// a hint to read again, not a promise: the byte counts are upper bounds.
+/// A delayed fetch of one partition that waits for more bytes. A fetch of several partitions parks one in each. A wake-up is only a hint to
+/// read again, because the byte counts are upper bounds.
 /// </summary>
 public abstract class FetchWait : ChainLink<FetchWait>
 {
@@ -37,10 +37,10 @@ public abstract class FetchWait : ChainLink<FetchWait>
     /// <summary>Up to where this reader may see the partition.</summary>
     public ReadLimit Limit { get; init; }
 
-    /// <summary>For a follower: the high watermark that it was told; a higher one is worth an answer without records.</summary>
+    /// <summary>For a follower, the high watermark last sent to it. A higher one justifies a response without records.</summary>
     public long KnownHighWatermark { get; init; } = long.MaxValue;
 
-    /// <summary>The wait after this one in a list that was handed back.</summary>
+    /// <summary>The next wait in the list of those that are ready for completion.</summary>
     public FetchWait? NextReady { get; internal set; }
 
     /// <summary>There may be more to read. Called without the partition's lock; must not block.</summary>
@@ -49,7 +49,9 @@ public abstract class FetchWait : ChainLink<FetchWait>
     }
 }
 
-/// <summary>Waits that are over, as two chains through <c>NextReady</c>. Complete them after the partition's lock is released.</summary>
+/// <summary>
+/// Delayed operations that are ready, as two lists linked by <c>NextReady</c>. Complete them after releasing the partition's lock.
+/// </summary>
 /// <param name="Produces">First produce of the chain.</param>
 /// <param name="Fetches">First fetch of the chain.</param>
 public readonly record struct ReadyWaits(ProduceWait? Produces, FetchWait? Fetches)
@@ -57,10 +59,10 @@ public readonly record struct ReadyWaits(ProduceWait? Produces, FetchWait? Fetch
     /// <summary>True when nothing is to be completed.</summary>
     public bool IsEmpty => Produces is null && Fetches is null;
 
-    /// <summary>Tells each of them.</summary>
+    /// <summary>Completes the produces and wakes the fetches.</summary>
     public void Complete()
     {
-        // Who is told may park again before the loop goes on.
+        // Read the next link first: a completed wait may be parked again before the loop continues.
         for (ProduceWait? wait = Produces, next; wait is not null; wait = next)
         {
             next = wait.NextReady;

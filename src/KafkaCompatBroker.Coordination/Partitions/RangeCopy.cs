@@ -17,7 +17,7 @@ public sealed record DamagedReplica(long LogStartOffset, long HighWatermark, boo
 /// <param name="firstOffset">The first damaged offset.</param>
 /// <param name="nextOffset">The offset after the last damaged one.</param>
 /// <param name="replica">The damaged replica.</param>
-/// <param name="sources">The other replicas, in the order in which they are asked.</param>
+/// <param name="sources">The other replicas, in the order in which they are tried.</param>
 public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica replica, IReadOnlyList<int> sources)
 {
     private long _copiedTo = firstOffset;
@@ -31,14 +31,14 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
     /// <summary>Whether every offset was copied or given up.</summary>
     public bool IsDone => Offset >= nextOffset;
 
-    /// <summary>The broker to ask for <see cref="Offset"/>; null when all have been asked.</summary>
+    /// <summary>The broker from which to fetch <see cref="Offset"/>; null when all have been tried.</summary>
     public int? Source => _sourcesAsked < sources.Count ? sources[_source] : null;
 
-    /// <summary>The brokers that did not say whether they have <see cref="Offset"/>, each with its error; they may have a copy.</summary>
+    /// <summary>The brokers for which it is unknown whether they have <see cref="Offset"/>, each with its error.</summary>
     public List<(int BrokerId, ErrorCode Error)> Unavailable { get; } = [];
 
     /// <summary>Takes the response of <see cref="Source"/>.</summary>
-    /// <param name="response">The response; NETWORK_EXCEPTION stands for none.</param>
+    /// <param name="response">The response; NETWORK_EXCEPTION means that none arrived.</param>
     /// <returns>The batches that belong into the range, in order. They are slices of the response.</returns>
     public List<ReadOnlyMemory<byte>> Take(FetchResponse.PartitionData response)
     {

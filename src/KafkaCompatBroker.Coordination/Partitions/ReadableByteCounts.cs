@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Partitions;
 
 /// <summary>
-/// Running totals of bytes that became readable under each limit since this object exists. Only differences mean something. They
-/// let a parked fetch know how much came, whatever moved the limit. Where the exact number is unknown they err upwards.
+/// Running totals of the bytes that have become readable under each read limit. Only differences are meaningful: they show a parked fetch
+/// how much has arrived, whatever moved the limit. Where the exact number is unknown, they overestimate.
 /// </summary>
 internal struct ReadableByteCounts
 {
@@ -22,7 +22,7 @@ internal struct ReadableByteCounts
         _ => _logEnd,
     };
 
-    /// <summary>Adds a batch whose end the high watermark reaches at once: the only case without followers.</summary>
+    /// <summary>Counts a batch that is committed as soon as it is appended, which is always the case without followers.</summary>
     public void AppendedAndCommitted(int bytes)
     {
         _logEnd += bytes;
@@ -34,7 +34,7 @@ internal struct ReadableByteCounts
         _logEnd += bytes;
         _aboveHighWatermark ??= new();
 
-        // While no follower comes, what is appended is kept as one sum, which counts as soon as the entries before it do.
+        // While no follower fetches, further appends are kept as one sum, which is counted together with the last queued entry.
         if (_aboveHighWatermark.Count < EntriesMax && _aboveEntries == 0)
             _aboveHighWatermark.Enqueue((endOffset, bytes));
         else
@@ -59,10 +59,10 @@ internal struct ReadableByteCounts
         _highWatermarkAtStable = _highWatermark;
     }
 
-    /// <summary>Something else than records has changed that concerns followers: they look again.</summary>
+    /// <summary>Wakes follower fetches after a change other than new records.</summary>
     public void FollowersConcerned() => _logEnd++;
 
-    /// <summary>After a truncation nothing is known of what was counted, so every reader looks again.</summary>
+    /// <summary>A truncation invalidates the counts, so every fetch reads again.</summary>
     public void Truncated()
     {
         _aboveHighWatermark?.Clear();
@@ -70,7 +70,7 @@ internal struct ReadableByteCounts
         AllConcerned();
     }
 
-    /// <summary>Every reader looks again.</summary>
+    /// <summary>Makes every fetch read again.</summary>
     public void AllConcerned()
     {
         _logEnd++;

@@ -10,7 +10,7 @@ public sealed class ReplicaProgress(int replicaId)
     /// <summary>Broker id of the follower.</summary>
     public int ReplicaId { get; } = replicaId;
 
-    /// <summary>First offset that the follower lacks; -1 before its first fetch.</summary>
+    /// <summary>The follower's log end offset; -1 before its first fetch.</summary>
     public long LogEndOffset { get; private set; } = -1;
 
     /// <summary>The follower's log start offset; -1 before its first fetch.</summary>
@@ -19,19 +19,19 @@ public sealed class ReplicaProgress(int replicaId)
     /// <summary>Latest time at which the follower is known to have held all that the leader had, in milliseconds.</summary>
     public long LastCaughtUpMs { get; private set; }
 
-    /// <summary>The epoch of the start in which the follower fetched last; -1 when it is not known (KIP-903).</summary>
+    /// <summary>The broker epoch in the follower's last fetch; -1 when unknown (KIP-903).</summary>
     public long BrokerEpoch { get; private set; } = -1;
 
-    /// <summary>Whether the broker might enter the in-sync replicas when it fetched last.</summary>
+    /// <summary>Whether the broker was eligible for the ISR at its last fetch.</summary>
     public bool IsEligible { get; private set; }
 
     /// <summary>
-    /// Whether the high watermark waits for the follower although it is not in sync: it keeps up, and would never get in if the high
-    /// watermark always were ahead.
+    /// Whether the high watermark waits for the follower although it is not in the ISR. The follower keeps up, but could never join if the
+    /// high watermark were always ahead of it.
     /// </summary>
     public bool IsJoining { get; internal set; }
 
-    /// <summary>Forgets the progress when leadership begins; an in-sync follower gets the benefit of the doubt until it lags.</summary>
+    /// <summary>Resets the progress when this broker becomes leader. A follower in the ISR counts as caught up at this moment.</summary>
     /// <param name="isInSync">Whether the follower is in the ISR.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
     public void Reset(bool isInSync, long nowMs)
@@ -47,7 +47,7 @@ public sealed class ReplicaProgress(int replicaId)
     }
 
     /// <summary>Notes a fetch of the follower.</summary>
-    /// <param name="fetch">What it says.</param>
+    /// <param name="fetch">The state that the follower reports.</param>
     /// <param name="leaderLogEndOffset">The leader's log end offset at this moment.</param>
     public void Fetched(in IncomingFetch fetch, long leaderLogEndOffset)
     {
@@ -65,7 +65,9 @@ public sealed class ReplicaProgress(int replicaId)
         _leaderEndAtLastFetch = leaderLogEndOffset;
     }
 
-    /// <summary>Takes times back that lie ahead: after the clock was set back a laggard would otherwise count for as long.</summary>
+    /// <summary>
+    /// Clamps timestamps to now. Otherwise, after the clock is set back, a lagging follower would stay in the ISR for that much longer.
+    /// </summary>
     internal void KeepInThePast(long nowMs) =>
         (LastCaughtUpMs, _lastFetchMs) = (Math.Min(LastCaughtUpMs, nowMs), Math.Min(_lastFetchMs, nowMs));
 

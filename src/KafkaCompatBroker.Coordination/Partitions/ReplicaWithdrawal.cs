@@ -73,7 +73,7 @@ public sealed class ReplicaWithdrawal
         if (Faults != ReplicaFaults.None) _withdrawsFromMs = nowMs + PauseAfterForcedReturnMs;
     }
 
-    /// <summary>Whether nothing is left to remember.</summary>
+    /// <summary>Whether this object holds no state that is still needed.</summary>
     /// <param name="nowMs">The time.</param>
     public bool IsOver(long nowMs) =>
         Faults == ReplicaFaults.None && !IsWanted && (_probationMs == 0 || nowMs - _returnedMs >= RelapseWindowMs);

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Partitions;
 
-/// <summary>The parked produces and fetches of one partition: in chains, so that parking allocates nothing.</summary>
+/// <summary>The delayed produces and fetches of one partition, in intrusive lists so that parking allocates nothing.</summary>
 internal sealed class WaitingLists
 {
     private readonly Chain<ProduceWait> _produces = new();
@@ -46,7 +46,7 @@ internal sealed class WaitingLists
         return first;
     }
 
-    /// <summary>Unlinks the fetches that have more bytes to read, or know an old high watermark only.</summary>
+    /// <summary>Removes the fetches that have more bytes to read or whose known high watermark is out of date.</summary>
     public FetchWait? TakeFetches(in ReadableByteCounts readable, long highWatermark)
     {
         FetchWait? ready = null;

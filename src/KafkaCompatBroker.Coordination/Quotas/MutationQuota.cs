@@ -1,8 +1,9 @@
 namespace KafkaCompatBroker.Coordination.Quotas;
 
 /// <summary>
-/// What one request may do to partitions (KIP-599). Strict: nothing is accepted while tokens are owed, and a mutation that is accepted may
-/// owe any number. Permissive, for versions whose clients do not know the error: everything is accepted, and the client throttled.
+/// The controller mutation quota for one request (KIP-599). A strict quota accepts nothing while the token balance is negative, but an
+/// accepted mutation may overdraw it by any amount. A permissive quota, for request versions that lack the error code, accepts everything
+/// and throttles the client.
 /// </summary>
 /// <param name="bucket">The tokens of the client.</param>
 /// <param name="perSecond">The quota.</param>
@@ -10,10 +11,10 @@ namespace KafkaCompatBroker.Coordination.Quotas;
 /// <param name="nowMs">When the request is decided, in milliseconds.</param>
 public sealed class MutationQuota(TokenBucket bucket, double perSecond, bool isStrict, long nowMs)
 {
-    /// <summary>For how many milliseconds the client is throttled, after what it has asked for so far.</summary>
+    /// <summary>The throttle time in milliseconds for the mutations requested so far.</summary>
     public int ThrottleMs { get; private set; }
 
-    /// <summary>Asks to create or delete partitions.</summary>
+    /// <summary>Takes tokens for partitions to be created or deleted.</summary>
     /// <param name="count">How many partitions.</param>
     /// <returns>False when the request must refuse it with THROTTLING_QUOTA_EXCEEDED.</returns>
     public bool TryTake(int count)

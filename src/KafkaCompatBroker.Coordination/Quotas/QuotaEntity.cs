@@ -1,6 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Quotas;
 
-/// <summary>Whom a client quota is for: values by entity type (user, client-id, ip), a null value is the default entity.</summary>
+/// <summary>
+/// The entity that a client quota applies to: a name per entity type (user, client-id, ip). A null name is the default entity.
+/// </summary>
 public sealed class QuotaEntity : IEquatable<QuotaEntity>
 {
     private readonly (string Type, string? Name)[] _parts;

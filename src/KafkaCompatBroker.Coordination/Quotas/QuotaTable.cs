@@ -46,7 +46,7 @@ public sealed class QuotaTable
     /// <param name="user">Name of the client's principal.</param>
     /// <param name="clientId">Null or empty when the client sends none; then quotas that look at client ids do not apply to it, as in
     /// Kafka.</param>
-    /// <returns>Null when the client may use as much as it wants.</returns>
+    /// <returns>Null when no quota applies.</returns>
     public QuotaLimit? Find(QuotaKind kind, string user, string? clientId)
     {
         Dictionary<(Name, Name), double> limits = _limits[(int)kind];

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Quotas;
 
 /// <summary>
-/// Tokens that come back at the rate of a quota up to the burst of all windows (KIP-599). Unlike a rate it forgets a burst as soon as it is
-/// paid back. Not thread-safe.
+/// A token bucket that refills at the quota's rate, up to the burst size of all windows (KIP-599). Unlike a rate, it forgets a burst as
+/// soon as the tokens are refilled. Not thread-safe.
 /// </summary>
 /// <param name="windows">How large a burst may be.</param>
 public sealed class TokenBucket(QuotaWindows windows)
@@ -12,7 +12,7 @@ public sealed class TokenBucket(QuotaWindows windows)
     private double _tokens;
     private long? _refilledMs;
 
-    /// <summary>Tokens that are there; negative when more were taken.</summary>
+    /// <summary>The available tokens; negative when the bucket is overdrawn.</summary>
     /// <param name="perSecond">The quota.</param>
     /// <param name="nowMs">Now, in milliseconds.</param>
     public double Tokens(double perSecond, long nowMs)
@@ -24,16 +24,16 @@ public sealed class TokenBucket(QuotaWindows windows)
         return _tokens;
     }
 
-    /// <summary>Takes tokens, more than there are if need be.</summary>
+    /// <summary>Takes tokens, overdrawing the bucket if necessary.</summary>
     /// <param name="count">How many.</param>
     /// <param name="perSecond">The quota.</param>
     /// <param name="nowMs">Now, in milliseconds.</param>
     public void Take(double count, double perSecond, long nowMs) => _tokens = Tokens(perSecond, nowMs) - count;
 
-    /// <summary>How long it takes until no token is owed.</summary>
+    /// <summary>The time until the bucket is no longer overdrawn.</summary>
     /// <param name="perSecond">The quota.</param>
     /// <param name="nowMs">Now, in milliseconds.</param>
-    /// <returns>Milliseconds; 0 when none is owed.</returns>
+    /// <returns>Milliseconds; 0 when it is not overdrawn.</returns>
     public long ThrottleMs(double perSecond, long nowMs) =>
         Math.Max(0, (long)Math.Round(-Tokens(perSecond, nowMs) / perSecond * MsPerSecond, MidpointRounding.AwayFromZero));
 }

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Quotas;
 
 /// <summary>
-/// Usage a second over the last windows (KIP-13). A window begins with the first usage after the one before has ended, so there may be
-/// gaps; one more than asked for is kept, because the oldest may reach into the time that counts. Not thread-safe.
+/// Usage per second over the recent windows (KIP-13). A window begins with the first usage after the previous one has ended, so there may
+/// be gaps. One extra window is kept, because the oldest may overlap the measured time. Not thread-safe.
 /// </summary>
 public sealed class UsageRate
 {
@@ -38,11 +38,11 @@ public sealed class UsageRate
         _kept[_current].LastUsedMs = nowMs;
     }
 
-    /// <summary>Usage a second.</summary>
+    /// <summary>Usage per second.</summary>
     /// <param name="nowMs">Now, in milliseconds.</param>
     public double PerSecond(long nowMs) => PerSecond(nowMs, out _);
 
-    /// <summary>How long nothing may be used until the rate is at the quota again.</summary>
+    /// <summary>How long the client must be throttled for the rate to fall to the quota.</summary>
     /// <param name="perSecondMax">The quota.</param>
     /// <param name="nowMs">Now, in milliseconds.</param>
     /// <returns>Milliseconds; 0 when the quota is not exceeded.</returns>
@@ -62,7 +62,7 @@ public sealed class UsageRate
         return amount / (spanMs / MsPerSecond);
     }
 
-    // Windows that were never filled count as if they had passed without usage: a client that has just come may send a burst.
+    // Missing windows count as windows without usage, so a new client may send a burst.
     private long MeasuredMs(long nowMs)
     {
         long oldestMs = nowMs;

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Security;
 
 /// <summary>
-/// Decides who may do what, as Kafka's StandardAuthorizer does: super users everything, then any denial, then any permission, of exactly
-/// this name, of a prefix or of <c>*</c>. Nothing is allocated.
+/// Authorizes operations as Kafka's StandardAuthorizer does. Super users may do everything; otherwise any matching DENY wins over any
+/// matching ALLOW. An ACL matches by literal name, by prefix or by <c>*</c>. It allocates nothing.
 /// </summary>
 /// <param name="superUsers">Principals such as <c>User:admin</c>.</param>
 /// <param name="allowsUnprotected">allow.everyone.if.no.acl.found</param>
@@ -10,15 +10,15 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
 {
     private const string SuperUser = "SuperUser";
 
-    // Kafka asks for a topic of this name to learn what holds without any ACL of a name.
+    // Kafka authorizes a topic of this name to find the result for a resource that has no ACL of its own.
     private const string AnyName = "hardcode";
 
     public bool IsSuperUser(string principal) => superUsers.Contains(principal);
 
-    /// <summary>Decides one question.</summary>
-    /// <param name="acls">The ACLs of the moment.</param>
+    /// <summary>Authorizes one operation on one resource.</summary>
+    /// <param name="acls">The current ACLs.</param>
     /// <param name="principal">Type and name, as in ACLs.</param>
-    /// <param name="host">Where the question comes from.</param>
+    /// <param name="host">The client's address.</param>
     public AclVerdict Decide(AclIndex acls, string principal, ClientAddress host, AclOperation operation, AclResourceType type, string name)
     {
         if (superUsers.Contains(principal)) return new AclVerdict(true, SuperUser, null);
@@ -36,7 +36,7 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
         return search.Verdict(allowsUnprotected);
     }
 
-    /// <summary>Decides whether somebody may do this to at least one resource of the type, whichever that is.</summary>
+    /// <summary>Whether the principal may perform the operation on at least one resource of the type.</summary>
     public bool IsAllowedSomewhere(AclIndex acls, string principal, ClientAddress host, AclOperation operation, AclResourceType type)
     {
         if (Decide(acls, principal, host, operation, type, AnyName).IsAllowed) return true;
@@ -48,7 +48,7 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
 
         bool HasPermission(AclNode at)
         {
-            // What is denied with a prefix is denied for all that is below it.
+            // A prefixed DENY covers the whole subtree.
             if (Has(at.Prefixed, isDeny: true)) return false;
             if (Has(at.Prefixed, isDeny: false)) return true;
             if (Has(at.Literal, isDeny: false) && !Has(at.Literal, isDeny: true)) return true;
@@ -73,7 +73,7 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
         private AclEntry? _denying;
         private bool _isProtected;
 
-        /// <summary>Looks at the ACLs of one pattern; true when the question is decided.</summary>
+        /// <summary>Checks the ACLs of one resource pattern; true when a DENY ends the search.</summary>
         public bool Look(AclSet set)
         {
             if (set.IsEmpty) return false;

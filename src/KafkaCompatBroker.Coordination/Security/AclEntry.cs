@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Security;
 
-/// <summary>One ACL, ready to be compared with questions.</summary>
+/// <summary>One ACL, parsed for matching.</summary>
 internal sealed class AclEntry(AccessControlEntryRecord record)
 {
     private readonly HostPattern _host = new(record.Host);
@@ -12,11 +12,11 @@ internal sealed class AclEntry(AccessControlEntryRecord record)
 
     public bool IsDeny { get; } = record.PermissionType == (sbyte)AclPermission.Deny;
 
-    /// <summary>Names this operation or all, from this host; without the operations that another implies.</summary>
+    /// <summary>Whether the ACL names this operation or ALL for this host. Implied operations do not count.</summary>
     public bool Names(AclOperation operation, ClientAddress host) =>
         (_operation == operation || _operation == AclOperation.All) && _host.Matches(host);
 
-    /// <summary>Whether it speaks about the operation, from this host.</summary>
+    /// <summary>Whether the ACL applies to the operation from this host, including the operations that an ALLOW implies.</summary>
     public bool Covers(AclOperation operation, ClientAddress host) =>
         (_operation == operation || _operation == AclOperation.All || (!IsDeny && Implies(operation))) && _host.Matches(host);
 

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Security;
 
-/// <summary>Selects ACLs to describe or to delete; what is null or ANY is not looked at.</summary>
+/// <summary>Selects ACLs to describe or delete. A field that is null or ANY matches everything.</summary>
 public sealed record AclFilter(
     AclResourceType ResourceType, string? ResourceName, AclPatternType PatternType, string? Principal, string? Host, AclOperation Operation,
     AclPermission Permission)
@@ -15,7 +15,7 @@ public sealed record AclFilter(
         (AclResourceType)request.ResourceTypeFilter, request.ResourceNameFilter, (AclPatternType)request.PatternTypeFilter,
         request.PrincipalFilter, request.HostFilter, (AclOperation)request.Operation, (AclPermission)request.PermissionType);
 
-    /// <summary>A kind that this release does not know is in it.</summary>
+    /// <summary>Whether a field has a value that this release does not know.</summary>
     public bool IsUnknown => !Enum.IsDefined(ResourceType) || ResourceType == AclResourceType.Unknown
         || !Enum.IsDefined(PatternType) || PatternType == AclPatternType.Unknown
         || !Enum.IsDefined(Operation) || Operation == AclOperation.Unknown

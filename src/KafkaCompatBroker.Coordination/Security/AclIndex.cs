@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Security;
 
-/// <summary>The ACLs of a cluster, arranged for questions. Immutable; part of the metadata image.</summary>
+/// <summary>The ACLs of a cluster, indexed for authorization. Immutable; part of the metadata image.</summary>
 public sealed class AclIndex
 {
     private static readonly int TypeCount = Enum.GetValues<AclResourceType>().Length;
@@ -19,7 +19,7 @@ public sealed class AclIndex
     /// <summary>This index without one of its ACLs.</summary>
     public AclIndex Remove(AccessControlEntryRecord acl) => With(acl, set => set.Remove(acl.Principal, acl.Id));
 
-    /// <summary>Whether there is an ACL that says exactly this.</summary>
+    /// <summary>Whether an identical ACL exists.</summary>
     public bool Contains(CreateAclsRequest.AclCreation creation)
     {
         if ((uint)creation.ResourceType >= (uint)TypeCount) return false;

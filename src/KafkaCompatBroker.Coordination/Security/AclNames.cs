@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Security;
 
-/// <summary>Kafka's names of what ACLs are made of, as its tools and its audit log print them.</summary>
+/// <summary>Kafka's names for the parts of an ACL, as its tools and its authorizer log print them.</summary>
 public static class AclNames
 {
     /// <summary>The only name of the cluster resource.</summary>
@@ -14,7 +14,7 @@ public static class AclNames
     /// <summary>Every principal.</summary>
     public const string AnyUser = "User:*";
 
-    /// <summary>TOPIC</summary>
+    /// <summary>Kafka's name for a resource type, such as TOPIC.</summary>
     public static string Of(AclResourceType type) => type switch
     {
         AclResourceType.TransactionalId => "TRANSACTIONAL_ID",
@@ -22,7 +22,7 @@ public static class AclNames
         _ => type.ToString().ToUpperInvariant(),
     };
 
-    /// <summary>CLUSTER_ACTION</summary>
+    /// <summary>Kafka's name for an operation, such as CLUSTER_ACTION.</summary>
     public static string Of(AclOperation operation) => operation switch
     {
         AclOperation.ClusterAction => "CLUSTER_ACTION",

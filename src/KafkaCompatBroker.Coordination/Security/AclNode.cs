@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Security;
 
 /// <summary>
-/// A tree of names in which each step downwards adds some characters: on the way to a name lie all prefixes of it that have ACLs.
-/// Immutable; a change copies the nodes of one way.
+/// A radix tree of resource names: the path to a name visits every prefix of it that has ACLs. Immutable; a change copies the nodes of one
+/// path.
 /// </summary>
 internal sealed class AclNode
 {
@@ -27,7 +27,7 @@ internal sealed class AclNode
 
     public ReadOnlySpan<AclNode> Children => _children;
 
-    /// <summary>The next node on the way to a name, of which <paramref name="rest"/> is left; null when there is none.</summary>
+    /// <summary>The next node on the path to a name, whose unmatched part is <paramref name="rest"/>; null when there is none.</summary>
     public AclNode? Next(ref ReadOnlySpan<char> rest)
     {
         if (rest.IsEmpty) return null;

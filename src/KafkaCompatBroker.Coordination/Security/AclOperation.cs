@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Security;
 
-/// <summary>What somebody may do to a resource; numbers as in the protocol and in metadata records.</summary>
+/// <summary>An operation on a resource; the numbers are those of the protocol and of metadata records.</summary>
 public enum AclOperation : sbyte
 {
     Unknown = 0,

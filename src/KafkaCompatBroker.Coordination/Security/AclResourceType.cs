@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Security;
 
-/// <summary>What an ACL is about; numbers as in the protocol and in metadata records.</summary>
+/// <summary>The type of an ACL's resource; the numbers are those of the protocol and of metadata records.</summary>
 public enum AclResourceType : sbyte
 {
     Unknown = 0,

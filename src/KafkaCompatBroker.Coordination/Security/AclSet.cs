@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Security;
 
-/// <summary>The ACLs of one pattern by principal: one with very many users is looked up as quickly as one with few. Immutable.</summary>
+/// <summary>The ACLs of one resource pattern, keyed by principal so that lookups stay fast with many users. Immutable.</summary>
 internal sealed class AclSet
 {
     public static readonly AclSet Empty = new(ImmutableDictionary.Create<string, AclEntry[]>(StringComparer.Ordinal));

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Security;
 
-/// <summary>The answer to one question.</summary>
+/// <summary>The result of authorizing one operation.</summary>
 /// <param name="IsAllowed">Whether it may be done.</param>
 /// <param name="Rule">Why: SuperUser, DefaultAllow or DefaultDeny; null when an ACL decided.</param>
 /// <param name="Acl">The ACL that decided; null when none did.</param>

@@ -37,7 +37,7 @@ public sealed class ClientAddress
         return new ClientAddress(string.Join(':', groups) + zone, BinaryPrimitives.ReadUInt128BigEndian(bytes), 128);
     }
 
-    /// <summary>For what has no IP address.</summary>
+    /// <summary>For a client that has no IP address.</summary>
     public static ClientAddress Of(string text) => new(text, default, 0);
 
     public override string ToString() => Text;

@@ -4,7 +4,9 @@ using System.Net.Sockets;
 
 namespace KafkaCompatBroker.Coordination.Security;
 
-/// <summary>The host of an ACL: everybody, the text of one address, or a range such as 10.0.0.0/8. Names are never resolved.</summary>
+/// <summary>
+/// The host of an ACL: the wildcard, one address as text, or a CIDR range such as 10.0.0.0/8. Host names are never resolved.
+/// </summary>
 internal readonly struct HostPattern
 {
     private readonly string _text;

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Security;
 
-/// <summary>The arithmetic of a SCRAM mechanism (RFC 5802).</summary>
+/// <summary>The cryptographic functions of a SCRAM mechanism (RFC 5802).</summary>
 public sealed class ScramHash
 {
     private ScramHash(string mechanism, sbyte number, HashAlgorithmName algorithm, int bytes)
@@ -43,7 +43,7 @@ public sealed class ScramHash
     public byte[] Sign(ReadOnlySpan<byte> key, string text) => CryptographicOperations.HmacData(
         Algorithm, key, Encoding.UTF8.GetBytes(text));
 
-    /// <summary>What RFC 5802 lets a server keep of a password.</summary>
+    /// <summary>The credential that RFC 5802 allows a server to store for a password.</summary>
     public UserScramCredentialRecord Credential(string user, byte[] salt, int iterations, ReadOnlySpan<byte> saltedPassword) => new()
     {
         Name = user,

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
-/// <summary>What a member says of a record that it has; the numbers are those of the protocol.</summary>
+/// <summary>How a member acknowledges an acquired record; the numbers are those of the protocol.</summary>
 public enum AcknowledgeType : sbyte
 {
     /// <summary>There was no record.</summary>
@@ -9,12 +9,12 @@ public enum AcknowledgeType : sbyte
     /// <summary>Processed.</summary>
     Accept = 1,
 
-    /// <summary>Somebody else may try.</summary>
+    /// <summary>Make the record available for another delivery.</summary>
     Release = 2,
 
-    /// <summary>Nobody can process it.</summary>
+    /// <summary>The record cannot be processed and must not be delivered again.</summary>
     Reject = 3,
 
-    /// <summary>The member needs more time (KIP-1222).</summary>
+    /// <summary>Extend the acquisition lock (KIP-1222).</summary>
     Renew = 4,
 }

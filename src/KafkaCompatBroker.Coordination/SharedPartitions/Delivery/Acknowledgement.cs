@@ -1,12 +1,12 @@
 namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
-/// <summary>What a member says of some records in a row.</summary>
+/// <summary>A member's acknowledgement of a range of consecutive offsets.</summary>
 /// <param name="First">First offset.</param>
 /// <param name="Last">Last offset.</param>
 /// <param name="Types">One <see cref="AcknowledgeType"/> for all of them, or one for each.</param>
 public readonly record struct Acknowledgement(long First, long Last, sbyte[] Types)
 {
-    /// <summary>Whether ranges are ranges, follow each other, and have types that are known.</summary>
+    /// <summary>Whether the offset ranges are well formed and in order, and have known acknowledge types.</summary>
     /// <param name="all">The acknowledgements of one partition.</param>
     /// <param name="mayRenew">Whether the request announced renewals.</param>
     public static bool AreValid(IReadOnlyList<Acknowledgement> all, bool mayRenew)

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
-/// <summary>Records in a row that a member has got.</summary>
+/// <summary>A range of consecutive records that a member has acquired.</summary>
 /// <param name="First">First offset.</param>
 /// <param name="Last">Last offset.</param>
 /// <param name="DeliveryCount">How often they were delivered, this time included.</param>

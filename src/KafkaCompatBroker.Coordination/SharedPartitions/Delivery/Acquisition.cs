@@ -1,8 +1,9 @@
 namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
 /// <summary>
-/// Gives one member records of batches that were read. Records go out in lots and are delivered again with their lot. A lot that came back
-/// often goes out by halves, and the last time record by record: so one record on which members fail does not take the others with it.
+/// Acquires records for one member from batches that were read. Records are delivered in delivery batches and redelivered with the same
+/// batch. A batch that has been redelivered often is halved each time, and the last attempt delivers single records. So one poison record
+/// does not cause the others to be archived.
 /// </summary>
 internal sealed class Acquisition(
     DeliveryRanges ranges, IReadOnlyList<ReadBatch> read, RecordDemand demand, DeliveryLimits limits, long nowMs)
@@ -11,9 +12,9 @@ internal sealed class Acquisition(
     private long _left;
     private int _batch;
 
-    /// <param name="from">Where the reading began; between there and the last batch is nothing but the batches.</param>
-    /// <param name="room">How many more records may be on their way.</param>
-    /// <param name="aborted">Gets the records of aborted transactions that are passed over.</param>
+    /// <param name="from">The offset at which the read began; from there to the last batch the log has no other batches.</param>
+    /// <param name="room">How many more records may be in flight.</param>
+    /// <param name="aborted">Receives the skipped records of aborted transactions.</param>
     public List<AcquiredRange> Run(long from, long room, DeliveryChange? aborted)
     {
         long last = room > 0 ? read[^1].Last : Math.Min(read[^1].Last, ranges.EndOffset - 1);
@@ -50,7 +51,7 @@ internal sealed class Acquisition(
         }
     }
 
-    /// <summary>The end of the batch that has an offset, or where the records in a row end before it.</summary>
+    /// <summary>The end of the batch that contains an offset, or of the consecutive records if they end earlier.</summary>
     private long EndOfRun(long wanted)
     {
         int index = _batch;
@@ -77,12 +78,12 @@ internal sealed class Acquisition(
         foreach (DeliveryRange range in ranges.Touching(first, last))
             isSuspect |= range.State == DeliveryState.Available && range.DeliveryCount >= limits.SuspectAfter;
 
-        // What is suspect travels with nothing else.
+        // Records that may be poison are delivered without any others.
         long most = isSuspect && _acquired.Count > 0 ? 0 : demand.IsStrict ? _left : long.MaxValue;
         long taken = 0, share = long.MaxValue;
         while (ranges.NextAvailable(first) is { } range && range.First <= last)
         {
-            // The first suspect record says how many go out.
+            // The first suspect record determines how many are delivered.
             if (share == long.MaxValue || range.DeliveryCount >= limits.Deliveries - 1) share = ShareOf(lotLength, range.DeliveryCount);
             most = Math.Min(most, share);
             if (taken >= most) break;
@@ -97,7 +98,7 @@ internal sealed class Acquisition(
         _left = isSuspect ? 0 : _left - taken;
     }
 
-    /// <summary>How many records of a lot go out together after so many deliveries.</summary>
+    /// <summary>How many records of a delivery batch are delivered together at a given delivery count.</summary>
     private long ShareOf(long lotLength, int deliveries) =>
         deliveries < limits.SuspectAfter ? long.MaxValue
         : deliveries >= limits.Deliveries - 1 ? 1

@@ -1,17 +1,17 @@
 namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
-/// <summary>What the share coordinator has to be told about a <see cref="DeliveryWindow"/>.</summary>
+/// <summary>A change of a <see cref="DeliveryWindow"/> that must be written to the share coordinator.</summary>
 public sealed class DeliveryChange
 {
     private readonly List<ShareStateBatch> _done = [];
 
-    /// <summary>True when there is nothing to tell.</summary>
+    /// <summary>True when there is nothing to write.</summary>
     public bool IsEmpty => _done.Count == 0 && Pending.Count == 0;
 
-    /// <summary>The records and what becomes of them.</summary>
+    /// <summary>The offset ranges with their new states.</summary>
     public IEnumerable<ShareStateBatch> Batches => _done.Concat(Pending.Select(static range => range.As(range.Next ?? range.State)));
 
-    /// <summary>Ranges that change only when it is written.</summary>
+    /// <summary>Ranges whose state changes only once the write has succeeded.</summary>
     internal List<DeliveryRange> Pending { get; } = [];
 
     internal void AddDone(DeliveryRange range) =>

@@ -1,17 +1,17 @@
 namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
-/// <summary>What a share group's properties say about delivery.</summary>
-/// <param name="RecordLocks">Records of a partition that may be on their way at the same time, to the end of a batch.</param>
-/// <param name="Deliveries">How often a record is delivered before it is given up.</param>
-/// <param name="LockMs">How long a member may keep a record.</param>
-/// <param name="AllowsRenewal">Whether a member may ask for more time.</param>
+/// <summary>The share group configs that govern delivery.</summary>
+/// <param name="RecordLocks">Maximum in-flight records per partition, rounded up to the end of a batch.</param>
+/// <param name="Deliveries">The delivery count limit, after which a record is archived.</param>
+/// <param name="LockMs">The duration of an acquisition lock.</param>
+/// <param name="AllowsRenewal">Whether a member may renew its acquisition locks.</param>
 public readonly record struct DeliveryLimits(int RecordLocks, int Deliveries, int LockMs, bool AllowsRenewal)
 {
-    /// <summary>Whether records that are given up go to a dead-letter topic first.</summary>
+    /// <summary>Whether records go to a dead-letter topic before they are archived.</summary>
     public bool HasDeadLetters { get; init; }
 
     internal DeliveryState GivenUp => HasDeadLetters ? DeliveryState.Archiving : DeliveryState.Archived;
 
-    /// <summary>After so many deliveries a record may be what makes its members fail.</summary>
+    /// <summary>From this delivery count on, a record is suspected of making its consumers fail.</summary>
     internal int SuspectAfter => Math.Max(2, (Deliveries + 1) / 2);
 }

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
-/// <summary>Records in a row of which the same is known.</summary>
+/// <summary>A range of consecutive records with the same delivery state.</summary>
 internal sealed class DeliveryRange(long first, long last)
 {
     public long First { get; set; } = first;
@@ -11,19 +11,19 @@ internal sealed class DeliveryRange(long first, long last)
 
     public short DeliveryCount { get; set; }
 
-    /// <summary>The records with which these were first delivered, and are delivered again; null while nobody has read them.</summary>
+    /// <summary>The delivery batch in which these records were first delivered and are redelivered; null until they are read.</summary>
     public (long First, long Last)? Lot { get; set; }
 
-    /// <summary>Whether a member said that nobody can process them.</summary>
+    /// <summary>Whether a member rejected them.</summary>
     public bool IsRejected { get; set; }
 
-    /// <summary>The member that has them.</summary>
+    /// <summary>The member that has acquired them.</summary>
     public string? Owner { get; set; }
 
-    /// <summary>When the owner loses them.</summary>
+    /// <summary>When the acquisition lock expires.</summary>
     public long LockEndMs { get; set; }
 
-    /// <summary>What becomes of them once that is written. Until then the range is neither cut nor changed.</summary>
+    /// <summary>The state that they get once the pending write succeeds. Until then the range is neither split nor changed.</summary>
     public DeliveryState? Next { get; set; }
 
     public long Length => Last - First + 1;
@@ -33,7 +33,7 @@ internal sealed class DeliveryRange(long first, long last)
     public static bool IsFinal(DeliveryState state) =>
         state is DeliveryState.Acknowledged or DeliveryState.Archived or DeliveryState.Missing;
 
-    /// <summary>Keeps what is before an offset and gives back the rest.</summary>
+    /// <summary>Splits the range: keeps the part before an offset and returns the rest.</summary>
     public DeliveryRange CutAt(long offset)
     {
         DeliveryRange rest = new(offset, Last)
@@ -49,7 +49,7 @@ internal sealed class DeliveryRange(long first, long last)
         return rest;
     }
 
-    /// <summary>Takes over the range behind this one when nothing tells them apart.</summary>
+    /// <summary>Merges the following range into this one if they are equivalent.</summary>
     public bool TryJoin(DeliveryRange after)
     {
         bool isAlike = Next is null && after.Next is null && State == after.State
@@ -59,7 +59,7 @@ internal sealed class DeliveryRange(long first, long last)
         return isAlike;
     }
 
-    /// <summary>Nobody has them any more.</summary>
+    /// <summary>Sets the state and releases the acquisition lock.</summary>
     public void Free(DeliveryState state) => (State, Next, Owner, LockEndMs) = (state, null, null, 0);
 
     public ShareStateBatch As(DeliveryState state) => new(First, Last, (sbyte)state, DeliveryCount);

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
-/// <summary>Ranges of records in their order, without holes or overlaps, from the first that is not settled on.</summary>
+/// <summary>Ordered, contiguous, non-overlapping ranges of records, starting at the first record that is not in a final state.</summary>
 internal sealed class DeliveryRanges(long startOffset)
 {
     private readonly List<DeliveryRange> _ranges = [];
@@ -11,14 +11,14 @@ internal sealed class DeliveryRanges(long startOffset)
 
     public long EndOffset => _ranges.Count == 0 ? StartOffset : _ranges[^1].Last + 1;
 
-    /// <summary>Good until ranges are cut or joined.</summary>
+    /// <summary>Valid until ranges are split or merged.</summary>
     public ReadOnlySpan<DeliveryRange> All => CollectionsMarshal.AsSpan(_ranges);
 
-    /// <summary>The ranges that have one of some offsets; good until ranges are cut or joined.</summary>
+    /// <summary>The ranges that overlap the given offsets; valid until ranges are split or merged.</summary>
     public ReadOnlySpan<DeliveryRange> Touching(long first, long last) => last < Math.Max(first, StartOffset)
         ? [] : All[IndexOf(first)..Math.Min(IndexOf(last) + 1, _ranges.Count)];
 
-    /// <summary>The first range that any member may have and that ends at an offset or later.</summary>
+    /// <summary>The first available range that ends at or after an offset.</summary>
     public DeliveryRange? NextAvailable(long from)
     {
         foreach (DeliveryRange range in All[IndexOf(from)..])
@@ -26,7 +26,7 @@ internal sealed class DeliveryRanges(long startOffset)
         return null;
     }
 
-    /// <summary>How many offsets the ranges of some kind have together.</summary>
+    /// <summary>The total number of offsets in the ranges that match a predicate.</summary>
     public long Count(Predicate<DeliveryRange> counts)
     {
         long count = 0;
@@ -35,7 +35,7 @@ internal sealed class DeliveryRanges(long startOffset)
         return count;
     }
 
-    /// <summary>The ranges of one state among some offsets, cut so that they have no others.</summary>
+    /// <summary>The ranges in a given state within the given offsets, split at the boundaries.</summary>
     public IEnumerable<DeliveryRange> CutOut(long first, long last, DeliveryState state)
     {
         for (int index = IndexOf(first); first <= last && index < _ranges.Count && _ranges[index].First <= last; index++)
@@ -47,20 +47,20 @@ internal sealed class DeliveryRanges(long startOffset)
         }
     }
 
-    /// <summary>Adds a range behind the others; nobody has read what is between.</summary>
+    /// <summary>Appends a range, and fills any gap before it with a range of unread records.</summary>
     public void Add(DeliveryRange range)
     {
         Extend(range.First - 1);
         _ranges.Add(range);
     }
 
-    /// <summary>Sees to it that there are ranges up to an offset.</summary>
+    /// <summary>Extends the ranges up to an offset.</summary>
     public void Extend(long last)
     {
         if (last >= EndOffset) _ranges.Add(new(EndOffset, last));
     }
 
-    /// <summary>Lets go of everything before an offset.</summary>
+    /// <summary>Drops everything before an offset.</summary>
     public void MoveStart(long offset)
     {
         if (offset <= StartOffset) return;
@@ -70,7 +70,7 @@ internal sealed class DeliveryRanges(long startOffset)
         Tidy();
     }
 
-    /// <summary>Joins neighbours, and lets go of what is settled at the start.</summary>
+    /// <summary>Merges adjacent ranges, and drops the leading ones that are in a final state.</summary>
     public void Tidy()
     {
         int kept = 0;
@@ -84,7 +84,7 @@ internal sealed class DeliveryRanges(long startOffset)
         _ranges.RemoveRange(kept, _ranges.Count - kept);
     }
 
-    /// <summary>The range that contains an offset, or the first one behind it.</summary>
+    /// <summary>The index of the range that contains an offset, or of the first one after it.</summary>
     private int IndexOf(long offset)
     {
         int from = 0;
