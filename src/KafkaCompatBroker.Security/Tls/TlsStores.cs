@@ -93,7 +93,7 @@ public sealed class TlsStores
             + $"{end:yyyy-MM-dd HH:mm} UTC. Peers refuse an expired certificate; replace it.";
 
     // A store may hold further certificates that are never sent.
-    private static IEnumerable<X509Certificate2> PathOf(OwnCertificate own)
+    private static List<X509Certificate2> PathOf(OwnCertificate own)
     {
         List<X509Certificate2> path = [own.Certificate];
         while (own.Chain.Where(issuer => issuer.Subject == path[^1].Issuer).MaxBy(static issuer => issuer.NotAfter) is { } next
