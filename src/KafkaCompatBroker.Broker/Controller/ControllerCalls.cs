@@ -71,6 +71,16 @@ public static class ControllerCalls
             static answer => answer.Topics.FirstOrDefault()?.ErrorCode ?? ErrorCode.None,
             () => WholeRequestErrors.To(request, TimedOut, TimedOut.Message())), token);
 
+    public static Task<AlterConfigsResponse> AlterConfigsAsync(
+        this IActiveController controller, AlterConfigsRequest request, RequestContext client, CancellationToken token) =>
+        controller.AskAsync(request, new ControllerCall<AlterConfigsResponse>(
+            shell => shell.ExecuteAsync((active, _) => active.AlterConfigs(request), token),
+            static response => response.Responses.FirstOrDefault()?.ErrorCode ?? ErrorCode.None,
+            () => WholeRequestErrors.To(request, TimedOut, TimedOut.Message()))
+        {
+            Client = client,
+        }, token);
+
     public static Task<IncrementalAlterConfigsResponse> IncrementalAlterConfigsAsync(
         this IActiveController controller, IncrementalAlterConfigsRequest request, RequestContext client, CancellationToken token) =>
         controller.AskAsync(request, new ControllerCall<IncrementalAlterConfigsResponse>(

@@ -28,6 +28,7 @@ public sealed class AdministrationHandlers(
         Creation.Handlers = table;
         table.OffersHidden = () => Telemetry.IsWanted;
         return AddCommon(table)
+            .Add(new AlterConfigsHandler(controller, cluster))
             .Add(new IncrementalAlterConfigsHandler(controller, loggers, cluster))
             .Add(new MetadataHandler(cluster, Creation) { RecentlyFenced = RecentlyFenced })
             .Add(new FindCoordinatorHandler(cluster, Creation))
@@ -43,6 +44,7 @@ public sealed class AdministrationHandlers(
     /// <param name="table">The controller's handlers.</param>
     /// <param name="here">The controller of this node: whoever asks a controller directly is not sent on.</param>
     public HandlerTable AddToController(HandlerTable table, IActiveController here) => AddCommon(table)
+        .AddActive(new AlterConfigsHandler(here, cluster), WholeRequestErrors.To)
         .AddActive(new IncrementalAlterConfigsHandler(here, loggers, cluster), WholeRequestErrors.To);
 
     private TokenSecret? Secret() =>

@@ -36,7 +36,8 @@ public class EveryVersionTests
             }, new CreateTopicsRequest.CreatableTopic { Name = "t" }]
             });
         await CheckAsync(
-            new DeleteTopicsHandler(fixture.Shell, fixture.Cluster), version => new DeleteTopicsRequest { TopicNames = [$"v{version}", "none"] });
+            new DeleteTopicsHandler(fixture.Shell, fixture.Cluster),
+            version => new DeleteTopicsRequest { TopicNames = [$"v{version}", "none"] });
         await CheckAsync(
             new CreatePartitionsHandler(fixture.Shell),
             version =>
@@ -66,7 +67,7 @@ public class EveryVersionTests
             ],
         });
         await CheckAsync(
-            new AlterConfigsHandler(fixture.Shell),
+            new AlterConfigsHandler(fixture.Controller, fixture.Cluster),
             _ => new AlterConfigsRequest
             {
                 Resources = [new AlterConfigsRequest.AlterConfigsResource { ResourceType = 2, ResourceName = "no" }],

@@ -50,6 +50,29 @@ public sealed class DynamicSecurityTests
         }
     }
 
+    [Fact]
+    public async Task The_older_alter_configs_is_validated_and_applied_alike()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync();
+        using TestClient admin = await broker.ConnectAsync();
+        Assert.Equal(ErrorCode.InvalidRequest, await ReplaceAsync(Users, "no module"));
+        Assert.Equal(ErrorCode.InvalidRequest, await ReplaceAsync("super.users", "User:root"));
+        Assert.Equal(ErrorCode.None, await ReplaceAsync(Users, $"{Module} user_ann=secret;"));
+        await UntilAsync(async () => await broker.WhoIsAsync(new PlainClient("bob", "secret")) is null);
+
+        async Task<ErrorCode> ReplaceAsync(string name, string value)
+        {
+            AlterConfigsRequest.AlterConfigsResource resource = new()
+            {
+                ResourceType = (sbyte)ConfigResourceType.Broker,
+                ResourceName = "1",
+                Configs = [new() { Name = name, Value = value }],
+            };
+            var response = await admin.CallAsync<AlterConfigsRequest, AlterConfigsResponse>(new() { Resources = [resource] }, 2);
+            return Assert.Single(response.Responses).ErrorCode;
+        }
+    }
+
     private static Task<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse> SetAsync(
         TestClient admin, string name, string value) => admin.SetAsync(ConfigResourceType.Broker, "1", name, value);
 }

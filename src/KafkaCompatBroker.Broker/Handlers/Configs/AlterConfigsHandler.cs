@@ -1,16 +1,21 @@
 using KafkaCompatBroker.Broker.Controller;
+using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using IncrementalChange = KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsRequest.AlterableConfig;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
 
 /// <summary>
 /// AlterConfigs (33): replaces all dynamic properties of a resource, so that concurrent changes overwrite each other;
-/// IncrementalAlterConfigs took its place (KIP-339). All versions alike.
+/// IncrementalAlterConfigs took its place (KIP-339). A broker validates changes of its own properties before it forwards
+/// them. All versions alike.
 /// </summary>
-public sealed class AlterConfigsHandler(ControllerShell controller) : IRequestHandler<AlterConfigsRequest, AlterConfigsResponse>
+public sealed class AlterConfigsHandler(IActiveController controller, ClusterView cluster)
+    : IRequestHandler<AlterConfigsRequest, AlterConfigsResponse>
 {
     public AuthorizationResult<AlterConfigsResponse> Authorize(RequestContext context, AlterConfigsRequest request)
     {
@@ -26,7 +31,56 @@ public sealed class AlterConfigsHandler(ControllerShell controller) : IRequestHa
         ]);
     }
 
-    public async ValueTask<AlterConfigsResponse> HandleAsync(
-        RequestContext context, AlterConfigsRequest request, CancellationToken token) =>
-        await controller.ExecuteAsync((active, _) => active.AlterConfigs(request), token).ConfigureAwait(false);
+    public async ValueTask<AlterConfigsResponse> HandleAsync(RequestContext context, AlterConfigsRequest request, CancellationToken token)
+    {
+        List<AlterConfigsRequest.AlterConfigsResource> accepted = [];
+        List<AlterConfigsResponse.AlterConfigsResourceResponse> refused = [];
+        foreach (AlterConfigsRequest.AlterConfigsResource resource in request.Resources)
+        {
+            if (await FindProblemAsync(context, resource).ConfigureAwait(false) is not { } problem)
+            {
+                accepted.Add(resource);
+                continue;
+            }
+
+            refused.Add(new()
+            {
+                ErrorCode = ErrorCode.InvalidRequest,
+                ErrorMessage = problem,
+                ResourceType = resource.ResourceType,
+                ResourceName = resource.ResourceName,
+            });
+        }
+
+        AlterConfigsRequest forwarded = new() { Resources = [.. accepted], ValidateOnly = request.ValidateOnly };
+        AlterConfigsResponse response = accepted.Count == 0
+            ? new() : await controller.AlterConfigsAsync(forwarded, context, token).ConfigureAwait(false);
+        response.Responses = [.. response.Responses, .. refused];
+        return response;
+    }
+
+    /// <summary>Validates a replacement as the incremental change that deletes the stored properties and sets the new ones.</summary>
+    private ValueTask<string?> FindProblemAsync(RequestContext context, AlterConfigsRequest.AlterConfigsResource resource)
+    {
+        const sbyte Delete = 1;
+        // A default of all brokers was validated by the broker that forwarded it.
+        if (resource.ResourceType != (sbyte)ConfigResourceType.Broker || (context.IsForwarded && resource.ResourceName.Length == 0))
+        {
+            return default;
+        }
+
+        IEnumerable<string> stored = cluster.Image.ConfigsOf(new(ConfigResourceType.Broker, resource.ResourceName)).Keys;
+        IncrementalAlterConfigsRequest.AlterConfigsResource change = new()
+        {
+            ResourceType = resource.ResourceType,
+            ResourceName = resource.ResourceName,
+            Configs =
+            [
+                .. stored.Select(static name => new IncrementalChange { Name = name, ConfigOperation = Delete }),
+                .. resource.Configs.Where(static config => config.Value is not null)
+                    .Select(static config => new IncrementalChange { Name = config.Name, Value = config.Value }),
+            ],
+        };
+        return OwnConfigRules.FindProblemAsync(cluster, change, context.Listener);
+    }
 }
