@@ -45,18 +45,20 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         ReadyWaits ready;
         bool needsSync;
         using (disk.BeginWrite())
-        lock (_writeLock)
         {
-            // An append that has waited for this lock through a stall gets it before the watcher sees that the stall is over.
-            ErrorCode refusal = Admit(context.LeaderEpoch, acks, refusesStalled: false, out after);
-            if (refusal != ErrorCode.None) return Refused(refusal);
-            outcome = state.Log.Append(records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true });
-            lock (state.Lock)
+            lock (_writeLock)
             {
-                needsSync = TakeOverLogEnd(outcome.RebuiltBytes > 0 ? outcome.RebuiltBytes : records.Length);
-                state.PublishOffsets();
-                after = state.View(ErrorCode.None, ReadLimit.HighWatermark);
-                ready = Replica.TakeReady();
+                // An append that has waited for this lock through a stall gets it before the watcher sees that the stall is over.
+                ErrorCode refusal = Admit(context.LeaderEpoch, acks, refusesStalled: false, out after);
+                if (refusal != ErrorCode.None) return Refused(refusal);
+                outcome = state.Log.Append(records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true });
+                lock (state.Lock)
+                {
+                    needsSync = TakeOverLogEnd(outcome.RebuiltBytes > 0 ? outcome.RebuiltBytes : records.Length);
+                    state.PublishOffsets();
+                    after = state.View(ErrorCode.None, ReadLimit.HighWatermark);
+                    ready = Replica.TakeReady();
+                }
             }
         }
 
@@ -80,18 +82,20 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         try
         {
             using (state.Log.Disk.BeginWrite())
-            lock (_writeLock)
             {
-                if (!IsFollowing(leaderEpoch)) return error = ErrorCode.FencedLeaderEpoch;
-                int truncations = state.Log.Truncations;
-                try
+                lock (_writeLock)
                 {
-                    return error = change(state.Log);
-                }
-                finally
-                {
-                    // Also after a change that failed halfway.
-                    ready = TakeOverFollowerLog(truncations, error == ErrorCode.None ? leader : null, out needsSync);
+                    if (!IsFollowing(leaderEpoch)) return error = ErrorCode.FencedLeaderEpoch;
+                    int truncations = state.Log.Truncations;
+                    try
+                    {
+                        return error = change(state.Log);
+                    }
+                    finally
+                    {
+                        // Also after a change that failed halfway.
+                        ready = TakeOverFollowerLog(truncations, error == ErrorCode.None ? leader : null, out needsSync);
+                    }
                 }
             }
         }
@@ -107,9 +111,11 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
     public T Exclusive<T>(Func<T> work)
     {
         using (state.Log.Disk.BeginWrite())
-        lock (_writeLock)
         {
-            return work();
+            lock (_writeLock)
+            {
+                return work();
+            }
         }
     }
 
