@@ -4,8 +4,8 @@ using KafkaCompatBroker.Coordination.Coordinators;
 namespace KafkaCompatBroker.Coordination.Groups;
 
 /// <summary>
-/// One point in time at which something happens, or none. Moving it later, as every heartbeat does, only sets a number: the queue finds out
-/// when the old time comes. Make one through <see cref="DeadlineQueue.Make"/>.
+/// A timer that is either set to one point in time or unset. Postponing it, as every heartbeat does, only updates a field; the queue
+/// notices when the old time arrives. Create one with <see cref="DeadlineQueue.Make"/>.
 /// </summary>
 public sealed class Deadline
 {

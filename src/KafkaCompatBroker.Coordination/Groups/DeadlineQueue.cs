@@ -4,12 +4,12 @@ using KafkaCompatBroker.Coordination.Coordinators;
 namespace KafkaCompatBroker.Coordination.Groups;
 
 /// <summary>
-/// All deadlines of a shard in one heap. A deadline that moved later stays where it is until its old time has come, and is put back then:
-/// so a member costs the heap one operation in a session timeout, not one in a heartbeat.
+/// All deadlines of a shard in one heap. A postponed deadline stays in place until its old time arrives and is reinserted then. So a member
+/// costs one heap operation per session timeout, not one per heartbeat.
 /// </summary>
 public sealed class DeadlineQueue
 {
-    // Old times that are nearly due are looked at together: else each member would ask for a wake-up of its own.
+    // Old entries that are nearly due are reinserted together; otherwise each member would cause a separate wake-up.
     private const long LookAheadMs = 1_000;
 
     private readonly PriorityQueue<Deadline, long> _heap = new();
@@ -26,8 +26,8 @@ public sealed class DeadlineQueue
     public long NextMs() => _heap.TryPeek(out _, out long queuedMs) ? queuedMs : Deadline.Never;
 
     /// <summary>
-    /// Carries out the first of the deadlines up to <see cref="ShardStep.NowMs"/>, if there is one. Each has a step of its own, so that
-    /// none suffers when the log does not take what another one writes.
+    /// Runs the earliest deadline that is due by <see cref="ShardStep.NowMs"/>, if any. Each runs in its own step, so that one failed
+    /// append does not affect the others.
     /// </summary>
     public void RunNext(ShardStep step)
     {
@@ -42,7 +42,9 @@ public sealed class DeadlineQueue
         deadline.Reached(step);
     }
 
-    /// <summary>What <see cref="RunNext"/> carried out has come to nothing: it is due again, unless it was set anew.</summary>
+    /// <summary>
+    /// Reschedules the deadline that <see cref="RunNext"/> last ran, because its append failed, unless it has been set again.
+    /// </summary>
     public void RunAgain(long dueMs)
     {
         if (_last is { IsSet: false }) _last.Set(dueMs);
@@ -55,7 +57,7 @@ public sealed class DeadlineQueue
         _heap.Enqueue(deadline, deadline.DueMs);
     }
 
-    /// <summary>Puts back what moved, up to a time: what is on top then is true, or later than that time.</summary>
+    /// <summary>Reinserts postponed deadlines up to a time. The top of the heap is then either accurate or later than that time.</summary>
     private void Settle(long untilMs)
     {
         while (_heap.TryPeek(out Deadline? deadline, out long queuedMs) && queuedMs <= untilMs)

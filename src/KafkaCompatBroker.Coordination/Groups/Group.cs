@@ -6,8 +6,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups;
 
 /// <summary>
-/// One group of a shard: what all kinds of groups answer. A request of a protocol that the group does not speak is refused as Kafka refuses
-/// it.
+/// The base class of all group types in a shard. A request of a protocol that the group does not use gets the same error as in Kafka.
 /// </summary>
 public abstract class Group(string groupId)
 {
@@ -30,49 +29,51 @@ public abstract class Group(string groupId)
     /// <summary>True when a member is known to read the topic, so that its offsets may neither be deleted nor expire.</summary>
     public abstract bool IsSubscribedTo(string topic);
 
-    /// <summary>May the sender of an OffsetCommit or TxnOffsetCommit commit? The error, or None.</summary>
+    /// <summary>Validates the sender of an OffsetCommit or TxnOffsetCommit. Returns the error, or None.</summary>
     /// <param name="generationOrEpoch">Generation of a classic member, epoch of any other; negative when the sender is no member.</param>
     public abstract ErrorCode CheckOffsetCommit(
         string memberId, string? instanceId, int generationOrEpoch, bool isTransactional, short apiVersion);
 
     /// <summary>
-    /// May a sender that passed <see cref="CheckOffsetCommit"/> commit for this partition too? The error, or None; an error refuses the
-    /// whole request.
+    /// Validates one partition of a commit that <see cref="CheckOffsetCommit"/> accepted. Returns the error, which fails the whole request,
+    /// or None.
     /// </summary>
     public virtual ErrorCode CheckOffsetCommitOf(string memberId, int generationOrEpoch, Uuid topicId, TopicPartition partition) =>
         ErrorCode.None;
 
-    /// <summary>A commit of the member has been accepted; it is alive.</summary>
+    /// <summary>Called when a member's commit has been accepted, which shows that the member is alive.</summary>
     public virtual void OffsetsCommitted(ShardStep step, string memberId)
     {
     }
 
     /// <summary>
-    /// May the sender of an OffsetFetch see the offsets? The error, or None. Without a member id and with a negative epoch it is no member,
-    /// and may.
+    /// Validates the sender of an OffsetFetch. Returns the error, or None. A sender with no member id and a negative epoch is not a member
+    /// and is always accepted.
     /// </summary>
     public abstract ErrorCode CheckOffsetFetch(string? memberId, int memberEpoch);
 
-    /// <summary>May offsets be deleted one by one? The error, or None; topics are checked with <see cref="IsSubscribedTo"/>.</summary>
+    /// <summary>Validates an OffsetDelete. Returns the error, or None; topics are checked with <see cref="IsSubscribedTo"/>.</summary>
     public abstract ErrorCode CheckOffsetDelete();
 
-    /// <summary>May the group be deleted? The error, or None.</summary>
+    /// <summary>Checks that the group can be deleted. Returns the error, or None.</summary>
     public abstract ErrorCode CheckDelete();
 
-    /// <summary>Writes what deletes the group from the log, its offsets aside.</summary>
+    /// <summary>Writes the tombstones of the group, but not those of its offsets.</summary>
     public abstract void WriteTombstones(ShardStep step);
 
     /// <summary>The wall-clock time from which the age of an offset counts; null while the offsets of this group do not age.</summary>
     /// <param name="commitTimestampMs">When the offset was committed.</param>
     public abstract long? OffsetAgesSinceMs(long commitTimestampMs);
 
-    /// <summary>May the group be deleted when it has had neither members nor offsets for a while?</summary>
+    /// <summary>Whether the group may be deleted once it has had neither members nor offsets for a while.</summary>
     public virtual bool MayBeForgotten => true;
 
-    /// <summary>The log has been read: members have their whole session from now on.</summary>
+    /// <summary>Called when the log has been loaded: starts a full session for every member.</summary>
     public abstract void Loaded(ShardStep step);
 
-    /// <summary>The group is removed from this shard: cancels its deadlines and answers everybody who waits.</summary>
+    /// <summary>
+    /// Called when the group is removed from this shard: cancels its deadlines and completes its pending requests with the error.
+    /// </summary>
     public abstract void Unload(ShardStep step, ErrorCode error);
 
     public virtual void SyncGroup(ShardStep step, GroupClient client, SyncGroupRequest request, Reply<SyncGroupResponse> reply) =>

@@ -13,8 +13,8 @@ internal sealed class GroupCatalog
     private const short FirstDescribeVersionWithNotFound = 6;
 
     /// <summary>
-    /// So many tombstones surely fit into one batch; a group with more offsets is deleted by a deadline, whose records may be several
-    /// batches.
+    /// This many tombstones certainly fit into one batch. A group with more offsets is deleted in a deadline step, whose records may span
+    /// several batches.
     /// </summary>
     private const int MaxOffsetsDeletedAtOnce = 1_000;
 
@@ -81,7 +81,7 @@ internal sealed class GroupCatalog
         }
     }
 
-    /// <summary>Answers everybody who waits.</summary>
+    /// <summary>Completes the pending deletions with NOT_COORDINATOR.</summary>
     public void Unload(ShardStep step)
     {
         foreach (Deletion deletion in _deletions) step.Answer(deletion.Reply, Result(deletion.GroupId, ErrorCode.NotCoordinator));

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Groups;
 
-/// <summary>What protocol the members of a group speak. The names are those of ListGroups.</summary>
+/// <summary>The group type, which is the protocol that its members use. The names are those of ListGroups.</summary>
 public enum GroupKind
 {
     /// <summary>Members join, a leader assigns (JoinGroup, SyncGroup).</summary>

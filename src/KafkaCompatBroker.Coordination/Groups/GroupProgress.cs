@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Groups;
 
-/// <summary>A group and how far it has come, for those who watch it.</summary>
+/// <summary>A group's state and committed offsets, for monitoring.</summary>
 /// <param name="GroupId">The group.</param>
 /// <param name="Kind">Which protocol its members speak.</param>
 /// <param name="StateName">State as ListGroups shows it.</param>
@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Coordination.Groups;
 public sealed record GroupProgress(
     string GroupId, GroupKind Kind, string StateName, int MemberCount, IReadOnlyList<CommittedPosition> Offsets);
 
-/// <summary>The next record that a group wants of a partition.</summary>
+/// <summary>A group's committed offset for one partition.</summary>
 /// <param name="Topic">Topic name.</param>
 /// <param name="Partition">Partition index.</param>
 /// <param name="Offset">The committed offset.</param>

@@ -8,25 +8,25 @@ public sealed record GroupSettings
 {
     private const int MillisecondsInMinute = 60_000;
 
-    /// <summary>Least session timeout that a member of a classic group may ask for.</summary>
+    /// <summary>Minimum session timeout that a member of a classic group may request.</summary>
     public int MinSessionTimeoutMs { get; init; } = 6_000;
 
-    /// <summary>Greatest session timeout that a member of a classic group may ask for.</summary>
+    /// <summary>Maximum session timeout that a member of a classic group may request.</summary>
     public int MaxSessionTimeoutMs { get; init; } = 1_800_000;
 
     /// <summary>How long the first rebalance of an empty classic group waits for more members.</summary>
     public int InitialRebalanceDelayMs { get; init; } = 3_000;
 
-    /// <summary>Members that a classic group has at most.</summary>
+    /// <summary>Maximum number of members of a classic group.</summary>
     public int MaxSize { get; init; } = int.MaxValue;
 
     /// <summary>Bytes of metadata that may be committed with an offset.</summary>
     public int OffsetMetadataMaxBytes { get; init; } = 4_096;
 
-    /// <summary>How long offsets are kept after nobody uses them.</summary>
+    /// <summary>How long unused offsets are retained.</summary>
     public long OffsetsRetentionMs { get; init; } = 10_080L * MillisecondsInMinute;
 
-    /// <summary>How often offsets are looked through for those to delete.</summary>
+    /// <summary>How often the coordinator checks for expired offsets.</summary>
     public long OffsetsRetentionCheckIntervalMs { get; init; } = 600_000;
 
     public int ConsumerSessionTimeoutMs { get; init; } = 45_000;
@@ -56,7 +56,7 @@ public sealed record GroupSettings
 
     public int ConsumerRegexRefreshIntervalMs { get; init; } = 600_000;
 
-    /// <summary>How long a member of a share group may be silent.</summary>
+    /// <summary>Session timeout of share group members.</summary>
     public int ShareSessionTimeoutMs { get; init; } = 45_000;
 
     public int ShareMinSessionTimeoutMs { get; init; } = 45_000;
@@ -77,10 +77,10 @@ public sealed record GroupSettings
 
     public int ShareMaxSize { get; init; } = 200;
 
-    /// <summary>When the state of partitions is asked for again that the share coordinator has not begun to keep.</summary>
+    /// <summary>Delay before a pending initialization of share-partition state is retried.</summary>
     public int ShareInitializeRetryIntervalMs { get; init; } = 30_000;
 
-    /// <summary>How long a member of a streams group may be silent.</summary>
+    /// <summary>Session timeout of streams group members.</summary>
     public int StreamsSessionTimeoutMs { get; init; } = 45_000;
 
     public int StreamsMinSessionTimeoutMs { get; init; } = 45_000;
@@ -99,12 +99,12 @@ public sealed record GroupSettings
 
     public int StreamsMaxAssignmentIntervalMs { get; init; } = 15_000;
 
-    /// <summary>How long a streams group without members waits for more than the first one.</summary>
+    /// <summary>How long the first rebalance of an empty streams group waits for more members.</summary>
     public int StreamsInitialRebalanceDelayMs { get; init; } = 3_000;
 
     public int StreamsMaxSize { get; init; } = int.MaxValue;
 
-    /// <summary>On how many other processes the state of a task is kept, too.</summary>
+    /// <summary>Number of standby replicas of each task's state.</summary>
     public int StreamsStandbyReplicas { get; init; }
 
     public int StreamsMaxStandbyReplicas { get; init; } = 2;
@@ -112,12 +112,12 @@ public sealed record GroupSettings
     /// <summary>Keys of the client tags in which the processes that keep the same state are to differ.</summary>
     public IReadOnlyList<string> StreamsRackTags { get; init; } = [];
 
-    /// <summary>How often members say how far they have restored tasks.</summary>
+    /// <summary>How often members report their task offsets.</summary>
     public int StreamsTaskOffsetIntervalMs { get; init; } = 60_000;
 
     public int StreamsMinTaskOffsetIntervalMs { get; init; } = 15_000;
 
-    /// <summary>Records that may be missing from the state of a task that counts as restored.</summary>
+    /// <summary>The maximum lag, in records, at which a task's state counts as caught up.</summary>
     public long StreamsAcceptableRecoveryLag { get; init; } = 10_000;
 
     /// <summary>Whether members are asked to describe their topologies (KIP-1331).</summary>

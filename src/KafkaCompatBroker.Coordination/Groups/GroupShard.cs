@@ -11,8 +11,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups;
 
 /// <summary>
-/// The groups and offsets that one partition of <c>__consumer_offsets</c> holds. One thread at a time; what stands in the log survives a
-/// crash, who waits and who was heard last does not. Every command answers its reply once, now or in a later step.
+/// The groups and offsets of one partition of <c>__consumer_offsets</c>. Only one thread uses it at a time. State in the log survives a
+/// crash; pending requests and heartbeat times do not. Every command completes its reply exactly once, in this step or a later one.
 /// </summary>
 public sealed class GroupShard : ICoordinatorShard
 {
@@ -105,15 +105,15 @@ public sealed class GroupShard : ICoordinatorShard
         _catalog.Unload(step);
     }
 
-    /// <summary>Joins a group, or makes one. The answer comes when all members have joined.</summary>
+    /// <summary>Joins a group, creating it if necessary. The response is sent when all members have joined.</summary>
     public void JoinGroup(ShardStep step, GroupClient client, JoinGroupRequest request, Reply<JoinGroupResponse> reply) =>
         _classic.Join(step, client, request, reply);
 
-    /// <summary>Fetches a member's assignment; the answer comes when the leader has given it.</summary>
+    /// <summary>Fetches a member's assignment. The response is sent once the leader has provided it.</summary>
     public void SyncGroup(ShardStep step, GroupClient client, SyncGroupRequest request, Reply<SyncGroupResponse> reply) =>
         _classic.Sync(step, client, request, reply);
 
-    /// <summary>Says that a member is alive.</summary>
+    /// <summary>Handles the heartbeat of a classic member.</summary>
     public void Heartbeat(ShardStep step, GroupClient client, HeartbeatRequest request, Reply<HeartbeatResponse> reply) =>
         _classic.Heartbeat(step, client, request, reply);
 
@@ -145,7 +145,7 @@ public sealed class GroupShard : ICoordinatorShard
         ShardStep step, GroupClient client, ShareGroupHeartbeatRequest request, Reply<ShareGroupHeartbeatResponse> reply) =>
         ShareHeartbeat.Run(_shares, step, client, request, reply);
 
-    /// <summary>The share coordinator keeps the state of partitions of a group from now on.</summary>
+    /// <summary>Records that the share coordinator has initialized the state of a group's partitions.</summary>
     public void ShareStateInitialized(
         ShardStep step, InitializeShareState asked, IReadOnlyCollection<(Uuid Topic, int Partition)> partitions,
         Reply<InitializeShareState> reply)
@@ -155,19 +155,21 @@ public sealed class GroupShard : ICoordinatorShard
     }
 
     /// <summary>
-    /// Prepares other start offsets of a share group; then the share coordinator has its turn, then <see cref="ShareStateInitialized"/>.
+    /// Begins changing a share group's start offsets. The caller then updates the share coordinator and calls <see
+    /// cref="ShareStateInitialized"/>.
     /// </summary>
     public void BeginShareAlteration(
         ShardStep step, string groupId, IReadOnlyList<(Uuid Topic, int Partition)> partitions, Reply<SharePartitions> reply) =>
         step.Answer(reply, ShareOffsets.BeginAlteration(_shares, step, groupId, partitions));
 
     /// <summary>
-    /// Tells the partitions of topics whose state with the share coordinator has to be deleted; then <see cref="EndShareOffsetDeletion"/>.
+    /// Returns the partitions of the topics whose state the share coordinator must delete. The caller then calls <see
+    /// cref="EndShareOffsetDeletion"/>.
     /// </summary>
     public void BeginShareOffsetDeletion(ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics, Reply<SharePartitions> reply) =>
         step.Answer(reply, ShareOffsets.BeginDeletion(_shares, step, groupId, topics));
 
-    /// <summary>A share group has no state in topics any more.</summary>
+    /// <summary>Records that a share group's state for the topics has been deleted.</summary>
     public void EndShareOffsetDeletion(ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics, Reply<SharePartitions> reply)
     {
         ShareOffsets.EndDeletion(_shares, step, groupId, topics);
@@ -178,12 +180,10 @@ public sealed class GroupShard : ICoordinatorShard
     public void ShareGroupDescribe(ShardStep step, string groupId, Reply<ShareGroupDescribeResponse.DescribedGroup> reply) =>
         _shares.Describe(step, groupId, reply);
 
-    /// <summary>Tells for which partitions a share group has state with the share coordinator.</summary>
+    /// <summary>Returns the partitions for which a share group has state in the share coordinator.</summary>
     public void SharePartitions(ShardStep step, string groupId, Reply<SharePartitions> reply) => _shares.Partitions(step, groupId, reply);
 
-    /// <summary>
-    /// Comes before <see cref="DeleteGroups"/>: tells the partitions whose state with the share coordinator has to be deleted first.
-    /// </summary>
+    /// <summary>Precedes <see cref="DeleteGroups"/>: returns the partitions whose state the share coordinator must delete first.</summary>
     public void BeginShareDeletion(ShardStep step, string groupId, Reply<SharePartitions> reply) =>
         _shares.BeginDeletion(step, groupId, reply);
 
@@ -197,7 +197,7 @@ public sealed class GroupShard : ICoordinatorShard
         ShardStep step, string groupId, Reply<StreamsGroupDescribeResponse.DescribedGroup> reply, bool withNodes = false) =>
         step.Answer(reply, StreamsGroupDescription.Of(_streams, groupId, withNodes));
 
-    /// <summary>Keeps what a member of a streams group says of the nodes of its topology (KIP-1331).</summary>
+    /// <summary>Stores the topology description that a member of a streams group sends (KIP-1331).</summary>
     public void DescribeTopology(
         ShardStep step, StreamsGroupTopologyDescriptionUpdateRequest request, Reply<StreamsGroupTopologyDescriptionUpdateResponse> reply) =>
         step.Answer(reply, TopologyDescriptions.TryTake(_streams, request) is { } error
@@ -210,8 +210,8 @@ public sealed class GroupShard : ICoordinatorShard
         _offsetCommands.Commit(step, client, request, reply);
 
     /// <summary>
-    /// Keeps offsets until their transaction ends. Topics as with <see cref="OffsetCommit"/>; the caller has verified that the group is in
-    /// the transaction.
+    /// Stores offsets as pending until their transaction ends. Topics are as in <see cref="OffsetCommit"/>. The caller has verified that
+    /// the group is in the transaction.
     /// </summary>
     public void TxnOffsetCommit(ShardStep step, GroupClient client, TxnOffsetCommitRequest request, Reply<TxnOffsetCommitResponse> reply) =>
         _offsetCommands.CommitInTransaction(step, client, request, reply);
@@ -239,7 +239,7 @@ public sealed class GroupShard : ICoordinatorShard
     public void ListGroups(ShardStep step, GroupClient client, ListGroupsRequest request, Reply<ListGroupsResponse> reply) =>
         _catalog.List(step, request, reply);
 
-    /// <summary>Tells of every group how far it has come, for those who watch.</summary>
+    /// <summary>Returns the state and committed offsets of every group, for monitoring.</summary>
     public void Progress(ShardStep step, Reply<IReadOnlyList<GroupProgress>> reply) =>
         step.Answer(reply, [.. _table.Groups.Select(group => new GroupProgress(
             group.GroupId, group.Kind, group.StateName, group.MemberCount, _offsets.PositionsOf(group.GroupId)))]);
@@ -256,7 +256,7 @@ public sealed class GroupShard : ICoordinatorShard
             return;
         }
 
-        // Who commits without being a member makes a group that only holds offsets.
+        // A commit from a non-member creates a simple group, which only holds offsets.
         if (!_table.TryFind(groupId, out _)) _table.Put(new ClassicGroup(_table, groupId));
         _offsets.Put(groupId, partition, CommittedOffset.Of(value, origin.Offset), origin.ProducerId);
     }

@@ -18,7 +18,7 @@ public sealed class GroupTable(Func<GroupSettings> settings, Func<Uuid> newId)
     /// <summary>The cluster as the shard knows it.</summary>
     public MetadataImage Image { get; internal set; } = MetadataImage.Empty;
 
-    /// <summary>True from the end of loading: before, records are read; after, they are what the shard itself decided.</summary>
+    /// <summary>True once loading has finished. From then on, applied records are those that the shard wrote itself.</summary>
     public bool IsLoaded { get; internal set; }
 
     public DeadlineQueue Deadlines { get; } = new();
@@ -31,8 +31,8 @@ public sealed class GroupTable(Func<GroupSettings> settings, Func<Uuid> newId)
     public bool TryFind(string groupId, [NotNullWhen(true)] out Group? group) => _groups.TryGetValue(groupId, out group);
 
     /// <summary>
-    /// A property of one group, or the broker's. The broker's bounds may have changed after the group's was set: then the nearest value
-    /// counts (KIP-1240).
+    /// A group's config, or the broker's default. If the broker's bounds have changed since the group's value was set, the value is clamped
+    /// (KIP-1240).
     /// </summary>
     public int Config(string groupId, string name, int broker, int least, int most) =>
         Image.ConfigsOf(new ConfigResource(ConfigResourceType.Group, groupId)).TryGetValue(name, out string? text) &&

@@ -20,7 +20,7 @@ internal abstract class GroupsOfKind<TGroup>(GroupTable table)
         return made;
     }
 
-    /// <summary>Applies the value of a record, or its tombstone, for which no group is made.</summary>
+    /// <summary>Applies a record's value or tombstone. A tombstone does not create the group.</summary>
     public void Change<TValue>(string groupId, TValue? value, Action<TGroup, TValue> put, Action<TGroup> remove)
         where TValue : class
     {

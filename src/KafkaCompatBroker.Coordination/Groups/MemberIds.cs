@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups;
 
-/// <summary>How ids look in the names of classic members.</summary>
+/// <summary>Formats the UUID in the member id of a classic member.</summary>
 internal static class MemberIds
 {
     /// <summary>The id as 8-4-4-4-12 hexadecimal digits.</summary>

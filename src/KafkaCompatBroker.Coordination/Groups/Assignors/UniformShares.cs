@@ -2,9 +2,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Assignors;
 
-/// <summary>
-/// The uniform assignment of a group whose members all subscribe to the same topics: everybody gets the same share, or one partition more.
-/// </summary>
+/// <summary>The uniform assignment for homogeneous subscriptions: every member gets the same number of partitions, or one more.</summary>
 internal static class UniformShares
 {
     public static IReadOnlyDictionary<string, PartitionsByTopic> Assign(AssignorMember[] members, Func<Uuid, int> partitionCount)
@@ -16,7 +14,7 @@ internal static class UniformShares
         int total = taken.Values.Sum(static partitions => partitions.Length);
         (int share, int extra) = Math.DivRem(total, members.Length);
 
-        // Who has more than the share keeps one of it, while there are extra ones: that moves the fewest partitions.
+        // The extra partitions go first to members that already have more than the even share, which moves the fewest partitions.
         int[] quota = new int[members.Length];
         Array.Fill(quota, share);
         for (int i = 0; i < members.Length && extra > 0; i++)
@@ -45,7 +43,7 @@ internal static class UniformShares
         return result;
     }
 
-    /// <summary>What a member has of the topics that are assigned; marks it as taken.</summary>
+    /// <summary>The partitions of a member's previous target that are still valid; marks them as taken.</summary>
     private static List<(Uuid Topic, int Partition)> Valid(AssignorMember member, Dictionary<Uuid, bool[]> taken)
     {
         List<(Uuid, int)> valid = [];

@@ -4,9 +4,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
 /// <summary>
-/// A group whose members agree among themselves: all join, the coordinator picks a leader and a protocol, the leader assigns. Also what a
-/// "simple" group is, that only holds offsets. The log has the members and assignments of each completed generation, and when the group
-/// became empty.
+/// A group of the classic protocol: all members join, the coordinator picks a leader and a protocol, and the leader computes the
+/// assignment. It also represents a "simple" group, which only holds offsets. The log stores the members and assignments of each completed
+/// generation, and when the group became empty.
 /// </summary>
 internal sealed class ClassicGroup : Group
 {
@@ -28,7 +28,7 @@ internal sealed class ClassicGroup : Group
 
     public ClassicGroupState State { get; private set; } = ClassicGroupState.Empty;
 
-    /// <summary>The state before; a rebalance after Empty is the first one and waits for more members.</summary>
+    /// <summary>The previous state. A rebalance that follows Empty is the initial one and waits for more members.</summary>
     public ClassicGroupState PreviousState { get; private set; } = ClassicGroupState.Empty;
 
     /// <summary>Wall-clock time of the last change of state; -1 when it is not known.</summary>
@@ -74,7 +74,7 @@ internal sealed class ClassicGroup : Group
         Become(Members.Count > 0 ? ClassicGroupState.CompletingRebalance : ClassicGroupState.Empty, nowWallClockMs);
     }
 
-    /// <summary>Is the sender the member it says it is? The error, or None (KIP-345).</summary>
+    /// <summary>Validates the sender's member id and group instance id (KIP-345). Returns the error, or None.</summary>
     public ErrorCode CheckMember(string memberId, string? instanceId)
     {
         if (instanceId is not null)
@@ -106,7 +106,7 @@ internal sealed class ClassicGroup : Group
             return ErrorCode.UnknownMemberId;
         }
 
-        // The member has heard of the new generation, but its partitions may be another's by now.
+        // The member knows the new generation, but its partitions may already belong to another member.
         return !isTransactional && State == ClassicGroupState.CompletingRebalance ? ErrorCode.RebalanceInProgress : ErrorCode.None;
     }
 
@@ -138,14 +138,14 @@ internal sealed class ClassicGroup : Group
     public override void WriteTombstones(ShardStep step) =>
         step.Write(CoordinatorRecord.Tombstone(new GroupMetadataKey { Group = GroupId }));
 
-    /// <summary>Writes that the group exists, before anybody has joined.</summary>
+    /// <summary>Writes the record of a new group, before any member has joined.</summary>
     public void WriteCreated(ShardStep step)
     {
         StateSinceMs = step.WallClockMs;
         step.Write(ClassicGroupRecords.Created(this));
     }
 
-    /// <summary>Writes the group as it is, with the members' assignments as they are or, when given, as they will be.</summary>
+    /// <summary>Writes the group with the members' current assignments, or with the given new ones.</summary>
     public void Write(ShardStep step, IReadOnlyDictionary<string, byte[]>? assignments = null) =>
         step.Write(ClassicGroupRecords.Of(this, Members.All, assignments));
 
@@ -156,16 +156,14 @@ internal sealed class ClassicGroup : Group
         step.Write(ClassicGroupRecords.OfReplaced(this, old, successor));
     }
 
-    /// <summary>
-    /// Takes the group from a record: all of it when it is read from the log, the assignments when it is this shard's own decision.
-    /// </summary>
+    /// <summary>Applies a group record: all of it while the log is loading, only the assignments when this shard wrote it itself.</summary>
     public void Apply(GroupMetadataValue value)
     {
         if (!Table.IsLoaded || (Members.Count == 0 && value.Members.Length > 0)) Restore(value);
         else if (value.Members.Length > 0) ApplyGeneration(value);
     }
 
-    /// <summary>Becomes what a record says.</summary>
+    /// <summary>Replaces the group's state with that of a record.</summary>
     public void Restore(GroupMetadataValue value)
     {
         Forget();
@@ -188,7 +186,7 @@ internal sealed class ClassicGroup : Group
     {
         foreach (ClassicMember member in Members.All) Rebalance.RenewSession(step, member);
 
-        // A smaller group.max.size applies from now on: members have to join again, and those too many do not get in.
+        // group.max.size has been lowered: the members must rejoin, and the excess ones are rejected.
         if (Members.Count > Table.Settings.MaxSize) Rebalance.Prepare(step, $"{Members.Count} members are more than group.max.size");
     }
 
@@ -199,7 +197,7 @@ internal sealed class ClassicGroup : Group
         Forget();
     }
 
-    /// <summary>Cancels every deadline; the group is in no table any more.</summary>
+    /// <summary>Cancels every deadline of a group that is being removed from the table.</summary>
     public void Forget()
     {
         Rebalance.Cancel();
@@ -228,7 +226,9 @@ internal sealed class ClassicGroup : Group
     public override void LeaveGroup(ShardStep step, GroupClient client, LeaveGroupRequest request, Reply<LeaveGroupResponse> reply) =>
         ClassicLeave.Handle(this, step, request, reply);
 
-    /// <summary>What DescribeGroups shows. What members told their leader, and the protocol, only while they agree.</summary>
+    /// <summary>
+    /// Builds the DescribeGroups result. The protocol and the members' metadata are included only while the group is stable.
+    /// </summary>
     public DescribeGroupsResponse.DescribedGroup Describe()
     {
         bool isStable = State == ClassicGroupState.Stable;

@@ -3,18 +3,18 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
-/// <summary>A classic group as a record of the log, and back.</summary>
+/// <summary>Converts a classic group to and from its GroupMetadata record.</summary>
 internal static class ClassicGroupRecords
 {
     private const short ValueVersion = 3;
 
-    /// <summary>A group that nobody has joined yet.</summary>
+    /// <summary>The record of a group that no member has joined yet.</summary>
     public static CoordinatorRecord Created(ClassicGroup group) => new(
         new GroupMetadataKey { Group = group.GroupId },
         new GroupMetadataValue { ProtocolType = "", Protocol = null, Leader = null, CurrentStateTimestamp = group.StateSinceMs },
         ValueVersion);
 
-    /// <summary>The group with these members; assignments that are not given are those of the members.</summary>
+    /// <summary>The record of the group with these members. If no assignments are given, the members' current ones are used.</summary>
     public static CoordinatorRecord Of(
         ClassicGroup group, IEnumerable<ClassicMember> members, IReadOnlyDictionary<string, byte[]>? assignments) => new(
         new GroupMetadataKey { Group = group.GroupId },
@@ -39,11 +39,11 @@ internal static class ClassicGroupRecords
         return record;
     }
 
-    /// <summary>A member of a record; of what it offers only the protocol of that generation is known.</summary>
+    /// <summary>Restores a member from a record, which stores only the protocol selected for that generation.</summary>
     public static ClassicMember Member(GroupMetadataValue.MemberMetadata stored, string protocolName) =>
         new(stored.MemberId, stored.GroupInstanceId, stored.ClientId, stored.ClientHost)
         {
-            // Version 0 had no time of its own for rebalances.
+            // Version 0 had no separate rebalance timeout.
             RebalanceTimeoutMs = stored.RebalanceTimeout < 0 ? stored.SessionTimeout : stored.RebalanceTimeout,
             SessionTimeoutMs = stored.SessionTimeout,
             Protocols = [new ClassicProtocol(protocolName, stored.Subscription.ToArray())],

@@ -1,15 +1,15 @@
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
-/// <summary>Where a classic group stands. The names are those of ListGroups.</summary>
+/// <summary>The state of a classic group. The names are those that ListGroups returns.</summary>
 internal enum ClassicGroupState
 {
     /// <summary>No members; offsets may remain.</summary>
     Empty,
 
-    /// <summary>Members are asked to join again.</summary>
+    /// <summary>The coordinator waits for the members to rejoin.</summary>
     PreparingRebalance,
 
-    /// <summary>All have joined; the leader's assignment is awaited.</summary>
+    /// <summary>All members have joined; the coordinator waits for the leader's assignment.</summary>
     CompletingRebalance,
 
     /// <summary>Every member has its assignment.</summary>

@@ -3,19 +3,22 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
-/// <summary>JoinGroup: lets a member in, or says why not.</summary>
+/// <summary>Handles JoinGroup for a classic group.</summary>
 internal static class ClassicJoin
 {
-    /// <summary>From this version on a new member first gets an id and joins with it, so that retries leave no ghosts (KIP-394).</summary>
+    /// <summary>
+    /// From this version on, a new member first gets a member id and then joins with it, so that retries leave no orphaned members
+    /// (KIP-394).
+    /// </summary>
     private const short FirstVersionWithRequiredMemberId = 4;
 
-    /// <summary>From this version on a null protocol can be said.</summary>
+    /// <summary>From this version on, the protocol name is nullable.</summary>
     private const short FirstVersionWithNullProtocol = 7;
 
-    /// <summary>From this version on a static leader that comes back is told to leave the assignment as it is (KIP-814).</summary>
+    /// <summary>From this version on, a returning static leader gets SkipAssignment in the response (KIP-814).</summary>
     private const short FirstVersionWithSkippedAssignment = 9;
 
-    /// <summary>How long a new member waits that cannot send heartbeats yet, whatever its session timeout is.</summary>
+    /// <summary>The timeout of a new member, which cannot send heartbeats yet. It applies instead of the session timeout.</summary>
     private const int NewMemberTimeoutMs = 5 * 60 * 1000;
 
     public static void Handle(
@@ -41,7 +44,7 @@ internal static class ClassicJoin
         else JoinKnown(group, step, client, request, join);
     }
 
-    /// <summary>An answer that refuses a JoinGroup.</summary>
+    /// <summary>A JoinGroup error response.</summary>
     public static JoinGroupResponse Refusal(short apiVersion, string memberId, ErrorCode error) => new()
     {
         ErrorCode = error,
@@ -49,7 +52,7 @@ internal static class ClassicJoin
         ProtocolName = apiVersion < FirstVersionWithNullProtocol ? "" : null,
     };
 
-    /// <summary>The answer to a member that is in the present generation; the leader gets all members.</summary>
+    /// <summary>The JoinGroup response for a member of the current generation. The leader's response lists all members.</summary>
     public static JoinGroupResponse Joined(ClassicGroup group, ClassicMember member, short apiVersion) => new()
     {
         GenerationId = group.Generation,
@@ -85,7 +88,7 @@ internal static class ClassicJoin
         string memberId = request.MemberId;
         if (group.Members.IsExpected(memberId))
         {
-            // Only dynamic members are given an id to come back with.
+            // Only dynamic members get MEMBER_ID_REQUIRED, so only they can be pending.
             if (request.GroupInstanceId is null) Add(group, step, client, memberId, request, join);
             else Refuse(step, join, memberId, ErrorCode.UnknownMemberId);
             return;
@@ -101,10 +104,10 @@ internal static class ClassicJoin
         bool isSame = member.Protocols.SequenceEqual(ProtocolsOf(request));
         bool isUpToDate = group.State switch
         {
-            // It may not have got the answer to its first join.
+            // The member may have missed the response to its first JoinGroup.
             ClassicGroupState.CompletingRebalance => isSame,
 
-            // A leader that joins again wants a new assignment: what it saw change need not be in its metadata.
+            // A leader that rejoins always triggers a rebalance: the change that it saw need not show in its metadata.
             ClassicGroupState.Stable => isSame && !group.Members.IsLeader(memberId),
             _ => false,
         };
@@ -155,7 +158,7 @@ internal static class ClassicJoin
         };
         if (group.State == ClassicGroupState.Stable && group.Members.SelectProtocolWith(old, successor) == group.ProtocolName)
         {
-            // No rebalance: it goes on with the assignment of its predecessor.
+            // No rebalance is needed: the member keeps its predecessor's assignment.
             group.WriteReplaced(step, old, successor);
             group.Rebalance.RenewSession(step, successor);
             step.Answer(join.Reply, Succeeded(group, old, successor, join.ApiVersion));
@@ -181,7 +184,7 @@ internal static class ClassicJoin
             ProtocolType = group.Type,
             ProtocolName = group.ProtocolName,
 
-            // Before, the only way to keep a leader from assigning anew was to let it think that another one leads.
+            // Before KIP-814, the only way to keep a leader from computing a new assignment is to name another member as leader.
             Leader = wasLeader && skips ? successor.MemberId : group.Members.LeaderId ?? "",
             SkipAssignment = wasLeader && skips,
             MemberId = successor.MemberId,
@@ -189,7 +192,7 @@ internal static class ClassicJoin
         };
     }
 
-    /// <summary>The member has sent its JoinGroup again: the earlier one need not wait any longer.</summary>
+    /// <summary>The member has sent another JoinGroup, so the earlier one is completed with an error.</summary>
     private static void Supersede(ShardStep step, ClassicGroup group, ClassicMember member)
     {
         if (member.Join is not { } earlier) return;
@@ -198,7 +201,7 @@ internal static class ClassicJoin
     }
 
     /// <summary>
-    /// While members join, those who have joined count: so those who are late in a group that shrinks are the ones who do not get in.
+    /// During the join phase only the members that have rejoined count. When the maximum size is lowered, the last to rejoin are rejected.
     /// </summary>
     private static bool HasRoomFor(ClassicGroup group, string memberId)
     {
@@ -222,7 +225,7 @@ internal static class ClassicJoin
     private static void Refuse(ShardStep step, ClassicMember.JoinWait join, string memberId, ErrorCode error) =>
         step.Answer(join.Reply, Refusal(join.ApiVersion, memberId, error));
 
-    /// <summary>Version 0 has one timeout for both.</summary>
+    /// <summary>Version 0 uses the session timeout as the rebalance timeout.</summary>
     private static int RebalanceTimeoutMs(JoinGroupRequest request, short apiVersion) =>
         apiVersion == 0 ? request.SessionTimeoutMs : request.RebalanceTimeoutMs;
 

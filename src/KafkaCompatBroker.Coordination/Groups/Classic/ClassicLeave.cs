@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
-/// <summary>LeaveGroup: members go, or are sent away by their instance ids (KIP-345).</summary>
+/// <summary>Handles LeaveGroup: members leave, or are removed by their instance ids (KIP-345).</summary>
 internal static class ClassicLeave
 {
     public static void Handle(ClassicGroup group, ShardStep step, LeaveGroupRequest request, Reply<LeaveGroupResponse> reply)

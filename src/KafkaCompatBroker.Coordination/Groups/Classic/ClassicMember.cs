@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
-/// <summary>One member of a classic group. Who waits and the session are lost in a crash.</summary>
+/// <summary>One member of a classic group. Its pending requests and session deadline are not persisted.</summary>
 internal sealed class ClassicMember(string memberId, string? instanceId, string clientId, string clientHost)
 {
     public string MemberId { get; } = memberId;
@@ -21,25 +21,30 @@ internal sealed class ClassicMember(string memberId, string? instanceId, string 
 
     public int SessionTimeoutMs { get; set; }
 
-    /// <summary>What it offers, the most liked first. Changed through <see cref="ClassicMembers"/>, which counts the votes.</summary>
+    /// <summary>
+    /// The supported protocols in order of preference. Change them through <see cref="ClassicMembers"/>, which keeps the counts.
+    /// </summary>
     public IReadOnlyList<ClassicProtocol> Protocols { get; internal set; } = [];
 
     /// <summary>What the leader assigned to it in the last generation.</summary>
     public byte[] Assignment { get; set; } = [];
 
-    /// <summary>Its JoinGroup that waits for the others. Changed through <see cref="ClassicMembers"/>.</summary>
+    /// <summary>Its pending JoinGroup request. Change it through <see cref="ClassicMembers"/>.</summary>
     public JoinWait? Join { get; internal set; }
 
-    /// <summary>Its SyncGroup that waits for the leader's.</summary>
+    /// <summary>Its pending SyncGroup request, which waits for the leader's assignment.</summary>
     public Reply<SyncGroupResponse>? Sync { get; set; }
 
-    /// <summary>True until its first join has been answered: it cannot send heartbeats yet, so a wait does not count as one.</summary>
+    /// <summary>
+    /// True until the response to its first JoinGroup. A new member cannot send heartbeats yet, and its pending request does not count as
+    /// one.
+    /// </summary>
     public bool IsNew { get; set; }
 
-    /// <summary>When it is taken for dead.</summary>
+    /// <summary>When its session expires.</summary>
     public Deadline? Session { get; set; }
 
-    /// <summary>A member whose request waits here is alive.</summary>
+    /// <summary>A member with a pending request counts as alive.</summary>
     public bool IsHeard => !IsNew && (Join is not null || Sync is not null);
 
     public byte[] MetadataFor(string? protocolName)
@@ -52,6 +57,6 @@ internal sealed class ClassicMember(string memberId, string? instanceId, string 
         return [];
     }
 
-    /// <summary>A JoinGroup that waits, and the version its answer is for.</summary>
+    /// <summary>A pending JoinGroup request and its API version.</summary>
     internal readonly record struct JoinWait(Reply<JoinGroupResponse> Reply, short ApiVersion);
 }

@@ -3,7 +3,9 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
-/// <summary>The members of a classic group: who leads, who is static, who has joined, which protocols all of them know.</summary>
+/// <summary>
+/// The members of a classic group, with the leader, the static members, the pending joins and the protocols that they support.
+/// </summary>
 internal sealed class ClassicMembers
 {
     private readonly Dictionary<string, ClassicMember> _byId = new(StringComparer.Ordinal);
@@ -17,13 +19,15 @@ internal sealed class ClassicMembers
 
     public string? LeaderId { get; private set; }
 
-    /// <summary>Members whose JoinGroup waits.</summary>
+    /// <summary>Number of members with a pending JoinGroup request.</summary>
     public int JoinedCount { get; private set; }
 
-    /// <summary>True when every member has joined and nobody who was given a member id is still to come.</summary>
+    /// <summary>
+    /// True when every member has joined and no pending member, which was given an id but has not joined with it, is left.
+    /// </summary>
     public bool HaveAllJoined => JoinedCount == Count && _expected.Count == 0;
 
-    /// <summary>The longest time that a member may need to join again.</summary>
+    /// <summary>The largest rebalance timeout among the members.</summary>
     public int RebalanceTimeoutMs => _byId.Count == 0 ? 0 : Math.Max(0, _byId.Values.Max(member => member.RebalanceTimeoutMs));
 
     public bool IsLeader(string memberId) => LeaderId == memberId;
@@ -42,7 +46,7 @@ internal sealed class ClassicMembers
         DropExpected(member.MemberId);
     }
 
-    /// <summary>Removes a member, of whom nobody may wait any more. Another one leads when it was the leader.</summary>
+    /// <summary>Removes a member, which must have no pending request. If it was the leader, another member takes over.</summary>
     public void Remove(ClassicMember member)
     {
         if (!_byId.Remove(member.MemberId)) return;
@@ -74,13 +78,13 @@ internal sealed class ClassicMembers
         JoinedCount = 0;
     }
 
-    /// <summary>Takes the leader from the log.</summary>
+    /// <summary>Sets the leader from a record.</summary>
     public void Lead(string? memberId)
     {
         if (memberId is not null && _byId.ContainsKey(memberId)) LeaderId = memberId;
     }
 
-    /// <summary>Another member leads when the leader has not joined again. False when nobody has.</summary>
+    /// <summary>Elects another leader if the current one has not rejoined. False when no member has rejoined.</summary>
     public bool ElectJoinedLeader()
     {
         if (LeaderId is null) return false;
@@ -91,7 +95,7 @@ internal sealed class ClassicMembers
         return true;
     }
 
-    /// <summary>Keeps the JoinGroup of a member, or none.</summary>
+    /// <summary>Sets or clears a member's pending JoinGroup request.</summary>
     public void Await(ClassicMember member, ClassicMember.JoinWait? join)
     {
         if (member.Join is null && join is not null) JoinedCount++;
@@ -99,7 +103,7 @@ internal sealed class ClassicMembers
         member.Join = join;
     }
 
-    /// <summary>Replaces what a member offers.</summary>
+    /// <summary>Replaces a member's supported protocols.</summary>
     public void Offer(ClassicMember member, IReadOnlyList<ClassicProtocol> protocols)
     {
         CountOffers(member, -1);
@@ -111,16 +115,16 @@ internal sealed class ClassicMembers
     public bool AllOfferOneOf(IEnumerable<string> protocolNames) => protocolNames.Any(name => _offers.GetValueOrDefault(name) == Count);
 
     /// <summary>
-    /// The protocol with the most votes: each member votes for the first it offers that all others offer too. Of several with as many votes
-    /// the one that a Java HashMap has first, so that groups choose as they do with Kafka.
+    /// The protocol with the most votes. Each member votes for its most preferred protocol that all members support. A tie is broken by the
+    /// iteration order of a Java HashMap, so that groups choose as they do with Kafka.
     /// </summary>
     public string SelectProtocol() => SelectProtocol(_byId.Values);
 
-    /// <summary>The protocol that will be selected when a member has another in its place.</summary>
+    /// <summary>The protocol that would be selected if a member were replaced by its successor.</summary>
     public string SelectProtocolWith(ClassicMember old, ClassicMember successor) =>
         SelectProtocol([.. _byId.Values.Select(member => member == old ? successor : member)]);
 
-    /// <summary>A member id has been given out and is to be joined with until the deadline.</summary>
+    /// <summary>Adds a pending member: it was given a member id and must join with it before the deadline.</summary>
     public void Expect(string memberId, Deadline deadline) => _expected.Add(memberId, deadline);
 
     public bool IsExpected(string memberId) => _expected.ContainsKey(memberId);

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
-/// <summary>A protocol that a member offers, with what it tells the leader under it.</summary>
+/// <summary>A protocol that a member supports, with the member's metadata for the leader.</summary>
 internal readonly record struct ClassicProtocol(string Name, byte[] Metadata)
 {
     public bool Equals(ClassicProtocol other) => Name == other.Name && Metadata.AsSpan().SequenceEqual(other.Metadata);

@@ -4,7 +4,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
 /// <summary>
-/// How a classic group goes from one generation to the next: who is waited for, how long, and who is removed. Nothing of it is in the log.
+/// Drives a classic group from one generation to the next: waits for joins and syncs, and removes the members that time out. None of this
+/// state is in the log.
 /// </summary>
 internal sealed class ClassicRebalance(ClassicGroup group)
 {
@@ -12,7 +13,7 @@ internal sealed class ClassicRebalance(ClassicGroup group)
     private Deadline? _joinDeadline;
     private Deadline? _syncDeadline;
 
-    /// <summary>Of the first rebalance of a group only.</summary>
+    /// <summary>Set only during a group's initial rebalance.</summary>
     private InitialDelay? _initialDelay;
 
     private ClassicMembers Members => group.Members;
@@ -26,9 +27,9 @@ internal sealed class ClassicRebalance(ClassicGroup group)
         else CompleteIfAllJoined(step);
     }
 
-    /// <summary>Asks all members to join again.</summary>
-    /// <param name="step">When.</param>
-    /// <param name="reason">Why, for the log.</param>
+    /// <summary>Starts a rebalance: all members must rejoin.</summary>
+    /// <param name="step">The current step.</param>
+    /// <param name="reason">The reason, for the log message.</param>
     public void Prepare(ShardStep step, string reason)
     {
         step.Then(new RebalanceBegan(group.GroupId, group.Generation, reason));
@@ -53,13 +54,13 @@ internal sealed class ClassicRebalance(ClassicGroup group)
         }
     }
 
-    /// <summary>Somebody new joins the first rebalance: it waits for more, within the group's rebalance timeout.</summary>
+    /// <summary>A new member has joined the initial rebalance: extends the delay, up to the group's rebalance timeout.</summary>
     public void ExtendInitialDelay()
     {
         if (_initialDelay is not null) _initialDelay = _initialDelay with { HasNewMember = true };
     }
 
-    /// <summary>Ends the join phase when nobody is waited for; the first rebalance takes its whole delay.</summary>
+    /// <summary>Ends the join phase if all members have joined. The initial rebalance always waits for its whole delay.</summary>
     public void CompleteIfAllJoined(ShardStep step)
     {
         bool isFirst = group.PreviousState == ClassicGroupState.Empty;
@@ -73,17 +74,17 @@ internal sealed class ClassicRebalance(ClassicGroup group)
         if (_syncsOwed.Count == 0) _syncDeadline?.Cancel();
     }
 
-    /// <summary>The member is alive now and has its whole session again.</summary>
+    /// <summary>Restarts the member's session timeout.</summary>
     public void RenewSession(ShardStep step, ClassicMember member) => RenewSession(step, member, member.SessionTimeoutMs);
 
-    /// <summary>The member has so long until it is taken for dead.</summary>
+    /// <summary>Restarts the member's session with the given timeout.</summary>
     public void RenewSession(ShardStep step, ClassicMember member, int timeoutMs)
     {
         member.Session ??= group.Table.Deadlines.Make(expired => ExpireSession(expired, member));
         member.Session.Set(step.NowMs + timeoutMs);
     }
 
-    /// <summary>Somebody has been given a member id and is to come back with it within its session.</summary>
+    /// <summary>Adds a pending member, which must join with its new member id within the session timeout.</summary>
     public void Expect(ShardStep step, string memberId, int sessionTimeoutMs)
     {
         Deadline deadline = group.Table.Deadlines.Make(expired =>
@@ -95,9 +96,7 @@ internal sealed class ClassicRebalance(ClassicGroup group)
         Members.Expect(memberId, deadline);
     }
 
-    /// <summary>
-    /// Removes a member; a request of it that waits is answered with an error, upon which a client that is alive joins anew.
-    /// </summary>
+    /// <summary>Removes a member. Its pending requests get an error, which makes a live client rejoin.</summary>
     public void Remove(ShardStep step, ClassicMember member)
     {
         AnswerWaiting(step, member, ErrorCode.UnknownMemberId, ErrorCode.UnknownMemberId);
@@ -105,7 +104,7 @@ internal sealed class ClassicRebalance(ClassicGroup group)
         Members.Remove(member);
     }
 
-    /// <summary>Answers what waits of a member with an error.</summary>
+    /// <summary>Completes a member's pending JoinGroup and SyncGroup requests with errors.</summary>
     public void AnswerWaiting(ShardStep step, ClassicMember member, ErrorCode joinError, ErrorCode syncError)
     {
         if (member.Join is { } join)
@@ -144,7 +143,7 @@ internal sealed class ClassicRebalance(ClassicGroup group)
     }
 
     /// <summary>
-    /// Ends the join phase: dynamic members who have not joined are out, static members stay until their session ends (KIP-345).
+    /// Ends the join phase. Dynamic members that have not rejoined are removed; static members stay until their session expires (KIP-345).
     /// </summary>
     private void Complete(ShardStep step)
     {
@@ -154,7 +153,7 @@ internal sealed class ClassicRebalance(ClassicGroup group)
             Remove(step, member);
         if (Members.Count > 0 && !Members.ElectJoinedLeader())
         {
-            // Only static members, and none has joined: their sessions decide.
+            // Only static members are left and none has rejoined: wait until they do or their sessions expire.
             JoinDeadline.Set(step.NowMs + Members.RebalanceTimeoutMs);
             return;
         }
@@ -185,7 +184,7 @@ internal sealed class ClassicRebalance(ClassicGroup group)
         _syncDeadline.Set(step.NowMs + Members.RebalanceTimeoutMs);
     }
 
-    /// <summary>Who was told of the generation and has not asked for its assignment in time is out.</summary>
+    /// <summary>Removes the members that got a JoinGroup response but did not send SyncGroup in time.</summary>
     private void SyncDeadlineReached(ShardStep step)
     {
         if (_syncsOwed.Count == 0) return;
@@ -214,7 +213,7 @@ internal sealed class ClassicRebalance(ClassicGroup group)
         }
     }
 
-    /// <summary>Whoever waits for an assignment of this generation has to join the next.</summary>
+    /// <summary>Members that are waiting for an assignment of this generation must rejoin.</summary>
     private void AbandonGeneration(ShardStep step)
     {
         foreach (ClassicMember member in Members.All)
@@ -233,7 +232,7 @@ internal sealed class ClassicRebalance(ClassicGroup group)
         _syncDeadline?.Cancel();
     }
 
-    /// <summary>How long the first rebalance waits now, and how much longer it may.</summary>
+    /// <summary>The current delay of the initial rebalance, and how much further it may be extended.</summary>
     private sealed record InitialDelay(int DelayMs, int RemainingMs)
     {
         public bool HasNewMember { get; init; }

@@ -4,10 +4,10 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
-/// <summary>The requests of the classic protocol: finds the group, makes it if need be, and refuses what no group would take.</summary>
+/// <summary>Entry point for the requests of the classic protocol: validates them, and finds or creates the group.</summary>
 internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext consumers)
 {
-    /// <summary>From this version on SyncGroup says which protocol it means (KIP-559).</summary>
+    /// <summary>From this version on, SyncGroup carries the protocol type and name (KIP-559).</summary>
     private const short FirstSyncVersionWithProtocol = 5;
 
     /// <summary>From this version on several members leave at once (KIP-345).</summary>
@@ -17,7 +17,7 @@ internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext con
     {
         if (value is null)
         {
-            // Another kind of group has taken the name when a group changes its protocol.
+            // When a group changes its protocol, a group of another type already has the id.
             if (!table.TryFind(groupId, out Group? deleted) || deleted is not ClassicGroup old) return;
             old.Forget();
             table.Remove(groupId);
@@ -63,7 +63,7 @@ internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext con
         }
         else if (request.Protocols.Length == 0 || request.ProtocolType.Length == 0)
         {
-            // Unlike Kafka, no group is made for it.
+            // Unlike Kafka, this does not create the group.
             step.Answer(reply, ClassicJoin.Refusal(client.ApiVersion, "", ErrorCode.InconsistentGroupProtocol));
         }
         else
@@ -102,7 +102,7 @@ internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext con
         if (table.TryFind(request.GroupId, out Group? group)) group.LeaveGroup(step, client, request, reply);
         else step.Answer(reply, new LeaveGroupResponse { Members = [.. request.Members.Select(Unknown)] });
 
-        // One member: its error is the answer's.
+        // Old versions have a single member, whose error becomes the top-level error.
         bool isSingle = client.ApiVersion < FirstLeaveVersionWithBatch && reply.Response is { Members.Length: 1 };
         if (isSingle && reply.Response is { } answer) (answer.ErrorCode, answer.Members) = (answer.Members[0].ErrorCode, []);
     }
@@ -110,7 +110,9 @@ internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext con
     private static LeaveGroupResponse.MemberResponse Unknown(LeaveGroupRequest.MemberIdentity member) =>
         new() { MemberId = member.MemberId, GroupInstanceId = member.GroupInstanceId, ErrorCode = ErrorCode.UnknownMemberId };
 
-    /// <summary>The group is in the table at once, because it holds what is not in the log; its first record says that it exists.</summary>
+    /// <summary>
+    /// The group is added to the table at once, because it holds state that is not in the log. Its first record persists its existence.
+    /// </summary>
     private void JoinNewGroup(
         ShardStep step, GroupClient client, JoinGroupRequest request, Reply<JoinGroupResponse> reply, Group? emptyGroup)
     {

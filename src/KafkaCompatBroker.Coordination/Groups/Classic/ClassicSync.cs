@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
-/// <summary>SyncGroup: takes the leader's assignment and hands every member its part.</summary>
+/// <summary>Handles SyncGroup: stores the leader's assignment and sends each member its part.</summary>
 internal static class ClassicSync
 {
     public static void Handle(ClassicGroup group, ShardStep step, SyncGroupRequest request, Reply<SyncGroupResponse> reply)
@@ -22,13 +22,13 @@ internal static class ClassicSync
             return;
         }
 
-        // The same member has asked before.
+        // The same member already has a pending SyncGroup request.
         if (member.Sync is { } earlier) step.Answer(earlier, new SyncGroupResponse { ErrorCode = ErrorCode.RebalanceInProgress });
         member.Sync = reply;
         if (group.Members.IsLeader(member.MemberId)) Assign(group, step, request);
     }
 
-    /// <summary>The group is stable once its record is applied; who waits is answered when it is committed.</summary>
+    /// <summary>The group becomes stable when its record is applied. The pending responses are sent when the record is committed.</summary>
     private static void Assign(ClassicGroup group, ShardStep step, SyncGroupRequest request)
     {
         var assignments = new Dictionary<string, byte[]>(StringComparer.Ordinal);

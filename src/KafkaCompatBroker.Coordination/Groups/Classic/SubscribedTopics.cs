@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
-/// <summary>The topics that the members of a group with the protocol type "consumer" read, as far as their metadata says so.</summary>
+/// <summary>Parses the subscribed topics from the members' metadata in a group with the protocol type "consumer".</summary>
 internal static class SubscribedTopics
 {
     public const string ConsumerProtocolType = "consumer";

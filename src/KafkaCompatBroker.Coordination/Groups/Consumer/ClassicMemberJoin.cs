@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// JoinGroup to a consumer group: the member takes part like any other, its assignment comes with SyncGroup. Nobody waits for the others
-/// here.
+/// Handles JoinGroup for a consumer group. The member is reconciled like any other and gets its assignment with SyncGroup. The response
+/// does not wait for other members.
 /// </summary>
 internal static class ClassicMemberJoin
 {

@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// SyncGroup, Heartbeat and LeaveGroup of members of a consumer group that speak the classic protocol: the member's epoch is their
-/// generation.
+/// Handles SyncGroup, Heartbeat and LeaveGroup for classic-protocol members of a consumer group. The member epoch serves as the generation
+/// id.
 /// </summary>
 internal static class ClassicMemberRequests
 {
@@ -42,7 +42,7 @@ internal static class ClassicMemberRequests
         });
     }
 
-    /// <summary>Renews the session, and tells the member to join again when there is something new for it.</summary>
+    /// <summary>Renews the session, and returns REBALANCE_IN_PROGRESS when the member must rejoin to be reconciled.</summary>
     public static void Heartbeat(
         ConsumerGroupContext context, ShardStep step, ConsumerGroup group, HeartbeatRequest request, Reply<HeartbeatResponse> reply)
     {
@@ -63,7 +63,9 @@ internal static class ClassicMemberRequests
         step.Answer(reply, new HeartbeatResponse { ErrorCode = error });
     }
 
-    /// <summary>Removes members, whatever protocol they speak (administrators remove them so), in one change of the group.</summary>
+    /// <summary>
+    /// Removes members in one change of the group. They may use either protocol, because the admin client removes members this way.
+    /// </summary>
     public static void Leave(
         ConsumerGroupContext context, ShardStep step, ConsumerGroup group, LeaveGroupRequest request, Reply<LeaveGroupResponse> reply)
     {
@@ -71,7 +73,7 @@ internal static class ClassicMemberRequests
         List<LeaveGroupResponse.MemberResponse> answers = [];
         foreach (LeaveGroupRequest.MemberIdentity identity in request.Members)
         {
-            // A static member may leave by its instance alone.
+            // A static member may be identified by its instance id alone.
             string? memberId = identity.MemberId.Length == 0 ? group.StaticMember(identity.GroupInstanceId)?.MemberId : identity.MemberId;
             ErrorCode error = Find(group, memberId ?? identity.MemberId, identity.GroupInstanceId, out ConsumerMember? member);
             if (error == ErrorCode.None) leaving.TryAdd(member!.MemberId, member);

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
-/// <summary>What a member of a consumer group that speaks the classic protocol told when it joined.</summary>
-/// <param name="SessionTimeoutMs">How long it may be silent.</param>
-/// <param name="Protocols">What it offers, the most liked first.</param>
+/// <summary>The JoinGroup parameters of a classic-protocol member of a consumer group.</summary>
+/// <param name="SessionTimeoutMs">Its session timeout.</param>
+/// <param name="Protocols">Its supported protocols in order of preference.</param>
 internal sealed record ClassicMembership(int SessionTimeoutMs, IReadOnlyList<ClassicMembership.Offer> Protocols)
 {
     public bool SameAs(ClassicMembership? other) =>

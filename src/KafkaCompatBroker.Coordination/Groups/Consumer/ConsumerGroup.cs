@@ -7,12 +7,12 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// A group whose coordinator assigns the partitions (KIP-848). Everything here but the two refresh times stands in the log and changes only
-/// when records are applied; the deadlines of its members are in <see cref="MemberTimers"/>.
+/// A group whose partitions the coordinator assigns (KIP-848). All state except the two metadata refresh fields is in the log and changes
+/// only when records are applied. The members' deadlines are in <see cref="MemberTimers"/>.
 /// </summary>
 internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId) : Group(groupId)
 {
-    /// <summary>The first epoch of a group and of its assignment: a group that is there is never in epoch 0.</summary>
+    /// <summary>The initial group epoch and assignment epoch: an existing group never has epoch 0.</summary>
     public const int FirstEpoch = 1;
 
     private readonly Dictionary<string, ConsumerMember> _members = new(StringComparer.Ordinal);
@@ -44,10 +44,10 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
         _ => "Reconciling",
     };
 
-    /// <summary>Grows with every change of members, subscriptions or topics.</summary>
+    /// <summary>The group epoch, bumped by every change of members, subscriptions or topics.</summary>
     public int Epoch { get; private set; } = FirstEpoch;
 
-    /// <summary>Says what topics the group had in <see cref="Epoch"/>.</summary>
+    /// <summary>The hash of the subscribed topics' metadata in <see cref="Epoch"/>.</summary>
     public long MetadataHash { get; private set; }
 
     /// <summary>Epoch for which the target assignment was computed.</summary>
@@ -73,17 +73,19 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
         instanceId is not null && _staticMembers.TryGetValue(instanceId, out string? memberId)
             ? _members.GetValueOrDefault(memberId) : null;
 
-    /// <summary>What a member should have; a static member that is new has what the one before it had.</summary>
+    /// <summary>A member's target assignment. A new static member gets that of its predecessor.</summary>
     public PartitionsByTopic TargetOf(string memberId, string? instanceId = null)
     {
         if (instanceId is not null && _staticMembers.TryGetValue(instanceId, out string? current)) memberId = current;
         return _targets.GetValueOrDefault(memberId, PartitionsByTopic.Empty);
     }
 
-    /// <summary>True when no member owns the partition or has yet to give it up.</summary>
+    /// <summary>True when no member owns the partition or has it pending revocation.</summary>
     public bool IsFree(Uuid topic, int partition) => !_owners.ContainsKey((topic, partition));
 
-    /// <summary>The assignor that most members like, as if one member were another; null when nobody likes any.</summary>
+    /// <summary>
+    /// The assignor that most members prefer, with one member replaced by its updated version; null when no member has a preference.
+    /// </summary>
     public string? PreferredAssignor(ConsumerMember? before = null, ConsumerMember? after = null)
     {
         string? best = null;
@@ -97,7 +99,7 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
         return best;
     }
 
-    /// <summary>Topics to which the group subscribes, as if one member were another.</summary>
+    /// <summary>The group's subscribed topics, with one member replaced by its updated version.</summary>
     public HashSet<string> SubscribedTopics(ConsumerMember? before = null, ConsumerMember? after = null)
     {
         HashSet<string> topics = new(Counts.Names.Keys, StringComparer.Ordinal);
@@ -125,10 +127,10 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
             if (Counts.Regexes.GetValueOrDefault(regex) > regexes.GetValueOrDefault(regex)) topics.UnionWith(resolved.Topics);
         return topics;
     }
-    /// <summary>True when the cluster's topics have to be looked at again before the next answer.</summary>
+    /// <summary>True when the topic metadata must be refreshed before the next response.</summary>
     public bool IsMetadataStale(long nowMs) => nowMs >= _metadataRefreshDueMs || Epoch < _metadataRefreshEpoch;
 
-    /// <summary>The topics have been looked at for an epoch; that counts only once the group has reached the epoch.</summary>
+    /// <summary>Records a metadata refresh for an epoch. It counts only once the group has reached that epoch.</summary>
     public void MetadataSeen(long dueMs, int epoch) => (_metadataRefreshDueMs, _metadataRefreshEpoch) = (dueMs, epoch);
 
     /// <summary>A topic of the group has changed.</summary>
@@ -167,7 +169,7 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
         foreach (CoordinatorRecord record in Tombstones(null)) step.Write(record);
     }
 
-    /// <summary>What deletes the group from the log, with one static member replaced by another in records before these.</summary>
+    /// <summary>The tombstones that delete the group, taking into account a static member that earlier records have replaced.</summary>
     public IEnumerable<CoordinatorRecord> Tombstones((string Old, string New)? replaced)
     {
         string[] ids = [.. _members.Keys.Select(id => id == replaced?.Old ? replaced.Value.New : id)];
@@ -231,7 +233,7 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
         _resolved.Remove(regex);
         context.Subscribers.SetPatterns(GroupId, _resolved.Count > 0);
     }
-    /// <summary>Adds a member, or puts it in the place of the one of that id.</summary>
+    /// <summary>Adds a member, or replaces the one with the same id.</summary>
     public void Put(ConsumerMember member)
     {
         if (_members.TryGetValue(member.MemberId, out ConsumerMember? old)) Forget(old);

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Coordination.Image;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
-/// <summary>What the consumer groups of a shard have in common. Nothing of it survives a crash.</summary>
+/// <summary>The state that the consumer groups of a shard share. None of it is persisted.</summary>
 internal sealed class ConsumerGroupContext
 {
     private const int ResolutionPatienceMs = 30_000;
@@ -32,12 +32,11 @@ internal sealed class ConsumerGroupContext
     public TopicPatterns Patterns { get; } = new();
 
     /// <summary>
-    /// Offset of the last metadata that brought a topic, as far as this shard knows: regular expressions that were resolved before have to
-    /// be resolved again.
+    /// The metadata offset of the last topic creation known to this shard. Regular expressions resolved before it must be resolved again.
     /// </summary>
     public long NewTopicsOffset { get; private set; } = long.MaxValue;
 
-    /// <summary>Names of the assignors that members may ask for, the default first.</summary>
+    /// <summary>Names of the assignors that members may request, the default first.</summary>
     public IEnumerable<string> AssignorNames => Table.Settings.ConsumerAssignors.Where(_assignors.ContainsKey);
 
     public string DefaultAssignor => AssignorNames.FirstOrDefault(UniformAssignor.AssignorName);
@@ -47,7 +46,7 @@ internal sealed class ConsumerGroupContext
     /// <summary>The consumer group, or null when there is none of that name.</summary>
     public ConsumerGroup? Find(string groupId) => Table.TryFind(groupId, out Group? group) ? group as ConsumerGroup : null;
 
-    /// <summary>How long a member may be silent.</summary>
+    /// <summary>A member's session timeout.</summary>
     public int SessionTimeoutMs(string groupId, ConsumerMember? member = null) => member?.Classic?.SessionTimeoutMs ??
         Table.Config(groupId, "consumer.session.timeout.ms", Table.Settings.ConsumerSessionTimeoutMs,
             Table.Settings.ConsumerMinSessionTimeoutMs, Table.Settings.ConsumerMaxSessionTimeoutMs);
@@ -57,7 +56,7 @@ internal sealed class ConsumerGroupContext
         Table.Config(groupId, "consumer.heartbeat.interval.ms", Table.Settings.ConsumerHeartbeatIntervalMs,
             Table.Settings.ConsumerMinHeartbeatIntervalMs, Table.Settings.ConsumerMaxHeartbeatIntervalMs);
 
-    /// <summary>Least time between two target assignments (KIP-1263).</summary>
+    /// <summary>Minimum time between two target assignments (KIP-1263).</summary>
     public int AssignmentIntervalMs(string groupId) =>
         Table.Config(groupId, "consumer.assignment.interval.ms", Table.Settings.ConsumerAssignmentIntervalMs,
             Table.Settings.ConsumerMinAssignmentIntervalMs, Table.Settings.ConsumerMaxAssignmentIntervalMs);
@@ -65,14 +64,14 @@ internal sealed class ConsumerGroupContext
     /// <summary>The shard has read its log.</summary>
     public void Loaded() => NewTopicsOffset = Table.Image.Offset;
 
-    /// <summary>The cluster changes; called before the groups hear of it.</summary>
+    /// <summary>Called on a metadata change, before the groups are notified.</summary>
     public void MetadataChanging(MetadataImage before, MetadataImage after, MetadataChanges changes)
     {
         Hashes.Clear();
         if (changes.ChangedTopics.Any(id => before.Topic(id) is null)) NewTopicsOffset = after.Offset;
     }
 
-    /// <summary>The cluster has changed: groups whose topics did look at them again.</summary>
+    /// <summary>Requests a metadata refresh in the groups whose topics have changed.</summary>
     public void MetadataChanged(MetadataChanges changes)
     {
         IEnumerable<TopicImage> changed = changes.ChangedTopics.Select(Table.Image.Topic).OfType<TopicImage>();
@@ -85,17 +84,17 @@ internal sealed class ConsumerGroupContext
 
     public bool IsResolving(string groupId) => _resolutions.ContainsKey(groupId);
 
-    /// <summary>Has the expressions of a group resolved, after the records of this step have been applied.</summary>
-    /// <param name="step">The step that asks for it.</param>
+    /// <summary>Schedules the resolution of a group's regular expressions for after this step's records are applied.</summary>
+    /// <param name="step">The current step.</param>
     /// <param name="groupId">The group.</param>
-    /// <param name="maySee">Leaves out topics that the member who asks may not know of; null leaves out none.</param>
+    /// <param name="maySee">Whether the requesting member is authorized to describe a topic; null allows all topics.</param>
     public void ResolveSoon(ShardStep step, string groupId, Func<string, bool>? maySee)
     {
         Deadline deadline = null!;
         bool isAsked = false;
         deadline = Table.Deadlines.Make(later =>
         {
-            // The second time nothing has come: the next heartbeat asks again.
+            // A second expiry means that the resolution timed out. The next heartbeat requests it again.
             if (isAsked || !RegexResolution.TryAsk(this, later, groupId, maySee))
             {
                 _resolutions.Remove(groupId);
@@ -115,7 +114,7 @@ internal sealed class ConsumerGroupContext
     }
 
     /// <summary>
-    /// Removes all members of the group that are due in this step together: what one removal decides, the next one would not see yet.
+    /// Removes all expired members of the group in one step, because a second removal would not yet see the records of the first.
     /// </summary>
     private void Fence(ShardStep step, string groupId, string memberId)
     {

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
-/// <summary>What ConsumerGroupDescribe shows.</summary>
+/// <summary>Builds the ConsumerGroupDescribe result.</summary>
 internal static class ConsumerGroupDescription
 {
     private const sbyte ClassicMemberType = 0, ConsumerMemberType = 1;

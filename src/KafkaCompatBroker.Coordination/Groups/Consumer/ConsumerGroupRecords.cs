@@ -87,7 +87,7 @@ internal static class ConsumerGroupRecords
     public static CoordinatorRecord RegexTombstone(string groupId, string regex) =>
         CoordinatorRecord.Tombstone(new ConsumerGroupRegularExpressionKey { GroupId = groupId, RegularExpression = regex });
 
-    /// <summary>Removes a member: its partitions are free first, and the member goes last.</summary>
+    /// <summary>The tombstones of a member: its assignments first, its metadata last.</summary>
     public static IEnumerable<CoordinatorRecord> MemberTombstones(string groupId, string memberId) =>
         [AssignmentTombstone(groupId, memberId), TargetTombstone(groupId, memberId), MemberTombstone(groupId, memberId)];
 

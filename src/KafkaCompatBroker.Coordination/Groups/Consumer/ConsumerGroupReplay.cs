@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// Applies the records of consumer groups, the same on the leader and on reload. A compacted log has lost older records, so nothing is
-/// asked for here that an older record would have said; what a tombstone deletes may not be there.
+/// Applies the records of consumer groups, identically on the leader and on reload. Compaction removes older records, so no record may rely
+/// on an earlier one, and a tombstone may delete something that does not exist.
 /// </summary>
 internal static class ConsumerGroupReplay
 {
@@ -148,7 +148,7 @@ internal static class ConsumerGroupReplay
             topic.TopicId, partition, topic.AssignmentEpochs is { } epochs && index < epochs.Length ? epochs[index] : memberEpoch))));
 
     /// <summary>
-    /// The group of a record. A group without members that only held offsets gives way, since no record of it is in the log.
+    /// The group of a record. It replaces an empty group that only held offsets, because that group has no record in the log.
     /// </summary>
     private static ConsumerGroup? Group(ConsumerGroupContext context, string groupId, bool create)
     {

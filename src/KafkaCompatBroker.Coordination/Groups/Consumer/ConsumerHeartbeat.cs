@@ -5,7 +5,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// ConsumerGroupHeartbeat: a member joins, says that it is there and what it owns, changes its subscription, or leaves (KIP-848).
+/// Handles ConsumerGroupHeartbeat, with which a member joins, renews its session, reports its owned partitions, changes its subscription or
+/// leaves (KIP-848).
 /// </summary>
 internal static class ConsumerHeartbeat
 {
@@ -68,7 +69,7 @@ internal static class ConsumerHeartbeat
         context.Timers.RenewSession(group.GroupId, memberId, step.NowMs + context.SessionTimeoutMs(group.GroupId));
         update.Commit();
 
-        // A request with everything in it comes from a member that may not know what it has.
+        // A full request comes from a member that may not know its assignment.
         bool isFull = request.RebalanceTimeoutMs != -1
             && (request.SubscribedTopicNames is not null || request.SubscribedTopicRegex is not null)
             && request.TopicPartitions is not null;
@@ -82,7 +83,7 @@ internal static class ConsumerHeartbeat
         return null;
     }
 
-    /// <summary>Finds the member, makes a new one, or puts it in the place of the static member that left for a while.</summary>
+    /// <summary>Finds the member, creates a new one, or replaces a static member that has left temporarily.</summary>
     private static GroupError? TryFindMember(
         ConsumerGroup group, string memberId, ConsumerGroupHeartbeatRequest request, PartitionsByTopic? owned,
         List<CoordinatorRecord> records, out ConsumerMember member)
@@ -133,7 +134,8 @@ internal static class ConsumerHeartbeat
 
         if (request.MemberEpoch == ConsumerMember.AwayEpoch)
         {
-            // Its partitions stay its own until its session ends; who comes back may be in any epoch, so their epochs count no more.
+            // The member keeps its partitions until its session expires. Its replacement may have any epoch, so the assignment epochs are
+            // reset.
             step.Write(ConsumerGroupRecords.Assignment(group.GroupId, member with
             {
                 Epoch = ConsumerMember.AwayEpoch,

@@ -6,14 +6,14 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// What consumers of the classic protocol put into the metadata and assignments of their group: a version, then a message.
+/// The embedded consumer protocol of classic groups: member metadata and assignments are a version followed by a message.
 /// </summary>
 public static class ConsumerProtocol
 {
     /// <summary>Protocol type of consumers.</summary>
     public const string Type = "consumer";
 
-    /// <summary>Reads a subscription; null when it is none.</summary>
+    /// <summary>Reads a subscription; null when it is malformed.</summary>
     public static ConsumerProtocolSubscription? ReadSubscription(ReadOnlyMemory<byte> bytes)
     {
         WireReader reader = new(bytes);
@@ -29,7 +29,7 @@ public static class ConsumerProtocol
         }
     }
 
-    /// <summary>Reads an assignment; null when it is none. No bytes are no partitions.</summary>
+    /// <summary>Reads an assignment; null when it is malformed. Empty bytes mean no partitions.</summary>
     public static ConsumerProtocolAssignment? ReadAssignment(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.IsEmpty) return new ConsumerProtocolAssignment();

@@ -13,7 +13,7 @@ internal static class GroupDowngrade
 {
     private const short GroupMetadataVersion = 3;
 
-    /// <summary>True when, of those that stay, there are some and all speak the classic protocol.</summary>
+    /// <summary>True when some members remain and all of them use the classic protocol.</summary>
     public static bool IsDue(ConsumerGroupContext context, ConsumerGroup group, IReadOnlyCollection<ConsumerMember> gone)
     {
         int left = group.Members.Count - gone.Count;
@@ -25,7 +25,7 @@ internal static class GroupDowngrade
     public static bool IsDue(ConsumerGroupContext context, ConsumerGroup group, ConsumerMember replaced) =>
         !replaced.IsClassic && group.Counts.ClassicMembers == group.Members.Count - 1 && IsAllowed(context, group.Members.Count);
 
-    /// <summary>Members left: those that stay have to rebalance.</summary>
+    /// <summary>Downgrades after members have left; the remaining ones must rebalance.</summary>
     public static void AfterLeaving(
         ConsumerGroupContext context, ShardStep step, ConsumerGroup group, IReadOnlyCollection<ConsumerMember> gone)
     {
@@ -37,7 +37,7 @@ internal static class GroupDowngrade
         Continue(context, step, group.GroupId, votes, mustRebalance: true);
     }
 
-    /// <summary>A classic member took the place of a static one, as records before these say.</summary>
+    /// <summary>Downgrades after earlier records have replaced a static member with a classic one.</summary>
     public static void AfterReplacement(
         ConsumerGroupContext context, ShardStep step, ConsumerGroup group, ConsumerMember replaced, ConsumerMember successor, int epoch,
         bool mustRebalance)
@@ -66,7 +66,7 @@ internal static class GroupDowngrade
         return votes;
     }
 
-    /// <summary>The classic group: what was the target is the assignment, the epoch is the generation.</summary>
+    /// <summary>The classic group's record: the target assignment becomes the assignment, and the epoch becomes the generation.</summary>
     private static CoordinatorRecord Classic(
         ConsumerGroupContext context, ShardStep step, ConsumerGroup group, ConsumerMember[] members, ClassicMembers votes, int epoch)
     {
@@ -104,8 +104,8 @@ internal static class GroupDowngrade
     }
 
     /// <summary>
-    /// Once the classic group is there, its members offer all protocols that they know, of which the log has only the selected one; its
-    /// sessions run, and it rebalances if it must.
+    /// Once the classic group exists, restores all protocols of its members (the log has only the selected one), starts their sessions, and
+    /// rebalances if required.
     /// </summary>
     private static void Continue(ConsumerGroupContext context, ShardStep step, string groupId, ClassicMembers votes, bool mustRebalance) =>
         context.Table.Deadlines.Make(later =>

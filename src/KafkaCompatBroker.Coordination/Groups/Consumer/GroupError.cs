@@ -2,10 +2,10 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
-/// <summary>Why a request to a consumer group is refused.</summary>
+/// <summary>The error code and message for a request to a group.</summary>
 internal sealed record GroupError(ErrorCode Code, string Message)
 {
-    /// <summary>There is no group of that name, or one of another kind than the one that is asked for.</summary>
+    /// <summary>The group does not exist, or has a different type than the request expects.</summary>
     public static GroupError NotFound(GroupTable table, string groupId, string kind) =>
         new(
             ErrorCode.GroupIdNotFound,

@@ -6,19 +6,20 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// Finds the group of a heartbeat. A member that joins makes a new one, and turns a classic group of consumers into a consumer group whose
-/// old members go on with the classic protocol (group.consumer.migration.policy). What is made here is only for deciding; the group comes
-/// into being when its records are applied.
+/// Finds the group for a heartbeat. A joining member creates a new group, or upgrades a classic group of consumers, whose members keep
+/// using the classic protocol (group.consumer.migration.policy). A group built here is used only for the decision; the real one is created
+/// when its records are applied.
 /// </summary>
 internal static class GroupUpgrade
 {
-    // Assignments of such an assignor have data of its own, which would be lost. Operators search for these words.
+    // A custom assignor's assignments carry user data, which the upgrade would lose. Operators search for this text.
     private const string UnsupportedAssignor =
         "an unsupported custom assignor is in use. Please refer to the documentation or switch to a default assignor before re-attempting "
         + "the upgrade";
 
-    /// <returns>GROUP_ID_NOT_FOUND when there is none and the member does not join, or when the group is one that cannot be changed; null
-    /// otherwise.</returns>
+    /// <returns>
+    /// GROUP_ID_NOT_FOUND when the group does not exist and the member is not joining, or when it cannot be upgraded; null otherwise.
+    /// </returns>
     public static GroupError? TryGetOrCreate(
         ConsumerGroupContext context, ShardStep step, string groupId, bool isJoining, List<CoordinatorRecord> records,
         out ConsumerGroup group)
@@ -55,7 +56,7 @@ internal static class GroupUpgrade
         group.SetEpoch(classic.Generation, context.Hashes.OfGroup(group.SubscribedTopics(), context.Table.Image));
         group.SetTargetEpoch(classic.Generation, 0);
 
-        // Who waits for a rebalance joins again, and finds the new group.
+        // Members with a pending JoinGroup or SyncGroup rejoin and then find the new group.
         foreach (ClassicMember member in classic.Members.All)
         {
             classic.Rebalance.AnswerWaiting(step, member, ErrorCode.RebalanceInProgress, ErrorCode.RebalanceInProgress);
@@ -66,7 +67,7 @@ internal static class GroupUpgrade
         return null;
     }
 
-    /// <returns>Why the member cannot be one of a consumer group; null when it can.</returns>
+    /// <returns>Why the member cannot be converted; null on success.</returns>
     private static string? TryConvert(
         ConsumerGroupContext context, ClassicGroup classic, ClassicMember member, string protocol, ConsumerGroup group)
     {

@@ -3,13 +3,15 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
-/// <summary>What a ConsumerGroupHeartbeat must obey. Clients print the texts, and people search for them: they are Kafka's.</summary>
+/// <summary>
+/// Validates a ConsumerGroupHeartbeat. The error messages are Kafka's, because clients print them and users search for them.
+/// </summary>
 internal static class HeartbeatChecks
 {
     /// <summary>From this version on members choose their ids themselves (KIP-1082).</summary>
     private const short FirstVersionWithClientIds = 1;
 
-    /// <summary>Checks what can be told from the request alone.</summary>
+    /// <summary>Validates the request without looking at the group.</summary>
     /// <returns>INVALID_REQUEST, UNSUPPORTED_ASSIGNOR; null otherwise.</returns>
     public static GroupError? Request(ConsumerGroupHeartbeatRequest request, short version, IEnumerable<string> assignors)
     {
@@ -40,11 +42,12 @@ internal static class HeartbeatChecks
                 $"ServerAssignor {request.ServerAssignor} is not supported. Supported assignors: {string.Join(", ", assignors)}.");
     }
 
-    /// <returns>FENCED_MEMBER_EPOCH when the member is not in the epoch that it names, unless it may have missed the last answer; null
-    /// otherwise.</returns>
+    /// <returns>
+    /// FENCED_MEMBER_EPOCH when the epoch is not the member's, unless the member may have missed the last response; null otherwise.
+    /// </returns>
     public static GroupError? Epoch(ConsumerMember member, int epoch, PartitionsByTopic? owned)
     {
-        // A member that was fenced comes back with 0 whatever it was before.
+        // A fenced member rejoins with epoch 0, whatever its epoch was.
         if (epoch == 0 || epoch == member.Epoch) return null;
         if (epoch < member.Epoch && epoch == member.PreviousEpoch && owned is not null && member.Assigned.Covers(owned)) return null;
         string relation = epoch > member.Epoch ? "greater" : "smaller";

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Coordination.Coordinators;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
-/// <summary>Takes members out of a group: they left, or were not heard for too long.</summary>
+/// <summary>Removes members that have left or timed out from a group.</summary>
 internal static class MemberRemoval
 {
     public static void Fence(ConsumerGroupContext context, ShardStep step, ConsumerGroup group, IReadOnlyCollection<ConsumerMember> members)
@@ -19,7 +19,7 @@ internal static class MemberRemoval
         foreach (ConsumerMember member in members)
             foreach (CoordinatorRecord record in ConsumerGroupRecords.MemberTombstones(group.GroupId, member.MemberId)) step.Write(record);
 
-        // An expression goes with the last member that subscribed to it.
+        // A regular expression is deleted with its last subscriber.
         foreach (IGrouping<string, ConsumerMember> regex in members.Where(static member => member.HasRegex)
             .GroupBy(static member => member.TopicRegex, StringComparer.Ordinal))
         {
@@ -30,7 +30,7 @@ internal static class MemberRemoval
         long hash = context.Hashes.OfGroup(group.SubscribedTopicsWithout(members), context.Table.Image);
         step.Write(ConsumerGroupRecords.Epoch(group.GroupId, group.Epoch + 1, hash));
 
-        // Nobody is left to be assigned anything, and the next first member does not wait for the assignment interval.
+        // The group is now empty: nothing is left to assign, and the next member need not wait for the assignment interval.
         if (group.Members.Count == members.Count) step.Write(ConsumerGroupRecords.TargetEpoch(group.GroupId, group.Epoch + 1, 0));
     }
 }

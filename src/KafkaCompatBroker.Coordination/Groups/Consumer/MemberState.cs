@@ -1,15 +1,15 @@
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
-/// <summary>How far a member is on its way to the target assignment; the numbers are those of the log.</summary>
+/// <summary>A member's reconciliation state; the numbers are those stored in the log.</summary>
 internal enum MemberState : sbyte
 {
-    /// <summary>It has what the target of its epoch gives it.</summary>
+    /// <summary>The member has the target assignment of its epoch.</summary>
     Stable = 0,
 
-    /// <summary>It has to give up partitions and has not said that it did.</summary>
+    /// <summary>The member must revoke partitions and has not acknowledged that yet.</summary>
     UnrevokedPartitions = 1,
 
-    /// <summary>It waits for partitions that others have not given up.</summary>
+    /// <summary>The member waits for partitions that other members have not revoked yet.</summary>
     UnreleasedPartitions = 2,
 
     /// <summary>A state of a later version of Kafka.</summary>

@@ -4,8 +4,8 @@ using KafkaCompatBroker.Coordination.Coordinators;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// Deadlines of the members of all consumer groups of a shard. By names, because a member may be written to the log, and so come into
-/// being, only after its deadline was set, and may change its group object when a group changes its protocol.
+/// The deadlines of the members of all consumer groups in a shard. They are keyed by group and member id, because a deadline may be set
+/// before the member's record is applied, and because a protocol change replaces the group object.
 /// </summary>
 /// <param name="deadlines">Deadlines of the shard.</param>
 /// <param name="fence">Removes a member that missed a deadline.</param>
@@ -13,19 +13,19 @@ namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 internal sealed class MemberTimers(
     DeadlineQueue deadlines, Action<ShardStep, string, string> fence, Func<string, string, int, bool> hasEpoch)
 {
-    /// <summary>When it is tried again to remove a member, in case the log did not take it.</summary>
+    /// <summary>Delay before the removal of a member is retried, in case its records could not be appended.</summary>
     private const int RetryMs = 500;
 
     private readonly Dictionary<(string Group, string Member), Timers> _timers = [];
 
-    /// <summary>The member has been heard.</summary>
+    /// <summary>Restarts the member's session timeout.</summary>
     public void RenewSession(string groupId, string memberId, long dueMs)
     {
         Timers timers = Of(groupId, memberId);
         (timers.Session ??= Fencing(groupId, memberId)).Set(dueMs);
     }
 
-    /// <summary>The member has to give up partitions before it is due, or leaves the group.</summary>
+    /// <summary>The member must revoke partitions before the deadline, or it is fenced.</summary>
     public void AwaitRevocation(string groupId, string memberId, int epoch, long dueMs)
     {
         Timers timers = Of(groupId, memberId);
@@ -39,7 +39,7 @@ internal sealed class MemberTimers(
 
     public void CancelRevocation(string groupId, string memberId) => Find(groupId, memberId)?.Revocation?.Cancel();
 
-    /// <summary>A classic member was told to join again; a time that runs already goes on.</summary>
+    /// <summary>Starts the timeout for a classic member to rejoin, unless it is already running.</summary>
     public void AwaitJoin(string groupId, string memberId, long dueMs)
     {
         Timers timers = Of(groupId, memberId);
@@ -49,7 +49,7 @@ internal sealed class MemberTimers(
 
     public void CancelJoin(string groupId, string memberId) => Find(groupId, memberId)?.Join?.Cancel();
 
-    /// <summary>A classic member has joined and has to ask for its assignment.</summary>
+    /// <summary>Starts the timeout for a classic member that has joined to send SyncGroup.</summary>
     public void AwaitSync(string groupId, string memberId, long dueMs)
     {
         Timers timers = Of(groupId, memberId);
@@ -58,14 +58,14 @@ internal sealed class MemberTimers(
 
     public void CancelSync(string groupId, string memberId) => Find(groupId, memberId)?.Sync?.Cancel();
 
-    /// <summary>True when the member has missed a deadline that has not been carried out yet.</summary>
+    /// <summary>True when the member has an expired deadline that has not been handled yet.</summary>
     public bool IsOverdue(string groupId, ConsumerMember member, long nowMs) => Find(groupId, member.MemberId) is { } timers &&
         (timers.Session?.DueMs <= nowMs || timers.Join?.DueMs <= nowMs || timers.Sync?.DueMs <= nowMs ||
         (timers.Revocation?.DueMs <= nowMs && timers.RevocationEpoch == member.Epoch));
 
     /// <summary>
-    /// The member is being removed. Its session goes on in case the log does not take that, or it comes back at once; its end finds nobody
-    /// otherwise.
+    /// Cancels the timers of a member that is being removed, except its session. That keeps running in case the append fails or the member
+    /// rejoins at once; otherwise it expires without effect.
     /// </summary>
     public void Leave(string groupId, string memberId)
     {

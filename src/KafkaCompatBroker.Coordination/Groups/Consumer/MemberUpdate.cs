@@ -5,14 +5,14 @@ using KafkaCompatBroker.Coordination.Groups.Assignors;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// What one request of a member makes of its group: first the subscription, then the group's epoch, the target assignment, and the member's
-/// own assignment.
+/// The changes that one member's request makes to its group, in order: the subscription, the group epoch, the target assignment, and the
+/// member's current assignment.
 /// </summary>
 internal sealed class MemberUpdate(
     ConsumerGroupContext context, ShardStep step, ConsumerGroup group, List<CoordinatorRecord> records, ConsumerMember before,
     ConsumerMember after)
 {
-    // The topics are only looked at again when the cluster says that they changed.
+    // The topic metadata is refreshed only when a metadata change concerns the topics.
     private const int MetadataRefreshIntervalMs = int.MaxValue;
 
     public ConsumerGroupContext Context { get; } = context;
@@ -24,7 +24,7 @@ internal sealed class MemberUpdate(
     /// <summary>Records in the order in which they are written.</summary>
     public List<CoordinatorRecord> Records { get; } = records;
 
-    /// <summary>The member as it was; one without anything when it is new.</summary>
+    /// <summary>The member before the request; an empty one when it is new.</summary>
     public ConsumerMember Before { get; } = before;
 
     /// <summary>The member as it will be.</summary>
@@ -37,7 +37,7 @@ internal sealed class MemberUpdate(
     public int Epoch { get; private set; } = group.Epoch;
 
     /// <summary>Records the member when it changed.</summary>
-    /// <returns>True when it subscribes to other names.</returns>
+    /// <returns>True when its subscribed topic names have changed.</returns>
     public bool WriteMember()
     {
         if (After.SameMetadataAs(Before)) return false;
@@ -48,7 +48,7 @@ internal sealed class MemberUpdate(
     public bool HasPreferredAssignorChanged() => Before.Assignor != After.Assignor &&
         (Group.PreferredAssignor() ?? Context.DefaultAssignor) != (Group.PreferredAssignor(Before, After) ?? Context.DefaultAssignor);
 
-    /// <summary>Bumps the epoch when it must be, or when the topics have changed.</summary>
+    /// <summary>Bumps the group epoch when the caller requires it or the topic metadata has changed.</summary>
     public void UpdateEpoch(bool mustBump)
     {
         if (!mustBump && !Group.IsMetadataStale(Step.NowMs)) return;
@@ -63,7 +63,7 @@ internal sealed class MemberUpdate(
         if (Group.HasPartitionMetadata) Records.Add(ConsumerGroupRecords.PartitionMetadataTombstone(Group.GroupId));
     }
 
-    /// <summary>Brings the member nearer to the target, and watches that it gives up what it must.</summary>
+    /// <summary>Reconciles the member towards its target, and starts or cancels its revocation timeout.</summary>
     /// <returns>As <see cref="Reconciliation.TryStep"/>.</returns>
     public GroupError? Reconcile(int targetEpoch, PartitionsByTopic target, bool hasNewSubscription, PartitionsByTopic? owned)
     {

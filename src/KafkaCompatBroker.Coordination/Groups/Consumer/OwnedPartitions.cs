@@ -16,7 +16,7 @@ internal sealed class OwnedPartitions
 
     public IReadOnlyList<AssignedPartition> All => _partitions;
 
-    /// <summary>Sorts; of a partition that is there twice the last one counts.</summary>
+    /// <summary>Sorts the partitions; among duplicates the last one wins.</summary>
     public static OwnedPartitions Of(IEnumerable<AssignedPartition> partitions)
     {
         AssignedPartition[] all = [.. partitions];

@@ -4,8 +4,8 @@ using System.Text;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// Reads a regular expression in RE2's syntax, which is narrower than that of .NET, and writes what it says as one of .NET, for whole topic
-/// names only: greed, captures and other lines make no difference there.
+/// Translates a regular expression from RE2 syntax, which is narrower than .NET's, to .NET syntax. It is used only to match whole topic
+/// names, for which greediness, captures and multiline mode make no difference.
 /// </summary>
 internal sealed class Re2Translator(string expression)
 {
@@ -21,7 +21,7 @@ internal sealed class Re2Translator(string expression)
 
     private char Next => expression[_at];
 
-    /// <exception cref="FormatException">The expression is not one.</exception>
+    /// <exception cref="FormatException">The expression is invalid.</exception>
     public string Translate()
     {
         Alternatives();
@@ -140,7 +140,7 @@ internal sealed class Re2Translator(string expression)
     }
 
     /// <summary>Reads the name or flags after "(?".</summary>
-    /// <returns>False when flags were all there was: they hold for the rest of the group around.</returns>
+    /// <returns>False when there were only flags, which then apply to the rest of the enclosing group.</returns>
     private bool GroupPrefix()
     {
         string rest = expression[_at..];
@@ -209,7 +209,7 @@ internal sealed class Re2Translator(string expression)
         return true;
     }
 
-    /// <summary>Takes everything between \Q and \E, or the end, for itself.</summary>
+    /// <summary>Reads everything between \Q and \E, or the end, as literal text.</summary>
     private bool TryLiteralText()
     {
         if (string.CompareOrdinal(expression, _at, @"\Q", 0, 2) != 0) return false;

@@ -6,22 +6,25 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// Takes one member one step nearer to its target: first it gives up what is no longer its own, and only when it says that it did does it
-/// get the target's epoch and what is free of the target. So no partition has two owners.
+/// Moves one member one step towards its target assignment, like Kafka's CurrentAssignmentBuilder. The member first revokes the partitions
+/// that it loses. Only after it acknowledges that does it get the target epoch and those target partitions that are free. So no partition
+/// ever has two owners.
 /// </summary>
-/// <param name="group">The group as it stands in the log.</param>
+/// <param name="group">The group as stored in the log.</param>
 /// <param name="member">The member, with the subscription it has now.</param>
 /// <param name="targetEpoch">Epoch of the target.</param>
-/// <param name="target">What the member should have.</param>
-/// <param name="owned">What the member says it owns; null when it does not say.</param>
+/// <param name="target">The member's target assignment.</param>
+/// <param name="owned">The partitions that the member reports as owned; null when the request omits them.</param>
 /// <param name="image">The cluster.</param>
 internal sealed class Reconciliation(
     ConsumerGroup group, ConsumerMember member, int targetEpoch, PartitionsByTopic target, PartitionsByTopic? owned, MetadataImage image)
 {
     /// <param name="hasNewSubscription">True when the member may own topics to which it does not subscribe any more.</param>
     /// <param name="next">The member after the step; the same one when there is nothing to do.</param>
-    /// <returns>FENCED_MEMBER_EPOCH for a member in a state that a later version of Kafka wrote, until it starts anew; null
-    /// otherwise.</returns>
+    /// <returns>
+    /// FENCED_MEMBER_EPOCH for a member in a state that a later version of Kafka wrote, until it rejoins without partitions; null
+    /// otherwise.
+    /// </returns>
     public GroupError? TryStep(bool hasNewSubscription, out ConsumerMember next)
     {
         next = member;
@@ -51,7 +54,7 @@ internal sealed class Reconciliation(
         }
     }
 
-    /// <summary>True when the member says that it owns one of these, or says nothing.</summary>
+    /// <summary>True when the member reports one of these as owned, or omits its owned partitions.</summary>
     private bool Owns(OwnedPartitions partitions) => owned is null || partitions.Intersects(owned);
 
     private bool IsSubscribed(Uuid topicId)
@@ -62,7 +65,7 @@ internal sealed class Reconciliation(
                 && resolved.Topics.Contains(topic.Name));
     }
 
-    /// <summary>Only takes away what the member does not subscribe to any more.</summary>
+    /// <summary>Revokes only the partitions of topics to which the member no longer subscribes.</summary>
     private ConsumerMember DropUnsubscribed()
     {
         OwnedPartitions kept = OwnedPartitions.Of(member.Assigned.All.Where(partition => IsSubscribed(partition.Topic)));
@@ -75,7 +78,7 @@ internal sealed class Reconciliation(
             : member.MoveTo(member.Epoch) with { Assigned = kept };
     }
 
-    /// <param name="epoch">The epoch in which the member stays while it has to give up partitions.</param>
+    /// <param name="epoch">The epoch in which the member stays while it has partitions to revoke.</param>
     private ConsumerMember Advance(int epoch)
     {
         PartitionsByTopic wanted = PartitionsByTopic.Of(

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 /// <summary>Finds the topics that match the regular expressions of a group.</summary>
 internal static class RegexResolution
 {
-    /// <summary>Asks for the topics of the group's present expressions; false when it has none.</summary>
+    /// <summary>Requests the resolution of the group's current regular expressions; false when it has none.</summary>
     public static bool TryAsk(ConsumerGroupContext context, ShardStep step, string groupId, Func<string, bool>? maySee)
     {
         if (context.Find(groupId) is not { Counts.Regexes.Count: > 0 } group) return false;

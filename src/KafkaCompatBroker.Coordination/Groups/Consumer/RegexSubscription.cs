@@ -5,23 +5,23 @@ internal enum RegexChange
 {
     None,
 
-    /// <summary>The expression has to be resolved before it says anything.</summary>
+    /// <summary>The expression must be resolved before its topics are known.</summary>
     Unresolved,
 
-    /// <summary>What topics the member has is known.</summary>
+    /// <summary>The member's topics are known.</summary>
     Resolved,
 }
 
 /// <summary>
-/// Watches the regular expressions of a group. All of them are resolved together, in a step of its own, so that one change of the
-/// cluster leads to one rebalance.
+/// Tracks the regular expressions of a group. All are resolved together in a separate step, so that one metadata change causes one
+/// rebalance.
 /// </summary>
 internal static class RegexSubscription
 {
-    /// <summary>Least time between two resolutions of the expressions of a group.</summary>
+    /// <summary>Minimum time between two resolutions of a group's expressions.</summary>
     private const int ResolutionIntervalMs = 10_000;
 
-    /// <summary>Records what the change makes obsolete, and asks for a resolution where one is due.</summary>
+    /// <summary>Writes a tombstone for an expression that is no longer used, and schedules a resolution if one is due.</summary>
     /// <returns>INVALID_REGULAR_EXPRESSION; null otherwise.</returns>
     public static GroupError? TryUpdate(MemberUpdate update, out RegexChange change)
     {

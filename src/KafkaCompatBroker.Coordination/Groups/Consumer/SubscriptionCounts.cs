@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// How many members of a group have a name, an expression, an assignor or a classic protocol; kept with every change so that a heartbeat
-/// need not look at all members.
+/// Counts the members of a group per topic name, regular expression, assignor and classic protocol. It is updated with every change, so
+/// that a heartbeat need not scan all members.
 /// </summary>
 internal sealed class SubscriptionCounts
 {
@@ -17,7 +17,7 @@ internal sealed class SubscriptionCounts
     /// <summary>Regular expressions to which members subscribe.</summary>
     public IReadOnlyDictionary<string, int> Regexes => _regexes;
 
-    /// <summary>Server-side assignors that members like.</summary>
+    /// <summary>Server-side assignors that members prefer.</summary>
     public IReadOnlyDictionary<string, int> Assignors => _assignors;
 
     /// <summary>Protocols that classic members offer.</summary>

@@ -4,14 +4,14 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
-/// <summary>Computes what every member of a group should have.</summary>
+/// <summary>Computes the target assignment of a group.</summary>
 internal static class TargetAssignment
 {
     /// <summary>
-    /// Computes the target anew when the group has reached a new epoch and the last time is long enough ago (KIP-1263); records only what
-    /// differs.
+    /// Recomputes the target assignment when the group epoch is ahead of it and the assignment interval has elapsed (KIP-1263). Only
+    /// changed targets are written.
     /// </summary>
-    /// <returns>Epoch of the target in force, and what the member of the update should have.</returns>
+    /// <returns>The current assignment epoch, and the target assignment of the member being updated.</returns>
     public static (int Epoch, PartitionsByTopic Target) Update(MemberUpdate update)
     {
         ConsumerGroup group = update.Group;

@@ -6,8 +6,8 @@ using KafkaCompatBroker.Coordination.Image;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// Hashes that tell whether the topics of a group changed: ids, names, partition counts, racks of replicas (KIP-1101). They stand in the
-/// log, and are the same as Kafka's, so that a group does not rebalance when another broker takes it over.
+/// Hashes that detect changes in a group's topics: ids, names, partition counts and replica racks (KIP-1101). They are stored in the log
+/// and equal Kafka's, so that a group does not rebalance when another broker becomes its coordinator.
 /// </summary>
 internal sealed class TopicHashes
 {
@@ -42,7 +42,7 @@ internal sealed class TopicHashes
             foreach (string rack in topic.Partitions[partition].Replicas.Select(id => image.Brokers.GetValueOrDefault(id)?.Rack)
                 .OfType<string>().Order(StringComparer.Ordinal))
             {
-                // The length goes ahead so that two racks are not taken for one.
+                // The length prefix keeps two rack names from hashing like one.
                 Append(bytes, rack.Length);
                 Append(bytes, rack);
             }

@@ -19,10 +19,10 @@ public sealed class TopicPattern
 
     public bool Matches(string topic) => _regex?.IsMatch(topic) ?? topic.StartsWith(_start, StringComparison.Ordinal);
 
-    /// <exception cref="FormatException">The expression is not one, or too big.</exception>
+    /// <exception cref="FormatException">The expression is invalid or too big.</exception>
     public static TopicPattern Parse(string expression)
     {
-        // What most expressions are needs no automaton.
+        // Most expressions are a plain prefix, which needs no automaton.
         if (expression.EndsWith(AnyEnd, StringComparison.Ordinal) && expression[..^AnyEnd.Length] is var start
             && start.All(static each => char.IsAsciiLetterOrDigit(each) || each is '-' or '_'))
         {

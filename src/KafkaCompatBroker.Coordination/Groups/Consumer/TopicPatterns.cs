@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// The expressions that were read lately: each is needed when a member brings it and whenever topics come, and reading one costs more than
-/// matching thousands of names.
+/// A cache of parsed regular expressions. Each is needed when a member subscribes with it and whenever topics are created, and parsing one
+/// costs more than matching thousands of names.
 /// </summary>
 internal sealed class TopicPatterns
 {
@@ -11,8 +11,8 @@ internal sealed class TopicPatterns
 
     private readonly Dictionary<string, TopicPattern> _known = new(StringComparer.Ordinal);
 
-    /// <param name="error">What is wrong with the expression; null when it is a good one.</param>
-    /// <returns>Null when the expression is not one.</returns>
+    /// <param name="error">Why the expression is invalid; null when it is valid.</param>
+    /// <returns>Null when the expression is invalid.</returns>
     public TopicPattern? Find(string expression, out string? error)
     {
         error = null;

@@ -4,18 +4,18 @@ using KafkaCompatBroker.Coordination.Image;
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// The topics that match the regular expressions of a group have to be found. That may take long with many topics, so it is done outside;
-/// the shard gets what was found by <see cref="GroupShard.TopicsResolved"/>, and asks again when nothing comes.
+/// A request to find the topics that match a group's regular expressions. This can be slow with many topics, so it runs outside the shard.
+/// The shard receives the result through <see cref="GroupShard.TopicsResolved"/>, and retries if none arrives.
 /// </summary>
 /// <param name="GroupId">The group.</param>
 /// <param name="Patterns">Its expressions.</param>
-/// <param name="Image">The cluster to look at.</param>
+/// <param name="Image">The metadata to match against.</param>
 public sealed record TopicResolution(string GroupId, IReadOnlyList<string> Patterns, MetadataImage Image) : ShardEffect
 {
-    /// <summary>Whether the member who asks may know of a topic; null when it may know of all.</summary>
+    /// <summary>Whether the requesting member is authorized to describe a topic; null allows all topics.</summary>
     public Func<string, bool>? MaySee { get; init; }
 
-    /// <summary>Looks; on any thread.</summary>
+    /// <summary>Resolves the expressions; may run on any thread.</summary>
     public IReadOnlyDictionary<string, IReadOnlySet<string>> Run() => Patterns.ToDictionary(static pattern => pattern, Matching);
 
     private IReadOnlySet<string> Matching(string expression) => new TopicPatterns().Find(expression, out _) is { } pattern

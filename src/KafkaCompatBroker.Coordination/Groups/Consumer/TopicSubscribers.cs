@@ -1,8 +1,9 @@
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
 /// <summary>
-/// Which consumer groups of a shard may read a topic, so that a change of the cluster costs those that it concerns. Groups are named, since
-/// one may be here that has yet to come into being; whoever asks looks whether it is there and reads the topic.
+/// Indexes a shard's consumer groups by the topics that they may subscribe to, so that a metadata change touches only the affected groups.
+/// It holds group ids, because a group may be indexed before it exists. The caller checks that the group exists and subscribes to the
+/// topic.
 /// </summary>
 internal sealed class TopicSubscribers
 {

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Coordination.Groups.Offsets;
 /// <summary>OffsetCommit, TxnOffsetCommit and OffsetDelete.</summary>
 internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
 {
-    /// <summary>From this version on a client is told that there is no such group (KIP-848).</summary>
+    /// <summary>From this version on, an unknown group gets GROUP_ID_NOT_FOUND (KIP-848).</summary>
     private const short FirstVersionWithGroupNotFound = 9;
 
     /// <summary>From this version on producers know the errors of consumer groups.</summary>
@@ -98,7 +98,7 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
     {
         if (!table.TryFind(who.GroupId, out Group? group))
         {
-            // Whoever is no member may commit to a group that does not exist; it comes to be with its first offset.
+            // A non-member may commit to a group that does not exist. The first offset creates the group.
             if (who.Epoch < 0) return ErrorCode.None;
             return client.ApiVersion >= (isTransactional ? FirstTransactionalVersionWithEpochs : FirstVersionWithGroupNotFound)
                 ? ErrorCode.GroupIdNotFound : ErrorCode.IllegalGeneration;
@@ -124,7 +124,7 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
             Metadata = position.Metadata,
             CommitTimestamp = step.WallClockMs,
             ExpireTimestamp = position.ExpireTimestampMs,
-            // Who names the topic means the one of now: offsets must not pass to a later one of that name.
+            // A topic name means the current topic: its offsets must not carry over to a later topic with the same name.
             TopicId = topicId != Uuid.Zero ? topicId : table.Image.Topic(partition.Topic)?.Id ?? Uuid.Zero,
         }));
         return ErrorCode.None;

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Offsets;
 
 /// <summary>
-/// Deletes offsets that nobody has used for offsets.retention.minutes, those of deleted topics, and groups that have neither members nor
+/// Deletes offsets that have been unused for offsets.retention.minutes, offsets of deleted topics, and groups that have neither members nor
 /// offsets.
 /// </summary>
 internal sealed class OffsetRetention
@@ -20,7 +20,7 @@ internal sealed class OffsetRetention
         _next = table.Deadlines.Make(Expire);
     }
 
-    /// <summary>Looks through the offsets from time to time from now on.</summary>
+    /// <summary>Schedules the next periodic check for expired offsets.</summary>
     public void Start(ShardStep step) => _next.Set(step.NowMs + _table.Settings.OffsetsRetentionCheckIntervalMs);
 
     /// <summary>Deletes all offsets of a group, also those of open transactions.</summary>
@@ -40,7 +40,7 @@ internal sealed class OffsetRetention
         }
     }
 
-    /// <summary>Deletes the offsets of topics that are no more. A topic made anew under the name keeps what was committed for it.</summary>
+    /// <summary>Deletes the offsets of deleted topics. A topic recreated with the same name keeps the offsets committed for it.</summary>
     public void TopicsDeleted(ShardStep step, IReadOnlyCollection<TopicImage> topics)
     {
         foreach (TopicImage topic in topics)

@@ -4,8 +4,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Offsets;
 
 /// <summary>
-/// All offsets of a shard: those that count, and for each producer those of its open transaction. Changed only by records and markers of
-/// the log.
+/// All offsets of a shard: the committed ones, and the pending ones of each producer's open transaction. Only records and transaction
+/// markers of the log change it.
 /// </summary>
 internal sealed class OffsetTable
 {
@@ -13,15 +13,15 @@ internal sealed class OffsetTable
     private readonly Dictionary<long, Dictionary<string, GroupOffsets>> _pending = [];
     private readonly Dictionary<string, HashSet<long>> _producers = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Readers> _readers = new(StringComparer.Ordinal);
-    /// <summary>Offsets that count; null when the group has none.</summary>
+    /// <summary>The group's committed offsets; null when it has none.</summary>
     public GroupOffsets? Of(string groupId) => _committed.GetValueOrDefault(groupId);
 
-    /// <summary>The offsets that count of one group, topic by topic.</summary>
+    /// <summary>The committed offsets of one group, topic by topic.</summary>
     public CommittedPosition[] PositionsOf(string groupId)
     {
         if (Of(groupId) is not { } ofGroup) return [];
 
-        // Without garbage: each scrape asks for those of all groups.
+        // Avoids temporary allocations, because every metrics scrape reads the offsets of all groups.
         var positions = new CommittedPosition[ofGroup.Topics.Sum(static topic => topic.Value.Count)];
         int count = 0;
         foreach ((string topic, Dictionary<int, CommittedOffset> partitions) in ofGroup.Topics)
@@ -48,7 +48,7 @@ internal sealed class OffsetTable
         !_producers.TryGetValue(groupId, out HashSet<long>? producers)
             ? [] : producers.SelectMany(producer => Partitions(_pending[producer][groupId])).Distinct();
 
-    /// <summary>The offsets of a topic that count, group by group.</summary>
+    /// <summary>The committed offsets of a topic, group by group.</summary>
     public IEnumerable<(string GroupId, IReadOnlyDictionary<int, CommittedOffset> Partitions)> OfTopic(string topic) =>
         (_readers.GetValueOrDefault(topic)?.GroupIds ?? []).Select(groupId =>
             (groupId, (IReadOnlyDictionary<int, CommittedOffset>)_committed[groupId].Topics[topic]));
@@ -59,7 +59,7 @@ internal sealed class OffsetTable
         where ofGroup.Value.Topics.ContainsKey(topic)
         from partition in ofGroup.Value.Topics[topic]
         select (ofGroup.Key, partition.Key, partition.Value);
-    /// <summary>Takes an offset from the log: one that counts, or one of a producer's transaction.</summary>
+    /// <summary>Applies an offset record: as committed, or as pending in a producer's transaction.</summary>
     public void Put(string groupId, TopicPartition partition, CommittedOffset offset, long producerId)
     {
         if (producerId < 0)
@@ -80,7 +80,7 @@ internal sealed class OffsetTable
         offsets.Put(partition, offset);
     }
 
-    /// <summary>Deletes an offset, and what open transactions had in mind for it.</summary>
+    /// <summary>Deletes an offset, and any pending transactional offsets for the same partition.</summary>
     public void Remove(string groupId, TopicPartition partition)
     {
         if (_committed.TryGetValue(groupId, out GroupOffsets? offsets) && offsets.Remove(partition))
@@ -97,7 +97,7 @@ internal sealed class OffsetTable
         }
     }
 
-    /// <summary>Ends a producer's transaction: its offsets count from now on, or are forgotten.</summary>
+    /// <summary>Ends a producer's transaction: its pending offsets are committed or discarded.</summary>
     public void End(long producerId, bool isCommit)
     {
         if (!_pending.TryGetValue(producerId, out Dictionary<string, GroupOffsets>? groups)) return;
@@ -117,7 +117,7 @@ internal sealed class OffsetTable
         {
             foreach ((int index, CommittedOffset offset) in partitions)
             {
-                // The log's order counts, not that of the markers: compaction would keep the later record too.
+                // The order of the records decides, not that of the markers, because compaction would also keep the later record.
                 var partition = new TopicPartition(topic, index);
                 if (Find(groupId, partition) is not { } present || present.RecordOffset < offset.RecordOffset)
                     PutCommitted(groupId, partition, offset);
