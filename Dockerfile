@@ -3,7 +3,9 @@ FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev
 WORKDIR /source
 COPY . .
-RUN dotnet publish src/KafkaCompatBroker.Host -c Release -p:Native=true -p:RunAnalyzers=false -o /opt/kafka
+# For kafka-broker --version: the build context has no .git.
+ARG COMMIT=
+RUN SourceRevisionId="$COMMIT" dotnet publish src/KafkaCompatBroker.Host -c Release -p:Native=true -p:RunAnalyzers=false -o /opt/kafka
 
 FROM docker.io/library/debian:13-slim
 # OpenSSL for TLS and passwords, GSSAPI for Kerberos, nc for the health checks that compose files have.

@@ -1,0 +1,50 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+
+namespace KafkaCompatBroker.Compatibility.Tests.Startup;
+
+/// <summary>
+/// Runs the blocks of a page of the manual that are marked as bash, as they stand and in one shell. Blocks marked as sh need other machines
+/// or build the product, and are not run.
+/// </summary>
+public sealed partial class ManualTests
+{
+    // The pages use the usual ports, and their stop script stops every node that it can see.
+    private static readonly string[] OwnNamespaces = ["--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"];
+
+    [ManualTheory]
+    [InlineData("getting-started.md", "hello")]
+    [InlineData("cluster.md", "first order")]
+    [InlineData("security.md", "secret order")]
+    public async Task The_commands_of_a_page_write_a_record_and_read_it_back(string page, string record)
+    {
+        string text = await File.ReadAllTextAsync(Path.Combine(Requirements.RepositoryRoot, "docs", page));
+        string commands = string.Concat(BashBlock().Matches(text).Select(block => block.Groups[1].Value));
+        using var scratch = new ScratchDirectory();
+        string script = scratch.Write("page.sh", $"set -e -o pipefail\nip link set lo up\n{commands}");
+        string path = $"{Requirements.BrokerHome}:{Requirements.BrokerHome}/bin:{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin";
+
+        CommandResult result = await CommandResult.RunAsync(
+            "unshare", [.. OwnNamespaces, "bash", script], environment: new Dictionary<string, string> { ["PATH"] = path },
+            workingDirectory: scratch.Path);
+
+        Assert.Contains(record, result.Succeeded().Lines);
+    }
+
+    [GeneratedRegex("^```bash\n(.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex BashBlock();
+
+    private sealed class ManualTheoryAttribute : TheoryAttribute
+    {
+        public ManualTheoryAttribute() => Skip = Requirements.NoBrokerExecutable ?? Requirements.NoKcat ?? NoNamespaces();
+
+        private static string? NoNamespaces()
+        {
+            if (!Requirements.OnPath("unshare")) return "unshare is not installed";
+            using Process probe = Process.Start("unshare", [.. OwnNamespaces, "true"]);
+            probe.WaitForExit();
+            return probe.ExitCode == 0 ? null : "this user may not create namespaces";
+        }
+    }
+}
