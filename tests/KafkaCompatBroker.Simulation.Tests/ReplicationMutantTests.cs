@@ -99,8 +99,23 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         ]),
     ];
 
+    private static readonly Mutant[] OfRepairs =
+    [
+        .. Mutant.In("Coordination",
+        [
+            new("gives_up_while_a_replica_is_away", "Partitions/RepairSchedule.cs", "timeoutMs >= 0 && nowMs - startedMs >= timeoutMs",
+                "nowMs - startedMs >= timeoutMs"),
+            new("takes_a_damaged_replica_for_a_compacted_one", "Partitions/RangeCopy.cs", "if (Offset > before)",
+                "if (response.ErrorCode == ErrorCode.CorruptMessage) _copiedTo = nextOffset; if (Offset > before)"),
+        ]),
+        .. Mutant.In("Storage",
+        [
+            new("cuts_flushed_batches_behind_damage", "SegmentRecovery.cs", "range.FirstOffset >= flushedEnd", "true"),
+        ]),
+    ];
+
     internal static readonly Mutant[] Mutants =
-        [.. OfPartitions, .. OfControllerAndCoordinators, .. OfStorage, .. OfBroker, .. OfSickDisks];
+        [.. OfPartitions, .. OfControllerAndCoordinators, .. OfStorage, .. OfBroker, .. OfSickDisks, .. OfRepairs];
 
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
 

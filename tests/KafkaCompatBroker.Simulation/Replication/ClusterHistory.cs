@@ -95,6 +95,7 @@ internal sealed class ClusterHistory
         StartClients();
         ClusterNemesis nemesis = new(this, _director);
         nemesis.Begin();
+        if (Swarm.FlipsBits) new BitFlips(this).Begin();
         await _director.SleepAsync(faultyMs);
         IsFaulty = false;
         nemesis.Heal();
@@ -104,7 +105,7 @@ internal sealed class ClusterHistory
         laggard.IsStalled = Swarm.Settings.MinInSync < ClusterSwarm.ReplicationFactor && Random.Chance(250);
         await UntilAsync(() => Unfinished(_clients.Where(client => client is not PartitionConsumer)));
         laggard.IsStalled = false;
-        await UntilAsync(Replicas.FindUnrest);
+        await UntilAsync(() => Replicas.FindUnrest() ?? BitFlips.FindDamage(this));
         IsAtRest = true;
         await UntilAsync(() => Unfinished(_clients) ?? Replicas.FindUnrest());
         Replicas.CheckAtRest();

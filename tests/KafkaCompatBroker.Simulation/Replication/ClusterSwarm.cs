@@ -49,6 +49,9 @@ internal sealed record ClusterSwarm
 
     public bool HasGroups { get; private init; }
 
+    /// <summary>Bits flip only where nothing else can take the last good copy away.</summary>
+    public bool FlipsBits { get => field && !LosesPower && !DeletesRecords && !Settings.ElectsUnclean; private init; }
+
     /// <summary>Producers have no ids where logs may rightly forget them.</summary>
     public bool IsIdempotent => !DeletesRecords && !Settings.ElectsUnclean;
 
@@ -76,6 +79,7 @@ internal sealed record ClusterSwarm
             HasTransactions = kind is 2 or 3 or 4,
             HasGroups = kind is 4 or 5,
             SyncMs = random.Pick([0, 5, 40]),
+            FlipsBits = random.Chance(500),
         };
     }
 }

@@ -31,4 +31,6 @@ public enum Situation
     AbortedRecordsSkipped,
     OffsetsUnstable,
     MemberFenced,
+    DamageRepaired,
+    RepairSourceDamaged,
 }

@@ -31,12 +31,19 @@ internal sealed record BatchFacts(long Offset, long NextOffset, int Epoch, uint 
         return found;
     }
 
-    /// <summary>The batches of a log from the one that holds an offset on.</summary>
+    /// <summary>The batches of a log from the one that holds an offset on, without those that wait for a repair.</summary>
     public static IEnumerable<BatchFacts> In(PartitionLog log, long offset, long end)
     {
         while (offset < end)
         {
             LogSlice slice = log.Read(offset, 8_000, log.LogEndOffset, atLeastOneBatch: true);
+            if (slice.Status == ReadStatus.Corrupt
+                && log.Damage.Ranges.Find(range => range.FirstOffset == offset) is { SizeBytes: > 0 } damage)
+            {
+                offset = damage.NextOffset;
+                continue;
+            }
+
             List<BatchFacts> batches = In(slice.Memory.Span, log.TopicPartition);
             slice.Lease.Dispose();
             if (batches.Count == 0) throw new InvariantViolation("Read", $"{log.TopicPartition}: {slice.Status} at {offset} of {end}");
@@ -52,6 +59,8 @@ internal sealed record BatchFacts(long Offset, long NextOffset, int Epoch, uint 
 
     private static BatchFacts Of(in RecordBatchView batch, TopicPartition name)
     {
+        if (LostBatch.Is(batch)) throw new InvariantViolation("Lost", $"{name} has given up {batch.BaseOffset} despite a good copy");
+
         BatchFacts facts = new(
             batch.BaseOffset, batch.NextOffset, batch.PartitionLeaderEpoch, batch.Crc,
             batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence)

@@ -123,6 +123,7 @@ internal sealed class BrokerProcess : Actor
         Host.SetAsideStrays(_publisher.Image);
         Host.Follow(_publisher);
         _hasReplicas = true;
+        if (History.Swarm.FlipsBits) Spawn(new ReplicaRepairer(this).RunAsync);
         TakeRoles(new MetadataChanges());
         KeepHouse();
         while (await BeatAsync() is var answer && answer is not { ShouldShutDown: true })
