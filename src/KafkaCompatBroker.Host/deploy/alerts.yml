@@ -25,6 +25,15 @@ groups:
         expr: kafka_log_logmanager_offlinelogdirectorycount > 0
         labels: { severity: critical }
         annotations: { summary: A log directory is offline until the node starts again. }
+      - alert: KafkaRecordsLost
+        expr: kafka_log_lost_offsets > 0
+        labels: { severity: critical }
+        annotations: { summary: Records were damaged on disk and no replica had a good copy. }
+      - alert: KafkaRecordsDamaged
+        expr: kafka_log_damaged_offsets > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: Damaged records wait for a repair. The log says for which replica. }
       - alert: KafkaDiskFilling
         expr: kafka_log_directory_usable_bytes / kafka_log_directory_size_bytes < 0.15
         for: 5m
