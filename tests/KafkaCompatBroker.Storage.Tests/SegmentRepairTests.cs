@@ -130,7 +130,7 @@ public class SegmentRepairTests
     public void A_lost_abort_marker_is_written_again_so_that_the_next_transaction_stays_committed()
     {
         using var home = new TestDirectory();
-        WriteAndClose(home.Path, AbortThenCommit, 1);
+        WriteAndClose(home.Path, AbortThenCommitAndFill, 1);
         Flip(home.Path, 1, RecordBatchLayout.Crc, 1);
         using TestLog leader = TestLog.Open(home.Path, Config);
         Assert.Equal([1], Unreadable(leader.Log));
@@ -141,17 +141,21 @@ public class SegmentRepairTests
         Assert.Equal([(0, 1)], follower.Log.AbortedTransactions(0, 4).Select(aborted => (aborted.FirstOffset, aborted.LastOffset)));
     }
 
-    [Fact]
-    public void Transactions_are_made_anew_when_recovery_had_to_skip_a_marker()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Transactions_are_made_anew_when_recovery_had_to_skip_a_marker(bool isInLastSegment)
     {
         using var home = new TestDirectory();
-        byte[] good = WriteAndClose(home.Path, AbortThenCommit, 1);
+        byte[] good = WriteAndClose(home.Path, isInLastSegment ? AbortThenCommit : AbortThenCommitAndFill, 1);
         Flip(home.Path, 1, RecordBatchLayout.Crc, 1);
         File.Delete(FilesOf(home.Path, "*.index")[0]);
         using (TestLog test = TestLog.Open(home.Path, Config))
         {
             Assert.Empty(test.Log.AbortedTransactions(0, 4));
+            Assert.True(test.Log.Damage.AreTransactionsInDoubt);
             Repair(test, repair => repair.Add(good));
+            Assert.False(test.Log.Damage.AreTransactionsInDoubt);
             Assert.Equal([(0, 1)], test.Log.AbortedTransactions(0, 4).Select(aborted => (aborted.FirstOffset, aborted.LastOffset)));
             Assert.True(test.Append(Batches.Produced(7, 0, 1, transactional: true)).IsDuplicate);
         }
@@ -200,7 +204,11 @@ public class SegmentRepairTests
             Assert.Equal(ErrorCode.None, test.Log.AppendFromLeader(records, TestLog.NowMs).Error);
             Assert.Equal(ErrorCode.None, test.Append(Batches.Marker(commit: sequence == 1, 7, 0), origin: AppendOrigin.Coordinator).Error);
         }
+    }
 
+    private static void AbortThenCommitAndFill(TestLog test)
+    {
+        AbortThenCommit(test);
         Fill(test);
     }
 }

@@ -15,6 +15,12 @@ internal static class PartitionReader
     {
         if (!Check(ref read, parameters, notesProgress, out PartitionView view)) return;
 
+        if (parameters.Limit == ReadLimit.LastStableOffset && read.Partition!.Log.Damage.AreTransactionsInDoubt)
+        {
+            Refuse(ref read, view, ErrorCode.KafkaStorageError);
+            return;
+        }
+
         if (parameters.Limit == ReadLimit.LastStableOffset) read.AbortedTransactions = [];
         if (IsHeldBack(read.Partition!, view, parameters)) return;
 

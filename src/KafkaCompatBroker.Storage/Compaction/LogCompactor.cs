@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -228,16 +229,18 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
             return;
         }
 
-        int end = BatchScanner.Scan(
-            segment.File, 0, segment.BaseOffset, segment.BaseOffset + int.MaxValue, (in RecordBatchView batch, int position) =>
+        // A bad sector is damage for a repair, and no reason to take the whole directory offline.
+        using var scanner = new BatchScanner(
+            new BadSectorReader(segment.File.ReadInto).ReadInto, size, segment.BaseOffset, segment.End.NextOffset);
+        _ = scanner.TryScanToEnd((in RecordBatchView batch, int position) =>
         {
             pace.Pass(batch.SizeInBytes);
             visit(batch, position);
         });
-        if (end < Math.Min(size, segment.SizeBytes))
+        if (scanner.Position < Math.Min(size, segment.SizeBytes))
         {
             segment.FindDamage();
-            throw new DamagedSegmentException(segment.PathOf(SegmentName.LogSuffix), end);
+            throw new DamagedSegmentException(segment.PathOf(SegmentName.LogSuffix), scanner.Position);
         }
     }
 }

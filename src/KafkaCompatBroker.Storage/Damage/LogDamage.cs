@@ -13,12 +13,13 @@ public sealed class LogDamage
     private readonly Lock _lock = new();
     private RepeatedReads? _repeatedReads;
     private volatile LostRange[] _lost;
+    private volatile bool _wasFound;
     private long _unreadableOffset = -1;
 
     internal LogDamage(LogState log, LogReader reader, LogAppender appender, LogCompactor compactor, LostRange[] lost)
     {
         (_log, _reader, _appender, _compactor, _lost) = (log, reader, appender, compactor, lost);
-        if (IsKnown) log.Environment.Damaged.Add(log.TopicPartition);
+        if (IsKnown) Report();
     }
 
     public bool IsKnown
@@ -31,6 +32,23 @@ public sealed class LogDamage
             }
 
             return false;
+        }
+    }
+
+    /// <summary>
+    /// Whether the aborted transactions may be wrong until the repair: recovery had to skip batches, and a marker among them would have
+    /// joined its transaction to the next one of that producer.
+    /// </summary>
+    public bool AreTransactionsInDoubt
+    {
+        get
+        {
+            if (!_wasFound) return false;
+
+            bool hasSkipped = false;
+            foreach (Segment segment in _log.Segments.All) hasSkipped |= segment.StateMadeOverDamage != DerivedState.None;
+            if (!hasSkipped) return false;
+            lock (_log.MemoryLock) return _log.Producers.States.Producers.Any(static producer => producer.CoordinatorEpoch >= 0);
         }
     }
 
@@ -82,7 +100,11 @@ public sealed class LogDamage
     }
 
     /// <summary>A read has met damage.</summary>
-    internal void Report() => _log.Environment.Damaged.Add(_log.TopicPartition);
+    internal void Report()
+    {
+        _wasFound = true;
+        _log.Environment.Damaged.Add(_log.TopicPartition);
+    }
 
     /// <summary>The device could not read at an offset.</summary>
     internal void ReportUnreadable(long offset)

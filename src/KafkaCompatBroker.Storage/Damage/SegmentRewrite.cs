@@ -26,8 +26,13 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogComp
             log.Flusher.Flush(log.Lock, log.LogEndOffset);
             if (Write(patch) is not { } repaired || !TryExchange(patch, repaired)) return false;
 
-            if (patch.Segment.StateMadeOverDamage == DerivedState.Producers) ProducerReplay.Redo(log, repaired.BaseOffset, nowMs);
+            if (repaired.StateMadeOverDamage == DerivedState.Producers) ProducerReplay.Redo(log, repaired.BaseOffset, nowMs);
+            repaired.StateMadeOverDamage = DerivedState.None;
             return true;
+        }
+        catch (StorageException cause) when (!log.IsClosed)
+        {
+            throw log.Environment.Fence("repair", cause);
         }
         finally
         {
@@ -52,6 +57,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogComp
         try
         {
             repaired.LastUsedMs = nowMs;
+            repaired.StateMadeOverDamage = old.StateMadeOverDamage;
             repaired.StartApart(log.Directory);
             if (!TryMerge(patch, repaired))
             {
