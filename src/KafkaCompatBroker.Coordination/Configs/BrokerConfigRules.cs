@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Configs;
 
-/// <summary>What may be in the properties file and what may be changed in a running broker (KIP-226).</summary>
+/// <summary>Validates the properties file and dynamic changes to a running broker (KIP-226).</summary>
 public static class BrokerConfigRules
 {
     private const string Reporters = "metric.reporters";
@@ -9,7 +9,7 @@ public static class BrokerConfigRules
     private const string Providers = "config.providers";
     private const string ListenerPrefix = "listener.name.";
 
-    // Stores and keys of TLS belong to a listener: changed for all listeners at once they could not be checked one by one.
+    // TLS stores and keys can be changed only per listener: a change for all listeners at once could not be validated for each one.
     private static readonly string[] OnlyOfListeners =
     [
         "ssl.key.password", "ssl.keystore.certificate.chain", "ssl.keystore.key", "ssl.keystore.location", "ssl.keystore.password",
@@ -75,8 +75,8 @@ public static class BrokerConfigRules
         return CheckReporters(configs) ?? CheckProviders(configs) ?? (current is null ? null : CheckThreads(configs, current));
     }
 
-    /// <summary>Checks what values must obey together.</summary>
-    /// <returns>Null when they do, else the reason in one line.</returns>
+    /// <summary>Checks the constraints between values.</summary>
+    /// <returns>Null when they hold, else the reason in one line.</returns>
     public static string? CheckTogether(ConfigValues values)
     {
         const long BytesPerCleanerLeast = 1024 * 1024;
@@ -154,20 +154,19 @@ public static class BrokerConfigRules
     {
         if (definition.Parse(text, out object? value) is { } reason) return reason;
 
-        // Nobody could connect to take it back.
+        // With a limit of 0, no client could connect to undo the change.
         if (value is 0 && definition.Synonyms.Append(definition.Name).Any(ListenerLimits.Contains))
             return $"Invalid value 0 for configuration {definition.Name}: Value must be at least 1";
         return value is string[] list && definition.Validator is { DropsRepeats: true } && list.Length < ConfigText.SplitList(text).Length
             ? $"Configuration '{definition.Name}' values must not be duplicated." : null;
     }
 
-    // What a client sends is never looked up in files or variables of the node.
+    // Values sent by a client are never resolved from the node's files or environment variables.
     private static ConfigProblem? CheckProviders(IReadOnlyDictionary<string, string> configs) =>
         configs.GetValueOrDefault(Providers, "").Trim().Length > 0
             ? ConfigProblem.Request($"{Providers} can only be set in the properties file") : null;
 
-    // Classes of a JVM cannot be loaded: one that is named in a properties file that Kafka used is passed over, one that is asked for now
-    // is refused.
+    // JVM classes cannot be loaded. One named in a properties file from Kafka is ignored; one set dynamically is rejected.
     private static ConfigProblem? CheckReporters(IReadOnlyDictionary<string, string> configs) =>
         ConfigText.SplitList(configs.GetValueOrDefault(Reporters) ?? "").FirstOrDefault(static name => name != OwnReporter) is { } unknown
             ? ConfigProblem.Request($"{Reporters} cannot be changed: there is no class {unknown}")

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace KafkaCompatBroker.Coordination.Configs;
 
-/// <summary>What a client metrics subscription must obey (KIP-714).</summary>
+/// <summary>Validates a client metrics subscription (KIP-714).</summary>
 public static class ClientMetricsConfigRules
 {
     private const int IntervalLeastMs = 100;

@@ -23,13 +23,13 @@ public sealed record ConfigDefinition(
     /// <summary>True when the value must never leave the broker.</summary>
     public bool IsSensitive => Type is ConfigType.Password or ConfigType.Unknown;
 
-    /// <summary>Broker properties that mean the same, the strongest first; empty when there are none.</summary>
+    /// <summary>Broker properties that mean the same, in order of precedence; empty when there are none.</summary>
     public IReadOnlyList<string> Synonyms { get; init; } = NoSynonyms;
 
-    /// <summary>Broker properties that give the default of a topic or group property, the strongest first.</summary>
+    /// <summary>Broker properties that give the default of a topic or group property, in order of precedence.</summary>
     public IReadOnlyList<BrokerSynonym> BrokerSynonyms { get; init; } = NoBrokerSynonyms;
 
-    /// <summary>What the property does, for DescribeConfigs with includeDocumentation; of one that nobody knows, its type.</summary>
+    /// <summary>The documentation for DescribeConfigs with includeDocumentation; only the type for an unknown property.</summary>
     public string Documentation => PropertyTexts.Find(this) ?? $"{Name}: {Type.ToString().ToLowerInvariant()}.";
 
     /// <summary>Parses and checks a value as Apache Kafka does (surrounding blanks are ignored).</summary>
@@ -39,7 +39,7 @@ public sealed record ConfigDefinition(
         return Read(text, out value) ?? Validator?.Check(this, value);
     }
 
-    /// <summary>Parses a value and checks no more than its type. Lists lose what they repeat, where Apache Kafka drops it.</summary>
+    /// <summary>Parses a value and checks only its type. Duplicate list items are dropped where Apache Kafka drops them.</summary>
     /// <returns>Null when the text is of the type, else the reason in one line.</returns>
     public string? Read(string? text, out object? value)
     {
@@ -50,6 +50,6 @@ public sealed record ConfigDefinition(
         return null;
     }
 
-    /// <summary>The text of a refusal, naming value, property and reason.</summary>
+    /// <summary>The error message for an invalid value, naming the value, the property and the reason.</summary>
     public string Invalid(string? value, string reason) => $"Invalid value {value ?? "null"} for configuration {Name}: {reason}";
 }

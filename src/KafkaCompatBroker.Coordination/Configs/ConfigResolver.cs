@@ -89,7 +89,7 @@ public sealed class ConfigResolver
         return described;
     }
 
-    /// <summary>What CreateTopics v5+ answers (KIP-525): values as they were given, sources without synonyms.</summary>
+    /// <summary>The configs for a CreateTopics v5+ response (KIP-525): values as they were given, and sources without synonyms.</summary>
     public IReadOnlyList<EffectiveConfig> CreatedTopicConfigs(
         IReadOnlyDictionary<string, string> topicConfigs, DynamicBrokerConfigs dynamic)
     {
@@ -126,7 +126,7 @@ public sealed class ConfigResolver
         Values(ConfigDefinitions.Group.Definitions, definition => groupConfigs.GetValueOrDefault(definition.Name)
             ?? InheritedTopicValue(definition, dynamic));
 
-    /// <summary>A broker property's text by the strength of its sources, or null.</summary>
+    /// <summary>A broker property's text from the source with the highest precedence, or null.</summary>
     public string? BrokerValue(string name, DynamicBrokerConfigs dynamic) =>
         dynamic.OfBroker.GetValueOrDefault(name) ??
         dynamic.OfCluster.GetValueOrDefault(name) ??
@@ -236,7 +236,7 @@ public sealed class ConfigResolver
                 synonyms.Add(new ConfigSynonym(synonym, definition.IsSensitive ? null : standard, ConfigSource.Default));
         }
 
-        // A weaker synonym in front of the first mention of the property itself does not tell where its value comes from.
+        // A lower-precedence synonym before the first entry of the property itself is not the source of its value.
         int first = synonyms.FindIndex(synonym => synonym.Name == name);
         return first < 0 ? [] : synonyms[first..];
     }

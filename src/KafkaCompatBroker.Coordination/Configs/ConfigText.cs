@@ -34,7 +34,7 @@ public static class ConfigText
                 value = asLong;
                 return null;
             case ConfigType.Double:
-                // Java takes the letter of the type behind a number.
+                // Java accepts a type suffix after a number.
                 string digits = trimmed is [.., >= '0' and <= '9' or '.', 'd' or 'D' or 'f' or 'F'] ? trimmed[..^1] : trimmed;
                 if (!double.TryParse(digits, Floating, CultureInfo.InvariantCulture, out double asDouble))
                     return "Not a number of type DOUBLE";

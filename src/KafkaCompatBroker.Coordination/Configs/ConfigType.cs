@@ -3,7 +3,7 @@ namespace KafkaCompatBroker.Coordination.Configs;
 /// <summary>Type of a configuration value; the numbers are those of DescribeConfigs v3+ (KIP-569).</summary>
 public enum ConfigType : sbyte
 {
-    /// <summary>A property that Apache Kafka does not know, so nobody can say that its value is no secret.</summary>
+    /// <summary>A property that Apache Kafka does not know; its value is treated as sensitive.</summary>
     Unknown = 0,
     Boolean = 1,
     String = 2,

@@ -6,7 +6,7 @@ public abstract class ConfigValidator
     /// <summary>The allowed values in Apache Kafka's notation; empty when it has none.</summary>
     public abstract string Description { get; }
 
-    /// <summary>Whether an item that a list names again does not count.</summary>
+    /// <summary>Whether duplicate list items are dropped.</summary>
     public virtual bool DropsRepeats => false;
 
     /// <summary>Checks a parsed value (null when the property is not set).</summary>

@@ -22,7 +22,7 @@ public static class ConfigValidators
     public static ConfigValidator ListOf(params string[] words) =>
         new ListRule($"[{string.Join(", ", words)}]", words, refusesEmpty: false);
 
-    /// <summary>A list of some words with one of them at least.</summary>
+    /// <summary>A non-empty list of the given words.</summary>
     public static ConfigValidator SomeOf(params string[] words) => new ListRule($"[{string.Join(", ", words)}]", words, refusesEmpty: true);
 
     public static ConfigValidator AnyList => new ListRule("", null, refusesEmpty: false);

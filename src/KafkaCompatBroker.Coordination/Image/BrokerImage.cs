@@ -8,7 +8,7 @@ public sealed record BrokerImage
 {
     public required int Id { get; init; }
 
-    /// <summary>Offset of the registration record; identifies this start of the broker.</summary>
+    /// <summary>Offset of the registration record; identifies this incarnation of the broker.</summary>
     public required long Epoch { get; init; }
 
     public required Uuid IncarnationId { get; init; }

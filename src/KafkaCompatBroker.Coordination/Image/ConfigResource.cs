@@ -1,7 +1,9 @@
 namespace KafkaCompatBroker.Coordination.Image;
 
-/// <summary>What dynamic properties belong to; the empty broker name is the default of all brokers.</summary>
-/// <remarks>A class: the runtime has collections of references compiled ahead, those of structs would be compiled at each start.</remarks>
+/// <summary>A resource that has dynamic configs. The empty broker name stands for the cluster-wide default.</summary>
+/// <remarks>
+/// This is a class because the runtime has precompiled collections of reference types; those of a struct would be compiled at each start.
+/// </remarks>
 public sealed record ConfigResource(ConfigResourceType Type, string Name)
 {
     /// <summary>The default of all brokers.</summary>

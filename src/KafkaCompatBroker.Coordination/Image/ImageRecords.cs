@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Image;
 
-/// <summary>The records that make an image from nothing: the contents of a snapshot. The order is always the same.</summary>
+/// <summary>Converts an image to the records that rebuild it, which are the contents of a snapshot. The order is deterministic.</summary>
 public static class ImageRecords
 {
     /// <summary>All records of an image, metadata.version first as readers expect.</summary>

@@ -3,7 +3,9 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.SharedPartitions;
 
-/// <summary>A partition as one share group sees it: what the share coordinator keeps state for (KIP-932).</summary>
+/// <summary>
+/// Identifies a share-partition, for which the share coordinator keeps state: one partition as one share group sees it (KIP-932).
+/// </summary>
 /// <param name="GroupId">The group.</param>
 /// <param name="TopicId">The topic.</param>
 /// <param name="Partition">The partition's number.</param>

@@ -2,16 +2,18 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.SharedPartitions;
 
-/// <summary>Where a share group stands in a partition.</summary>
+/// <summary>The persisted state of a share-partition.</summary>
 /// <param name="StateEpoch">Epoch of the group's use of the partition.</param>
 /// <param name="LeaderEpoch">Epoch of the partition leader that wrote last.</param>
-/// <param name="StartOffset">First offset that is not settled; -1 until the first member has read.</param>
-/// <param name="DeliveryCompleteCount">Records at or above the start offset that are settled; -1 when an older broker did not say.</param>
+/// <param name="StartOffset">First offset that is not in a final state; -1 until the first member has fetched.</param>
+/// <param name="DeliveryCompleteCount">
+/// Number of records at or above the start offset that are in a final state; -1 when an older broker did not report it.
+/// </param>
 public sealed record ShareState(int StateEpoch, int LeaderEpoch, long StartOffset, int DeliveryCompleteCount)
 {
     private const int NotSaid = -1;
 
-    /// <summary>What is known about single records from the start offset on; without overlaps, in order.</summary>
+    /// <summary>The state batches from the start offset on, ordered and without overlaps.</summary>
     public IReadOnlyList<ShareStateBatch> Batches { get; init; } = [];
 
     /// <summary>The state of a partition that no group has used.</summary>
@@ -26,7 +28,8 @@ public sealed record ShareState(int StateEpoch, int LeaderEpoch, long StartOffse
         };
 
     /// <summary>
-    /// The state after an update. What the update does not say stays; the count belongs to the start offset that comes with it.
+    /// The state after an update record. Fields that the update omits are kept, but the delivery complete count always goes with its start
+    /// offset.
     /// </summary>
     public ShareState With(ShareUpdateValue value)
     {

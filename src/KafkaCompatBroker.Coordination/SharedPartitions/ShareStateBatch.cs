@@ -2,19 +2,19 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.SharedPartitions;
 
-/// <summary>Records of a partition in a row about which a share group knows the same.</summary>
+/// <summary>A range of consecutive records of a share-partition with the same delivery state and count.</summary>
 /// <param name="FirstOffset">First record.</param>
 /// <param name="LastOffset">Last record.</param>
 /// <param name="DeliveryState">0 available, 2 acknowledged, 3 on the way to the dead-letter topic, 4 archived.</param>
 /// <param name="DeliveryCount">How often the records were delivered.</param>
 public readonly record struct ShareStateBatch(long FirstOffset, long LastOffset, sbyte DeliveryState, short DeliveryCount)
 {
-    /// <summary>Offsets in their order, with room for the one after the last.</summary>
+    /// <summary>Whether the offsets are in order and the offset after the last does not overflow.</summary>
     public bool IsValid => FirstOffset >= 0 && LastOffset >= FirstOffset && LastOffset < long.MaxValue;
 
     /// <summary>
-    /// One list without overlaps, from a start offset on. Of two statements about a record the one of more deliveries counts, then the
-    /// higher state: so it does not matter in which order they came.
+    /// Merges batches into one list without overlaps, from a start offset on. Where they overlap, the higher delivery count wins, then the
+    /// higher state, so the order of arrival does not matter.
     /// </summary>
     public static IReadOnlyList<ShareStateBatch> Merge(IEnumerable<ShareStateBatch> batches, long startOffset)
     {
@@ -37,7 +37,7 @@ public readonly record struct ShareStateBatch(long FirstOffset, long LastOffset,
         return merged;
     }
 
-    /// <summary>As the share coordinator is told.</summary>
+    /// <summary>Converts the batch for a WriteShareGroupState request.</summary>
     public WriteShareGroupStateRequest.StateBatch ToWrite() =>
         new() { FirstOffset = FirstOffset, LastOffset = LastOffset, DeliveryState = DeliveryState, DeliveryCount = DeliveryCount };
 
@@ -48,7 +48,7 @@ public readonly record struct ShareStateBatch(long FirstOffset, long LastOffset,
         int next = 0;
         foreach (long end in sorted.SelectMany(static batch => new[] { batch.FirstOffset, batch.LastOffset + 1 }).Distinct().Order())
         {
-            // What is open holds from the last border up to this one.
+            // The strongest open batch covers the offsets from the previous boundary to this one.
             if (open.TryPeek(out ShareStateBatch strongest, out _))
                 Append(merged, strongest with { FirstOffset = Math.Max(strongest.FirstOffset, NextOffset(merged)), LastOffset = end - 1 });
             for (; next < sorted.Count && sorted[next].FirstOffset == end; next++)

@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Coordination.SharedPartitions;
 /// <summary>The records of share group state. All values have only version 0.</summary>
 internal static class ShareStateRecords
 {
-    /// <summary>Everything; older records do not matter any more.</summary>
+    /// <summary>A snapshot of the whole state, which supersedes all older records.</summary>
     public static CoordinatorRecord Snapshot(
         SharePartitionKey key, int snapshotEpoch, ShareState state, long nowMs, long? madeMs = null) => new(
         SnapshotKey(key),

@@ -6,12 +6,12 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.SharedPartitions;
 
 /// <summary>
-/// The state of share groups that one partition of <c>__share_group_state</c> holds (KIP-932): begun and deleted by the coordinator of the
-/// group, read and written by the leader of the partition that is shared.
+/// The share-partition state in one partition of <c>__share_group_state</c> (KIP-932). The group coordinator initializes and deletes it;
+/// the leader of the shared partition reads and writes it.
 /// </summary>
-/// <param name="updatesPerSnapshot">So many updates may follow a snapshot before the next one is written.</param>
+/// <param name="updatesPerSnapshot">Number of updates that may follow a snapshot before the next one is written.</param>
 /// <param name="coldMs">A snapshot of this age is written again when it keeps the log from being pruned.</param>
-/// <param name="pruneMs">How often the log is cut off before the oldest snapshot.</param>
+/// <param name="pruneMs">How often the log is pruned up to the oldest snapshot.</param>
 public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000, int pruneMs = 300_000) : ICoordinatorShard
 {
     private readonly Dictionary<SharePartitionKey, Kept> _states = [];
@@ -42,7 +42,7 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
                 break;
             case ShareUpdateKey key when record.Value is ShareUpdateValue value:
                 SharePartitionKey updated = new(key.GroupId, key.TopicId, key.Partition);
-                // Without its snapshot an update is what is left of a deleted state.
+                // An update without a snapshot is a leftover of a deleted state.
                 if (_states.TryGetValue(updated, out Kept? kept))
                 {
                     _states[updated] = new(
@@ -97,14 +97,14 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
     {
     }
 
-    /// <summary>Tells where a group stands in a partition; not of single records.</summary>
+    /// <summary>Returns a share-partition's state summary, which does not cover individual records.</summary>
     public void ReadSummary(ShardStep step, SharePartitionKey key, Reply<ShareStateAnswer> reply) =>
         step.Answer(reply, CheckPartition(key)
             ?? new ShareStateAnswer(ErrorCode.None, _states.GetValueOrDefault(key)?.Summary ?? ShareState.None));
 
     /// <summary>
-    /// Begins to keep the state of a partition, or begins anew at another offset. Who only asks again, since the answer was lost, changes
-    /// nothing. FENCED_STATE_EPOCH for an older use of the partition.
+    /// Initializes a share-partition's state, or resets it to another offset. A retry after a lost response changes nothing. Returns
+    /// FENCED_STATE_EPOCH for an older state epoch.
     /// </summary>
     public void Initialize(ShardStep step, SharePartitionKey key, int stateEpoch, long startOffset, Reply<ShareStateAnswer> reply)
     {
@@ -125,9 +125,7 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
         step.Answer(reply, refusal ?? ShareStateAnswer.Done);
     }
 
-    /// <summary>
-    /// Tells a leader of the partition everything; from then on leaders before it are refused with FENCED_LEADER_EPOCH.
-    /// </summary>
+    /// <summary>Returns the whole state to the partition's leader. From then on, earlier leaders get FENCED_LEADER_EPOCH.</summary>
     public void Read(ShardStep step, SharePartitionKey key, int leaderEpoch, Reply<ShareStateAnswer> reply)
     {
         ShareStateAnswer? refusal = CheckLeader(key, leaderEpoch, 0, "Read");
@@ -136,7 +134,7 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
         step.Answer(reply, refusal ?? new ShareStateAnswer(ErrorCode.None, _states[key].State));
     }
 
-    /// <summary>Takes what the leader of the partition knows of records, and its start offset, which only moves forward.</summary>
+    /// <summary>Stores the leader's state batches and its start offset, which only moves forward.</summary>
     public void Write(
         ShardStep step, SharePartitionKey key, WriteShareGroupStateRequest.PartitionData asked, Reply<ShareStateAnswer> reply)
     {
@@ -147,7 +145,8 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
         if (refusal is null)
         {
             Kept kept = _states[key];
-            // Of two writes with one start offset the later has more that is settled, in whatever order they come.
+            // Of two writes with the same start offset, the later one has the higher delivery complete count, in whichever order they
+            // arrive.
             bool isBehind = asked.StartOffset < kept.State.StartOffset
                 || (asked.StartOffset == kept.State.StartOffset && asked.DeliveryCompleteCount < kept.State.DeliveryCompleteCount);
             ShareState state = isBehind ? kept.State
@@ -183,7 +182,7 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
         {
             if (step.WallClockMs - kept.Snapshot.WrittenMs < coldMs) continue;
 
-            // A topic may have been deleted while nobody led this shard.
+            // A topic may have been deleted while this shard had no leader.
             step.Write(_image.Topic(key.TopicId) is null ? ShareStateRecords.Tombstone(key)
                 : ShareStateRecords.Snapshot(key, kept.Snapshot.Epoch + 1, kept.State, step.WallClockMs, kept.Snapshot.MadeMs));
         }
@@ -210,10 +209,10 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
     /// <param name="ReaderEpoch">The last epoch of the partition's leader that has read the state.</param>
     private sealed record Kept(ShareState State, LastSnapshot Snapshot, int Updates, int ReaderEpoch)
     {
-        /// <summary>All that leaders have written is where the group began to read.</summary>
+        /// <summary>True while leaders have written nothing but the initial start offset.</summary>
         public bool IsOnlyBegun { get; init; }
 
-        /// <summary>As in Kafka, operators see a start offset once a record has come back from a member.</summary>
+        /// <summary>As in Kafka, operators see a start offset only once a member has acknowledged or released a record.</summary>
         public ShareState Summary => IsOnlyBegun ? State with { StartOffset = ShareState.None.StartOffset } : State;
     }
 

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace KafkaCompatBroker.Coordination.Telemetry;
 
-/// <summary>Steps through the fields of one message of Protocol Buffers.</summary>
+/// <summary>Iterates over the fields of one Protocol Buffers message.</summary>
 internal ref struct ProtobufFields(ReadOnlySpan<byte> message)
 {
     private const int Varint = 0;
@@ -12,16 +12,16 @@ internal ref struct ProtobufFields(ReadOnlySpan<byte> message)
 
     private ReadOnlySpan<byte> _rest = message;
 
-    /// <summary>Which field it is at.</summary>
+    /// <summary>The current field number.</summary>
     public ulong Field { get; private set; }
 
-    /// <summary>The bits of a number; 0 for a field that is none.</summary>
+    /// <summary>The bits of a numeric field; 0 for other fields.</summary>
     public ulong Bits { get; private set; }
 
     /// <summary>A text or a message; empty for a number.</summary>
     public ReadOnlySpan<byte> Bytes { get; private set; }
 
-    /// <summary>Goes to the next field of a number; false at the end.</summary>
+    /// <summary>Advances to the next field with the given number; false at the end.</summary>
     public bool Next(ulong field)
     {
         while (Next())
@@ -33,7 +33,7 @@ internal ref struct ProtobufFields(ReadOnlySpan<byte> message)
     }
 
     /// <summary>Goes to the next field; false at the end.</summary>
-    /// <exception cref="FormatException">The bytes are no message.</exception>
+    /// <exception cref="FormatException">The bytes are not a valid message.</exception>
     public bool Next()
     {
         if (_rest.IsEmpty) return false;

@@ -4,8 +4,8 @@ using System.Text;
 namespace KafkaCompatBroker.Coordination.Telemetry;
 
 /// <summary>One value that a client has pushed.</summary>
-/// <param name="Name">As the client says it, such as org.apache.kafka.producer.record.queue.time.avg.</param>
-/// <param name="Labels">Those of the value, then those of the client; any text.</param>
+/// <param name="Name">The client's name for the metric, such as org.apache.kafka.producer.record.queue.time.avg.</param>
+/// <param name="Labels">The labels of the value, then those of the client; arbitrary text.</param>
 /// <param name="Value">A finite number.</param>
 /// <param name="IsCounter">Whether the metric only grows.</param>
 /// <param name="IsDelta">Whether the value is what was added since the last push.</param>
@@ -17,7 +17,7 @@ public sealed record PushedValue(
 /// </summary>
 public static class PushedMetrics
 {
-    /// <summary>Most values that are taken from one push; a Java client that is asked for everything has a few hundred.</summary>
+    /// <summary>Maximum number of values read from one push. A Java client that is subscribed to all metrics has a few hundred.</summary>
     public const int ValuesMax = 1_000;
 
     private const int LabelsMax = 16;
@@ -45,7 +45,7 @@ public static class PushedMetrics
     private const int DeltaTemporality = 1;
 
     /// <summary>The values of a push that is not compressed. Texts are cut after 255 bytes, labels after 16.</summary>
-    /// <exception cref="FormatException">The bytes are no such message.</exception>
+    /// <exception cref="FormatException">The bytes are not a valid message.</exception>
     public static List<PushedValue> Read(ReadOnlySpan<byte> push)
     {
         List<PushedValue> values = [];
@@ -74,7 +74,7 @@ public static class PushedMetrics
         {
             double value = First(points.Bytes, PointDouble) is { Field: PointDouble } real
                 ? BitConverter.UInt64BitsToDouble(real.Bits) : (long)First(points.Bytes, PointInteger).Bits;
-            // Java's clients say NaN for the mean of nothing.
+            // Java clients send NaN for the mean of no samples.
             if (double.IsFinite(value))
                 values.Add(new(name, [.. LabelsOf(points.Bytes, PointAttributes), .. ofClient], value, isCounter, isDelta));
         }

@@ -2,11 +2,11 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Telemetry;
 
-/// <summary>What is known of a client that asks which metrics to push, for subscriptions to match (KIP-714).</summary>
+/// <summary>The attributes of a telemetry client, against which subscriptions are matched (KIP-714).</summary>
 /// <param name="InstanceId">The id that it was given.</param>
 /// <param name="ClientId">Its client.id; empty for none.</param>
-/// <param name="SoftwareName">As told in ApiVersions.</param>
-/// <param name="SoftwareVersion">As told in ApiVersions.</param>
+/// <param name="SoftwareName">As sent in ApiVersions.</param>
+/// <param name="SoftwareVersion">As sent in ApiVersions.</param>
 /// <param name="SourceAddress">The address that it connects from.</param>
 /// <param name="SourcePort">The port that it connects from.</param>
 public sealed record TelemetryClient(

@@ -6,8 +6,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Telemetry;
 
 /// <summary>
-/// The clients that asked for subscriptions to their metrics (KIP-714): what they were told and when they may come again. Soft state,
-/// bounded; a client that was forgotten is told anew. One caller at a time.
+/// Tracks telemetry clients (KIP-714): the subscription that each was sent, and when it may send its next request. This is bounded soft
+/// state; an evicted client gets its subscription again. One caller at a time.
 /// </summary>
 public sealed class TelemetryClients
 {
@@ -21,7 +21,10 @@ public sealed class TelemetryClients
     public static IReadOnlyList<CompressionType> AcceptedCodecs { get; } =
         [CompressionType.Zstd, CompressionType.Lz4, CompressionType.Gzip, CompressionType.Snappy];
 
-    /// <summary>What a client is to push. THROTTLING_QUOTA_EXCEEDED when it asks again within its interval without a reason.</summary>
+    /// <summary>
+    /// Handles GetTelemetrySubscriptions. Returns THROTTLING_QUOTA_EXCEEDED when the client repeats the request within its push interval
+    /// without an error that requires it.
+    /// </summary>
     public ErrorCode Subscribe(MetadataImage image, TelemetryClient client, long nowMs, out TelemetryTerms terms)
     {
         Known known = Find(image, client, nowMs);
@@ -34,12 +37,13 @@ public sealed class TelemetryClients
     }
 
     /// <summary>
-    /// Whether a push is taken: INVALID_REQUEST without a usable id or after the last push, THROTTLING_QUOTA_EXCEEDED too early,
-    /// UNKNOWN_SUBSCRIPTION_ID when the terms are others, UNSUPPORTED_COMPRESSION_TYPE, TELEMETRY_TOO_LARGE.
+    /// Validates a PushTelemetry request. Errors: INVALID_REQUEST without a usable id or after the terminating push,
+    /// THROTTLING_QUOTA_EXCEEDED when it is too early, UNKNOWN_SUBSCRIPTION_ID when the subscription has changed,
+    /// UNSUPPORTED_COMPRESSION_TYPE, TELEMETRY_TOO_LARGE.
     /// </summary>
     /// <param name="image">Where the subscriptions are.</param>
-    /// <param name="client">Who pushes.</param>
-    /// <param name="push">What it sends.</param>
+    /// <param name="client">The client.</param>
+    /// <param name="push">The request.</param>
     /// <param name="bytesMax">telemetry.max.bytes</param>
     /// <param name="nowMs">Now, ms since the epoch.</param>
     public ErrorCode Push(MetadataImage image, TelemetryClient client, PushTelemetryRequest push, int bytesMax, long nowMs)
@@ -51,13 +55,13 @@ public sealed class TelemetryClients
         return known.LastError;
     }
 
-    /// <summary>What a client that has just asked or pushed is to push.</summary>
+    /// <summary>The subscription of a client that has just sent a telemetry request.</summary>
     public TelemetryTerms TermsOf(Uuid instanceId) => _clients[instanceId].Terms;
 
     private static ErrorCode Check(Known known, PushTelemetryRequest push, int bytesMax, long nowMs)
     {
         if (known.IsTerminating) return ErrorCode.InvalidRequest;
-        // Right after it asked a client may push at once: it spreads its pushes by itself.
+        // A client may push right after fetching its subscription, because it adds its own jitter.
         bool isInTime = known.AskedMs > known.PushedMs || nowMs - known.PushedMs >= known.Terms.PushIntervalMs;
         if (isInTime) known.PushedMs = nowMs;
         else if (!push.Terminating) return ErrorCode.ThrottlingQuotaExceeded;
@@ -100,7 +104,7 @@ public sealed class TelemetryClients
 
         public bool IsTerminating { get; set; }
 
-        /// <summary>How its last push went.</summary>
+        /// <summary>The result of its last push.</summary>
         public ErrorCode LastError { get; set; }
 
         public void Renew(TelemetryTerms terms)

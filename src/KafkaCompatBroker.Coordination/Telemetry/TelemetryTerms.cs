@@ -6,8 +6,8 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Coordination.Telemetry;
 
-/// <summary>What a client is asked to push, by all client metrics subscriptions that match it together (KIP-714).</summary>
-/// <param name="SubscriptionId">Stands for the rest: a push with another one is out of date.</param>
+/// <summary>A client's effective subscription: the combination of all client metrics subscriptions that match it (KIP-714).</summary>
+/// <param name="SubscriptionId">Derived from the other fields; a push with a different id is out of date.</param>
 /// <param name="PushIntervalMs">The shortest interval of the subscriptions, in ms.</param>
 /// <param name="Metrics">Prefixes of metric names; empty for none.</param>
 public sealed record TelemetryTerms(int SubscriptionId, int PushIntervalMs, IReadOnlyList<string> Metrics)

@@ -3,17 +3,17 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Transactions;
 
-/// <summary>Deletes transactional ids that nobody has used for transactional.id.expiration.ms.</summary>
+/// <summary>Deletes transactional ids that have been unused for transactional.id.expiration.ms.</summary>
 internal sealed class IdExpiry(Func<TransactionSettings> settings)
 {
     private const int TombstonesPerStep = 500;
 
-    /// <summary>When to look next, on the monotonic scale.</summary>
+    /// <summary>Monotonic time of the next check.</summary>
     public long DueMs { get; private set; } = long.MaxValue;
 
     public void Start(ShardStep step) => DueMs = step.NowMs + settings().IdExpirationCheckMs;
 
-    /// <summary>Deletes some of those that are due; the rest comes at once.</summary>
+    /// <summary>Deletes a limited number of expired ids. If more may be left, the next run is due at once.</summary>
     public void Run(ShardStep step, IEnumerable<TransactionState> states)
     {
         long newestMs = step.WallClockMs - settings().IdExpirationMs;

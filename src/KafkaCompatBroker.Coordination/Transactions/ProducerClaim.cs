@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Transactions;
 
-/// <summary>Who a producer says it is.</summary>
+/// <summary>The identity that a producer presents in a request.</summary>
 /// <param name="TransactionalId">Its transactional id.</param>
 /// <param name="ProducerId">The id that the coordinator gave it.</param>
 /// <param name="ProducerEpoch">The epoch that the coordinator gave it.</param>

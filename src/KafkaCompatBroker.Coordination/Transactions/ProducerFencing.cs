@@ -2,13 +2,13 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Transactions;
 
-/// <summary>What InitProducerId leads to.</summary>
+/// <summary>The outcome of validating InitProducerId.</summary>
 public enum InitVerdict
 {
     /// <summary>The next epoch.</summary>
     Bump,
 
-    /// <summary>The request is the repetition of one that succeeded: the same answer again.</summary>
+    /// <summary>The request is a retry of one that succeeded and gets the same response.</summary>
     Repeat,
 
     /// <summary>The epochs of the producer id are used up: a new id.</summary>
@@ -24,13 +24,13 @@ public enum InitVerdict
     Fenced,
 }
 
-/// <summary>What EndTxn leads to.</summary>
+/// <summary>The outcome of validating EndTxn.</summary>
 public enum EndVerdict
 {
-    /// <summary>The transaction ends; what was open is decided now.</summary>
+    /// <summary>The transaction ends with the requested result.</summary>
     End,
 
-    /// <summary>It ended that way already.</summary>
+    /// <summary>The request is a retry: the transaction has already ended with that result.</summary>
     Repeat,
 
     /// <summary>The markers of the last transaction are being written.</summary>
@@ -46,7 +46,7 @@ public enum EndVerdict
     WrongState,
 }
 
-/// <summary>Which producer may do what with a transactional id: ids, epochs and their exhaustion.</summary>
+/// <summary>The producer fencing rules for a transactional id: producer ids, epochs and epoch exhaustion.</summary>
 public static class ProducerFencing
 {
     /// <summary>The last epoch that a client gets: one more is left for fencing it.</summary>
@@ -55,7 +55,7 @@ public static class ProducerFencing
     /// <summary>Whether a client with this epoch cannot be given the next one.</summary>
     public static bool IsExhausted(short epoch) => epoch >= LastUsableEpoch;
 
-    /// <summary>Judges who adds to a transaction, or asks about one.</summary>
+    /// <summary>Validates a producer that adds partitions to a transaction or verifies them.</summary>
     /// <returns>INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, or None.</returns>
     public static ErrorCode Check(TransactionState? state, in ProducerClaim claim)
     {
@@ -66,13 +66,14 @@ public static class ProducerFencing
         return state.ProducerEpoch == claim.ProducerEpoch ? ErrorCode.None : ErrorCode.ProducerFenced;
     }
 
-    /// <summary>Judges InitProducerId for a known transactional id.</summary>
-    /// <param name="state">What is known of it.</param>
-    /// <param name="expectedId">The producer's own id (KIP-360); -1 when it says none.</param>
+    /// <summary>Validates InitProducerId for a known transactional id.</summary>
+    /// <param name="state">Its current state.</param>
+    /// <param name="expectedId">The producer's current id (KIP-360); -1 when it sends none.</param>
     /// <param name="expectedEpoch">The producer's own epoch; of no meaning without an id.</param>
     public static InitVerdict Init(TransactionState state, long expectedId, short expectedEpoch)
     {
-        // First of all: behind an exhausted epoch the producer may know a new id that counts only when the markers are written.
+        // Checked first: after an exhausted epoch, the producer may already have a new id that becomes valid only when the markers are
+        // written.
         if (state.IsPrepared)
             return InitVerdict.Wait;
 
@@ -92,7 +93,7 @@ public static class ProducerFencing
     }
 
     /// <summary>
-    /// Judges EndTxn of a client that keeps its epoch (up to v4): the epoch must be the current one, so a retry cannot be told from a new
+    /// Validates EndTxn up to v4, where the client keeps its epoch. The epoch must be the current one, so a retry looks the same as a new
     /// request.
     /// </summary>
     public static EndVerdict EndWithoutBump(TransactionState state, in ProducerClaim claim, bool isCommit)
@@ -113,8 +114,8 @@ public static class ProducerFencing
     }
 
     /// <summary>
-    /// Judges EndTxn of a client whose epoch grows with every transaction (v5, KIP-890): the former epoch means a retry, the current one
-    /// the next transaction, which may be empty when it is aborted.
+    /// Validates EndTxn v5 (KIP-890), where every transaction bumps the epoch. The previous epoch means a retry. The current one means the
+    /// next transaction, which may be empty if it is aborted.
     /// </summary>
     public static EndVerdict EndWithBump(TransactionState state, in ProducerClaim claim, bool isCommit)
     {
@@ -137,7 +138,7 @@ public static class ProducerFencing
         return state.Status == TransactionStatus.CompleteCommit == isCommit ? EndVerdict.Repeat : EndVerdict.WrongState;
     }
 
-    /// <summary>The error of a refusal; none for what is no refusal.</summary>
+    /// <summary>The error code for a verdict; None for a successful one.</summary>
     public static ErrorCode ErrorOf(EndVerdict verdict) => verdict switch
     {
         EndVerdict.Fenced => ErrorCode.ProducerFenced,

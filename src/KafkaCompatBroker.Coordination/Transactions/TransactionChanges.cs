@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Transactions;
 
-/// <summary>The changes that a transactional id may go through; each makes the next record of the log.</summary>
+/// <summary>The state transitions of a transactional id; each produces the next record of the log.</summary>
 internal static class TransactionChanges
 {
     /// <summary>A producer takes the id over, or goes on with a new epoch.</summary>
@@ -19,7 +19,7 @@ internal static class TransactionChanges
             ProducerId = isNew ? spareProducerId : state!.ProducerId,
             PreviousProducerId = state?.ProducerId ?? spareProducerId,
             ProducerEpoch = isNew ? (short)0 : verdict == InitVerdict.Bump ? (short)(former + 1) : former,
-            // The producer's own word, so that it is known again: what it repeats may be older than a fence.
+            // Stores the epoch that the producer sent, so that its retry is recognized even if a fence has bumped the epoch since.
             LastProducerEpoch = state is not null && expects ? request.ProducerEpoch : TransactionState.NoProducerEpoch,
             TimeoutMs = request.Enable2Pc ? TransactionState.TwoPhaseTimeoutMs : request.TransactionTimeoutMs,
             Status = TransactionStatus.Empty,
@@ -28,7 +28,7 @@ internal static class TransactionChanges
         };
     }
 
-    /// <summary>Partitions join; the first ones begin a transaction.</summary>
+    /// <summary>Adds partitions; the first ones begin a transaction.</summary>
     public static TransactionState Extended(
         TransactionState state, IReadOnlyList<TopicPartition> partitions, short clientVersion, long wallClockMs) => state with
         {
@@ -49,16 +49,16 @@ internal static class TransactionChanges
                 bumpsEpoch && ProducerFencing.IsExhausted(state.ProducerEpoch) ? spareProducerId : TransactionState.NoProducerId,
             ProducerEpoch = bumpsEpoch ? NextEpoch(state) : state.ProducerEpoch,
             Status = isCommit ? TransactionStatus.PrepareCommit : TransactionStatus.PrepareAbort,
-            // The abort of an empty transaction has a beginning of its own.
+            // The abort of an empty transaction gets its own start time.
             StartedMs = state.Status == TransactionStatus.Ongoing ? state.StartedMs : wallClockMs,
             UpdatedMs = wallClockMs,
             ClientVersion = bumpsEpoch ? TransactionState.EpochBumpVersion : (short)0,
         };
 
-    /// <summary>The coordinator aborts; behind the last epoch the next producer has a new id.</summary>
+    /// <summary>The coordinator aborts and fences the producer. If the epoch is exhausted, the next producer gets a new id.</summary>
     /// <param name="state">The open transaction.</param>
     /// <param name="transactionVersion">Finalized transaction.version.</param>
-    /// <param name="spareProducerId">A producer id that nobody has; -1 where <see cref="NeedsNewId"/> says no.</param>
+    /// <param name="spareProducerId">An unused producer id; -1 when <see cref="NeedsNewId"/> is false.</param>
     /// <param name="wallClockMs">The time, Unix milliseconds.</param>
     public static TransactionState Fenced(
         TransactionState state, short transactionVersion, long spareProducerId, long wallClockMs) => state with
@@ -71,7 +71,7 @@ internal static class TransactionChanges
             ClientVersion = transactionVersion,
         };
 
-    /// <summary>Whether a fence uses up the epochs; before version 2 the next producer finds that out by itself.</summary>
+    /// <summary>Whether fencing exhausts the epoch. Before transaction version 2, the next InitProducerId handles that instead.</summary>
     public static bool NeedsNewId(TransactionState state, short transactionVersion) =>
         transactionVersion >= TransactionState.EpochBumpVersion && ProducerFencing.IsExhausted(state.ProducerEpoch);
 
@@ -96,6 +96,6 @@ internal static class TransactionChanges
         UpdatedMs = wallClockMs,
     };
 
-    // The last epoch of all is for markers only, and they may repeat it.
+    // The maximum epoch is reserved for markers, which may reuse it.
     private static short NextEpoch(TransactionState state) => (short)Math.Min(state.ProducerEpoch + 1, short.MaxValue);
 }

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Transactions;
 
-/// <summary>When each open transaction runs out of time, on the monotonic scale: a clock that is set back or forward ends none.</summary>
+/// <summary>When each open transaction times out. The times are monotonic, so changing the wall clock aborts no transaction.</summary>
 internal sealed class TransactionDeadlines
 {
     private readonly Dictionary<string, long> _byId = new(StringComparer.Ordinal);

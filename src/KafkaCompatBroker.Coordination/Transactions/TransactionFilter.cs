@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Transactions;
 
-/// <summary>What ListTransactions asks for.</summary>
+/// <summary>The filters of a ListTransactions request.</summary>
 public sealed class TransactionFilter
 {
     private readonly HashSet<TransactionStatus> _statuses = [];

@@ -6,9 +6,9 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Transactions;
 
 /// <summary>
-/// The transactional ids of one partition of <c>__transaction_state</c> (KIP-98, KIP-360, KIP-890). The outcome of a transaction is decided
-/// by the record that prepares it; from then on it can only be completed, here or by the next coordinator. A request that comes before the
-/// markers are written waits for them a little while, where Kafka would send the client away with CONCURRENT_TRANSACTIONS.
+/// The transactional ids of one partition of <c>__transaction_state</c> (KIP-98, KIP-360, KIP-890). The prepare record decides a
+/// transaction's outcome; after that it can only be completed, by this coordinator or the next. A request that arrives before the markers
+/// are written waits briefly for them, where Kafka would return CONCURRENT_TRANSACTIONS at once.
 /// </summary>
 /// <param name="coordinatorEpoch">Leader epoch of the partition; it is in every marker.</param>
 /// <param name="settings">The properties in force.</param>
@@ -29,7 +29,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// <inheritdoc/>
     public long DeadlineMs => Math.Min(Math.Min(_parked.DeadlineMs, _expiry.DueMs), Math.Min(_deadlines.FirstMs, _resends.FirstMs));
 
-    /// <summary>What is known of a transactional id; null for an unknown one.</summary>
+    /// <summary>The state of a transactional id; null for an unknown one.</summary>
     public TransactionState? Find(string transactionalId) => _states.GetValueOrDefault(transactionalId);
 
     /// <inheritdoc/>
@@ -48,7 +48,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         }
 
         TransactionState state = TransactionState.Read(key, value);
-        // The log may have refused what was initialized; this is another record then.
+        // The append of the InitProducerId record may have failed, in which case this is a different record.
         if (initialized is not null && initialized.Producer == state.Producer && initialized.Status == state.Status)
             state = state with { LastProducerEpoch = initialized.LastProducerEpoch };
         else if (before is not null && before.ProducerId == state.ProducerId && before.ProducerEpoch == state.ProducerEpoch)
@@ -97,7 +97,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// <inheritdoc/>
     public void Tick(ShardStep step)
     {
-        // One change of an id in a step: the next one has to see it applied.
+        // At most one change per id in a step, because the next change must see it applied.
         HashSet<string> touched = new(StringComparer.Ordinal);
         _parked.Run(step, touched);
         foreach (string transactionalId in _deadlines.TakeDue(step.NowMs))
@@ -118,7 +118,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
             _expiry.Run(step, _states.Values.Where(state => !touched.Contains(state.TransactionalId)));
     }
 
-    /// <summary>Every deadline here sets itself anew before it is carried out.</summary>
+    /// <summary>Nothing to do: every deadline here reschedules itself before it runs.</summary>
     public void TickRefused(long againMs)
     {
     }
@@ -133,8 +133,8 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// </summary>
     /// <param name="step">The step.</param>
     /// <param name="request">The request.</param>
-    /// <param name="spareProducerId">A producer id that nobody has; -1 at the first try.</param>
-    /// <param name="reply">Who is answered.</param>
+    /// <param name="spareProducerId">An unused producer id; -1 on the first attempt.</param>
+    /// <param name="reply">Receives the response.</param>
     public void InitProducerId(ShardStep step, InitProducerIdRequest request, long spareProducerId, Reply<ProducerAnswer> reply)
     {
         TransactionSettings now = settings();
@@ -160,7 +160,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         AddPartitions(step, claim, partitions, clientVersion, reply, step.NowMs + settings().ConcurrentWaitMs);
 
     /// <summary>
-    /// Tells which partitions are part of the open transaction of a producer. Errors as for <see cref="AddPartitions(ShardStep,
+    /// Verifies which partitions are part of a producer's open transaction. Errors as for <see cref="AddPartitions(ShardStep,
     /// ProducerClaim, IReadOnlyList{TopicPartition}, short, Reply{ProducerAnswer})"/>.
     /// </summary>
     public void Verify(ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, Reply<VerificationAnswer> reply) =>
@@ -170,17 +170,18 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// EndTxn. Errors: INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS.
     /// </summary>
     /// <param name="step">The step.</param>
-    /// <param name="claim">Who asks.</param>
+    /// <param name="claim">The producer.</param>
     /// <param name="isCommit">Commit or abort.</param>
     /// <param name="bumpsEpoch">The client takes a new epoch with every transaction (v5).</param>
-    /// <param name="spareProducerId">A producer id that nobody has; -1 at the first try.</param>
-    /// <param name="reply">Who is answered.</param>
+    /// <param name="spareProducerId">An unused producer id; -1 on the first attempt.</param>
+    /// <param name="reply">Receives the response.</param>
     public void EndTransaction(
         ShardStep step, ProducerClaim claim, bool isCommit, bool bumpsEpoch, long spareProducerId, Reply<ProducerAnswer> reply) =>
         EndTransaction(step, claim, isCommit, bumpsEpoch, spareProducerId, reply, step.NowMs + settings().ConcurrentWaitMs);
 
     /// <summary>
-    /// Every partition has its marker, or exists no longer. To be repeated while the answer is an error, unless that is NOT_COORDINATOR.
+    /// Completes a transaction once every partition has its marker or no longer exists. The caller retries on any error except
+    /// NOT_COORDINATOR.
     /// </summary>
     public void MarkersWritten(ShardStep step, ProducerClaim producer, long decidedMs, Reply<ProducerAnswer> reply)
     {
@@ -194,11 +195,11 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         Answer(step, reply, ErrorCode.None);
     }
 
-    /// <summary>Aborts a transaction that ran out of time in the last epoch of its producer id, unless it has ended since.</summary>
+    /// <summary>Aborts a transaction that timed out in the last epoch of its producer id, unless it has ended since.</summary>
     /// <param name="step">The step.</param>
     /// <param name="overdue">The transaction.</param>
-    /// <param name="spareProducerId">A producer id that nobody has.</param>
-    /// <param name="reply">Who is answered.</param>
+    /// <param name="spareProducerId">An unused producer id.</param>
+    /// <param name="reply">Receives the response.</param>
     public void AbortOverdue(ShardStep step, AbortWithNewId overdue, long spareProducerId, Reply<ProducerAnswer> reply)
     {
         if (_states.GetValueOrDefault(overdue.Producer.TransactionalId) is { Status: TransactionStatus.Ongoing } state
@@ -243,7 +244,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
             AbortAndFence(step, state!, spareProducerId);
         if (verdict is InitVerdict.AbortFirst or InitVerdict.Wait)
         {
-            // The spare id may be the next producer's now: it is not used twice.
+            // The abort may have reserved the spare id for the next producer, so it must not be used again.
             long unusedId = needsId ? TransactionState.NoProducerId : spareProducerId;
             Park(step, request.TransactionalId!, untilMs, later => InitProducerId(later, request, unusedId, reply, untilMs),
                 (later, error) => Answer(later, reply, error));
@@ -360,10 +361,10 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         step.Then(new AbortWithNewId(state.Producer, state.StartedMs));
     }
 
-    /// <summary>Aborts an open transaction on behalf of nobody.</summary>
+    /// <summary>Aborts an open transaction on the coordinator's own initiative and fences its producer.</summary>
     private void AbortAndFence(ShardStep step, TransactionState state, long spareProducerId)
     {
-        // Gone as soon as the abort is applied; stays when it cannot be appended.
+        // This retry deadline is removed when the abort is applied, and remains if the append fails.
         _deadlines.Set(state.TransactionalId, step.NowMs + AbortRetryMs);
         Decide(step, TransactionChanges.Fenced(state, _transactionVersion, spareProducerId, step.WallClockMs));
     }
@@ -377,7 +378,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
             WriteOut(step, prepared);
     }
 
-    // Asked for again and again, since the shell forgets what could not be committed in time.
+    // The effect is repeated, because the coordinator runtime drops effects whose records are not committed in time.
     private void WriteOut(ShardStep step, TransactionState state)
     {
         _resends.Set(state.TransactionalId, step.NowMs + MarkerRetryMs);

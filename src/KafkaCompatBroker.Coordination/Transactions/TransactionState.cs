@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Transactions;
 
-/// <summary>All that is known of one transactional id: one record of the log. Immutable; each change is a new one.</summary>
+/// <summary>The state of one transactional id, which is one record of the log. Immutable: each change creates a new instance.</summary>
 public sealed record TransactionState
 {
     /// <summary>No producer id.</summary>
@@ -13,7 +13,9 @@ public sealed record TransactionState
     /// <summary>No epoch.</summary>
     public const short NoProducerEpoch = -1;
 
-    /// <summary>The timeout of a transaction that only its producer ends, Kafka's sign of it in the log.</summary>
+    /// <summary>
+    /// The timeout with which Kafka marks a two-phase commit transaction in the log. Only its producer ends such a transaction.
+    /// </summary>
     public const int TwoPhaseTimeoutMs = int.MaxValue;
 
     /// <summary>The first transaction version whose clients bump the epoch with every transaction (KIP-890).</summary>
@@ -35,7 +37,8 @@ public sealed record TransactionState
     public required short ProducerEpoch { get; init; }
 
     /// <summary>
-    /// The epoch before the last bump, whose owner may repeat the request that bumped; -1 when nobody may. Not in the log as such.
+    /// The epoch before the last bump, with which the producer may retry the request that bumped it; -1 when no retry is allowed. It is not
+    /// stored in the log.
     /// </summary>
     public short LastProducerEpoch { get; init; } = NoProducerEpoch;
 
@@ -45,7 +48,7 @@ public sealed record TransactionState
     /// <summary>Whether the coordinator ends what the producer leaves open; not so for two-phase commit (KIP-939).</summary>
     public bool TimesOut => TimeoutMs != TwoPhaseTimeoutMs;
 
-    /// <summary>Where it stands.</summary>
+    /// <summary>The state of the transaction.</summary>
     public TransactionStatus Status { get; init; }
 
     /// <summary>Partitions of the open or prepared transaction, in the order in which they joined.</summary>
@@ -57,7 +60,7 @@ public sealed record TransactionState
     /// <summary>When this was written, Unix milliseconds.</summary>
     public long UpdatedMs { get; init; }
 
-    /// <summary>Transaction version that the client showed by its last request.</summary>
+    /// <summary>The transaction version implied by the client's last request.</summary>
     public short ClientVersion { get; init; }
 
     /// <summary>Commit or abort is decided, markers are not written yet.</summary>
@@ -66,7 +69,7 @@ public sealed record TransactionState
     /// <summary>Nothing is open: the id may expire.</summary>
     public bool IsIdle => Status is TransactionStatus.Empty or TransactionStatus.CompleteCommit or TransactionStatus.CompleteAbort;
 
-    /// <summary>Who owns it.</summary>
+    /// <summary>The producer that owns the transactional id.</summary>
     public ProducerClaim Producer => new(TransactionalId, ProducerId, ProducerEpoch);
 
     /// <summary>Id and epoch that the producer uses after the end of the prepared or completed transaction.</summary>
@@ -129,7 +132,7 @@ public sealed record TransactionState
         return new CoordinatorRecord(new TransactionLogKey { TransactionalId = TransactionalId }, value, version);
     }
 
-    // An ended transaction of version 2 was bumped by its end, so that its former epoch follows from the record.
+    // With transaction version 2, ending a transaction bumps the epoch, so the previous epoch can be derived from the record.
     private static short BumpedFrom(TransactionLogValue value, TransactionStatus status)
     {
         if (value.ClientTransactionVersion < EpochBumpVersion || status is TransactionStatus.Empty or TransactionStatus.Ongoing)

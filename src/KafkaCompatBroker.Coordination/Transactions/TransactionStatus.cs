@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Transactions;
 
-/// <summary>Where a transactional id stands; the numbers are those of the log, the names those of DescribeTransactions.</summary>
+/// <summary>The state of a transactional id. The numbers are those of the log, the names those of DescribeTransactions.</summary>
 public enum TransactionStatus : sbyte
 {
     /// <summary>A producer has the id, nothing is open.</summary>

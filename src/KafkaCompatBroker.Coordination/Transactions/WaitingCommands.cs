@@ -4,8 +4,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Transactions;
 
 /// <summary>
-/// Commands that came while the markers of a transactional id were being written, in order of arrival. They run again, one at a time for
-/// each id, when it is free.
+/// Commands that arrived while the markers of a transactional id were being written, in order of arrival. Once the markers are written they
+/// run again, one at a time per id.
 /// </summary>
 internal sealed class WaitingCommands
 {
@@ -31,7 +31,7 @@ internal sealed class WaitingCommands
             _free.Add(transactionalId);
     }
 
-    /// <summary>Runs the first command of every free id, and refuses those that waited long enough.</summary>
+    /// <summary>Runs the first command of every free id, and fails the commands that have timed out.</summary>
     public void Run(ShardStep step, HashSet<string> touched)
     {
         foreach (string transactionalId in _free.ToArray())
@@ -74,7 +74,7 @@ internal sealed class WaitingCommands
 /// <param name="transactionalId">The id that has to be free.</param>
 /// <param name="untilMs">Monotonic time at which it is refused with CONCURRENT_TRANSACTIONS.</param>
 /// <param name="run">Tries again.</param>
-/// <param name="refuse">Answers with an error.</param>
+/// <param name="refuse">Responds with an error.</param>
 internal sealed class WaitingCommand(
     string transactionalId, long untilMs, Action<ShardStep> run, Action<ShardStep, ErrorCode> refuse)
 {

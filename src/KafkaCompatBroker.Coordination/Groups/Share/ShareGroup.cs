@@ -7,7 +7,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Share;
 
 /// <summary>
-/// A group whose members share partitions record by record (KIP-932). Everything here but what topics were looked at stands in the log and
+/// A group whose members share partitions record by record (KIP-932). All state except the metadata refresh bookkeeping is in the log and
 /// changes only when records are applied.
 /// </summary>
 internal sealed class ShareGroup : Group
@@ -15,7 +15,7 @@ internal sealed class ShareGroup : Group
     /// <summary>Protocol type of every share group.</summary>
     public const string Type = "share";
 
-    /// <summary>The first epoch of a group and of its assignment: a group that is there is never in epoch 0.</summary>
+    /// <summary>The initial group epoch and assignment epoch: an existing group never has epoch 0.</summary>
     private const int FirstEpoch = 1;
 
     private readonly ShareGroups _context;
@@ -42,12 +42,12 @@ internal sealed class ShareGroup : Group
     /// <inheritdoc/>
     public override string StateName => IsEmpty ? "Empty" : "Stable";
 
-    /// <summary>A share group lives until it is deleted: its start offsets do not age.</summary>
+    /// <summary>A share group exists until it is deleted: its start offsets do not expire.</summary>
     public override bool MayBeForgotten => false;
 
     public int Epoch { get; private set; } = FirstEpoch;
 
-    /// <summary>Says what topics the group had in <see cref="Epoch"/>.</summary>
+    /// <summary>The hash of the subscribed topics' metadata in <see cref="Epoch"/>.</summary>
     public long MetadataHash { get; private set; }
 
     public int TargetEpoch { get; private set; } = FirstEpoch;
@@ -57,24 +57,24 @@ internal sealed class ShareGroup : Group
 
     public IReadOnlyCollection<ShareMember> Members => _members.Values;
 
-    /// <summary>Partitions whose state the share coordinator has begun to keep.</summary>
+    /// <summary>The partitions whose state in the share coordinator is initializing, initialized or being deleted.</summary>
     public ShareGroupStatePartitionMetadataValue State { get; private set; } = new();
 
     /// <summary>True while the log has a record of <see cref="State"/>.</summary>
     public bool HasState { get; private set; }
 
-    /// <summary>When the share coordinator is asked again for the state that it should keep; monotonic time, not in the log.</summary>
+    /// <summary>When pending state initializations are retried; monotonic time, not in the log.</summary>
     public long InitializingUntilMs { get; set; }
 
     public ShareMember? Member(string memberId) => _members.GetValueOrDefault(memberId);
 
-    /// <summary>What a member should have.</summary>
+    /// <summary>A member's target assignment.</summary>
     public PartitionsByTopic TargetOf(string memberId) => _targets.GetValueOrDefault(memberId, PartitionsByTopic.Empty);
 
-    /// <summary>True when topics or their state have to be looked at again before the next answer.</summary>
+    /// <summary>True when the topic metadata or share-partition state must be refreshed before the next response.</summary>
     public bool IsMetadataStale => _seenOffset != _context.Table.Image.Offset || Epoch < _seenEpoch;
 
-    /// <summary>Topics and state have been looked at for an epoch; that counts only once the group has reached the epoch.</summary>
+    /// <summary>Records a refresh for an epoch. It counts only once the group has reached that epoch.</summary>
     public void MetadataSeen(int epoch) => (_seenOffset, _seenEpoch) = (_context.Table.Image.Offset, epoch);
 
     public void SetEpoch(int epoch, long metadataHash) => (Epoch, MetadataHash) = (epoch, metadataHash);
@@ -98,7 +98,7 @@ internal sealed class ShareGroup : Group
     /// <summary>Partitions that have state.</summary>
     public SharePartitions Initialized() => new(ErrorCode.None, Partitions(State.InitializedTopics));
 
-    /// <summary>Notes in the log that the state of topics goes (of all by default), and tells of which partitions.</summary>
+    /// <summary>Records that the state of the topics (all by default) is being deleted, and returns their partitions.</summary>
     public SharePartitions BeginDeletion(ShardStep step, IReadOnlyCollection<Uuid>? topics = null)
     {
         if (CheckDelete() is var error && error != ErrorCode.None) return SharePartitions.Refused(error);
@@ -106,7 +106,7 @@ internal sealed class ShareGroup : Group
         ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo[] going =
             [.. State.InitializedTopics.Concat(State.InitializingTopics).Where(topic => Goes(topic.TopicId))];
         Uuid[] leaving = [.. State.DeletingTopics.Select(static topic => topic.TopicId)];
-        // What an interrupted deletion left has no partition numbers any more; the topic says how many there can be.
+        // The record of an interrupted deletion has no partition numbers, so all partitions of the topic are taken.
         IEnumerable<(Uuid, int)> interrupted = leaving.Where(Goes).SelectMany(id =>
             Enumerable.Range(0, _context.Table.Image.Topic(id)?.Partitions.Length ?? 0).Select(partition => (id, partition)));
         if (going.Length > 0)
@@ -130,7 +130,7 @@ internal sealed class ShareGroup : Group
         return new(ErrorCode.None, [.. Partitions(going).Concat(interrupted).Distinct()]);
     }
 
-    /// <summary>Forgets the state of partitions that are no more.</summary>
+    /// <summary>Drops the entries of deleted topics.</summary>
     public void TopicsDeleted(ShardStep step, MetadataChanges changes)
     {
         ShareGroupStatePartitionMetadataValue left = new()

@@ -5,10 +5,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Share;
 
-/// <summary>
-/// Applies the records of share groups. A compacted log has lost older records, so nothing is asked for here that an older record would
-/// have said.
-/// </summary>
+/// <summary>Applies the records of share groups. Compaction removes older records, so no record may rely on an earlier one.</summary>
 internal static class ShareGroupReplay
 {
     public static void Apply(ShareGroups context, in CoordinatorRecord record)

@@ -7,7 +7,7 @@ using static KafkaCompatBroker.Protocol.Messages.ShareGroupDescribeResponse;
 
 namespace KafkaCompatBroker.Coordination.Groups.Share;
 
-/// <summary>The share groups of a shard: what they have in common, and what operators ask of them.</summary>
+/// <summary>The share groups of a shard: their common state and their admin requests.</summary>
 internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
 {
     public ShareGroups(GroupTable table)
@@ -26,16 +26,16 @@ internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
     public int HeartbeatIntervalMs(string groupId) => Table.Config(groupId, "share.heartbeat.interval.ms",
         Table.Settings.ShareHeartbeatIntervalMs, Table.Settings.ShareMinHeartbeatIntervalMs, Table.Settings.ShareMaxHeartbeatIntervalMs);
 
-    /// <summary>Least time between two target assignments (KIP-1263).</summary>
+    /// <summary>Minimum time between two target assignments (KIP-1263).</summary>
     public int AssignmentIntervalMs(string groupId) => Table.Config(groupId, "share.assignment.interval.ms",
         Table.Settings.ShareAssignmentIntervalMs, Table.Settings.ShareMinAssignmentIntervalMs, Table.Settings.ShareMaxAssignmentIntervalMs);
 
-    /// <summary>A member has been heard.</summary>
+    /// <summary>Restarts a member's session timeout.</summary>
     public void RenewSession(ShardStep step, string groupId, string memberId) =>
         Timers.RenewSession(groupId, memberId, step.NowMs + Table.Config(groupId, "share.session.timeout.ms",
             Table.Settings.ShareSessionTimeoutMs, Table.Settings.ShareMinSessionTimeoutMs, Table.Settings.ShareMaxSessionTimeoutMs));
 
-    /// <summary>Takes a member out of its group: it left, or was not heard for too long.</summary>
+    /// <summary>Removes a member that has left or timed out.</summary>
     public void Remove(ShardStep step, ShareGroup group, ShareMember member)
     {
         ShareRecords.WriteMemberTombstones(step, group.GroupId, member.MemberId);
@@ -62,12 +62,12 @@ internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
             Members = [.. group.Members.Select(member => Of(member, Table.Image))],
         });
 
-    /// <summary>Tells the partitions of a group that have state.</summary>
+    /// <summary>Returns the initialized partitions of a group.</summary>
     public void Partitions(ShardStep step, string groupId, Reply<SharePartitions> reply) =>
         step.Answer(reply, Find(groupId)?.Initialized() ?? SharePartitions.Refused(ErrorCode.GroupIdNotFound));
 
     /// <summary>
-    /// Prepares the deletion of a group without members, and tells the partitions whose state has to go first. A group of another kind has
+    /// Prepares the deletion of an empty group, and returns the partitions whose state must be deleted first. A group of another type has
     /// none.
     /// </summary>
     public void BeginDeletion(ShardStep step, string groupId, Reply<SharePartitions> reply) =>

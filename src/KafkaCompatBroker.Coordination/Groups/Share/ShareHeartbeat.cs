@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Groups.Share;
 
 /// <summary>
-/// ShareGroupHeartbeat: a member joins, says that it is there, changes its subscription, or leaves (KIP-932). It has its target at once,
-/// since partitions are shared and nobody has to give them up first.
+/// Handles ShareGroupHeartbeat, with which a member joins, renews its session, changes its subscription or leaves (KIP-932). A member gets
+/// its target assignment at once, because partitions are shared and need not be revoked first.
 /// </summary>
 internal static class ShareHeartbeat
 {
@@ -91,14 +91,14 @@ internal static class ShareHeartbeat
             MemberId = after.MemberId,
             MemberEpoch = after.Epoch,
             HeartbeatIntervalMs = context.HeartbeatIntervalMs(group.GroupId),
-            // Who says everything, or is in an older epoch, may not have got the last answer.
+            // A member that sends a full request or an older epoch may have missed the last response.
             Assignment = request.SubscribedTopicNames is not null || request.MemberEpoch != before.Epoch
                 || !after.Assigned.Equals(before.Assigned) ? Assignment(after) : null,
         };
         return null;
     }
 
-    // A member that did not get the last answer is still in the epoch before; one that was fenced comes back with 0.
+    // A member that missed the last response still has the previous epoch; a fenced one rejoins with 0.
     private static GroupError? CheckEpoch(ShareMember member, int epoch)
     {
         if (epoch == 0 || epoch == member.Epoch || epoch == member.PreviousEpoch) return null;

@@ -7,19 +7,19 @@ using static KafkaCompatBroker.Protocol.Messages.ShareGroupStatePartitionMetadat
 namespace KafkaCompatBroker.Coordination.Groups.Share;
 
 /// <summary>
-/// The share coordinator has to begin to keep the state of partitions of a group; then <see cref="GroupShard.ShareStateInitialized"/>.
-/// Comes again while that has not been called for all.
+/// A request to initialize the state of a group's partitions in the share coordinator and then call <see
+/// cref="GroupShard.ShareStateInitialized"/>. It is repeated until that has been called for all of them.
 /// </summary>
 /// <param name="GroupId">The group.</param>
-/// <param name="StateEpoch">Epoch of the group, which tells this use of the partitions from older ones.</param>
-/// <param name="Partitions">Partitions that nobody shares before they have state.</param>
+/// <param name="StateEpoch">The group epoch, which distinguishes this use of the partitions from older ones.</param>
+/// <param name="Partitions">The partitions; they are not assigned until they have state.</param>
 public sealed record InitializeShareState(
     string GroupId, int StateEpoch, IReadOnlyList<(Uuid Topic, int Partition)> Partitions) : ShardEffect;
 
-/// <summary>Brings partitions that are new to a share group to where they can be shared.</summary>
+/// <summary>Initializes the state of partitions that are new to a share group, so that they can be assigned.</summary>
 internal static class ShareInitialization
 {
-    /// <summary>Asks for the state of partitions that have none.</summary>
+    /// <summary>Requests the initialization of partitions that have no state.</summary>
     public static void Begin(ShareGroups context, ShardStep step, ShareGroup group, int epoch, IEnumerable<TopicImage> topics)
     {
         Item[] initialized = [.. Items(group.State.InitializedTopics)];
@@ -34,14 +34,14 @@ internal static class ShareInitialization
         step.Then(new InitializeShareState(group.GroupId, epoch, [.. asked.Select(static item => (item.TopicId, item.Partition))]));
     }
 
-    /// <summary>Somebody else has the state of partitions begun.</summary>
+    /// <summary>Marks partitions as initializing when the caller initializes their state itself.</summary>
     public static void Expect(
         ShareGroups context, ShardStep step, ShareGroup group, IEnumerable<(Uuid Topic, int Partition)> partitions) =>
         Expect(context, step, group, [.. partitions.Select(partition =>
             new Item(partition.Topic, context.Table.Image.Topic(partition.Topic)?.Name ?? "", partition.Partition))
                 .Except(Items(group.State.InitializedTopics))]);
 
-    /// <summary>Partitions have state: they can be shared from the next assignment on.</summary>
+    /// <summary>Marks partitions as initialized, so that the next assignment includes them.</summary>
     public static void End(ShareGroups context, ShardStep step, string groupId, IReadOnlyCollection<(Uuid Topic, int Partition)> partitions)
     {
         if (context.Find(groupId) is not { } group) return;

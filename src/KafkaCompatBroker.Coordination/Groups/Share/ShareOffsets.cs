@@ -6,13 +6,13 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Share;
 
 /// <summary>
-/// What operators do with the start offsets of a share group without members. The share coordinator has the offsets: each change is noted
-/// here before it is made there, and again when it is done.
+/// Alters and deletes the start offsets of an empty share group. The share coordinator stores the offsets, so each change is recorded here
+/// before it is made there, and again when it is done.
 /// </summary>
 internal static class ShareOffsets
 {
     /// <summary>
-    /// Prepares other start offsets; a group that does not exist comes into being. <see cref="ShareInitialization.End"/> follows.
+    /// Prepares a change of start offsets, creating the group if it does not exist. <see cref="ShareInitialization.End"/> follows.
     /// </summary>
     public static SharePartitions BeginAlteration(
         ShareGroups context, ShardStep step, string groupId, IReadOnlyList<(Uuid Topic, int Partition)> partitions)
@@ -27,11 +27,13 @@ internal static class ShareOffsets
         return new SharePartitions(ErrorCode.None, partitions) { StateEpoch = epoch };
     }
 
-    /// <summary>Prepares that the group forgets where it stands in topics, and tells the partitions whose state has to go.</summary>
+    /// <summary>
+    /// Prepares the deletion of the group's offsets for some topics, and returns the partitions whose state must be deleted.
+    /// </summary>
     public static SharePartitions BeginDeletion(ShareGroups context, ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics) =>
         Check(context, groupId) ?? context.Find(groupId)!.BeginDeletion(step, topics);
 
-    /// <summary>The state of topics is gone.</summary>
+    /// <summary>Records that the state of the topics has been deleted.</summary>
     public static void EndDeletion(ShareGroups context, ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics)
     {
         if (context.Find(groupId) is not { } group || !group.State.DeletingTopics.Any(topic => topics.Contains(topic.TopicId))) return;

@@ -50,7 +50,7 @@ internal static class ShareRecords
     public static CoordinatorRecord State(string groupId, ShareGroupStatePartitionMetadataValue state) =>
         new(new ShareGroupStatePartitionMetadataKey { GroupId = groupId }, state);
 
-    /// <summary>Removes a member: what it has goes first, and the member last.</summary>
+    /// <summary>Writes the tombstones of a member: its assignments first, its metadata last.</summary>
     public static void WriteMemberTombstones(ShardStep step, string groupId, string memberId)
     {
         step.Write(CoordinatorRecord.Tombstone(new ShareGroupCurrentMemberAssignmentKey { GroupId = groupId, MemberId = memberId }));

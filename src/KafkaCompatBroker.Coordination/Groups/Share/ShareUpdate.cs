@@ -6,8 +6,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Share;
 
 /// <summary>
-/// What a heartbeat makes of its group: the member, the group's epoch, the state that new partitions need, the target assignment, and what
-/// the member has of it.
+/// The changes that a heartbeat makes to a share group: the member, the group epoch, the state of new partitions, the target assignment,
+/// and the member's current assignment.
 /// </summary>
 internal static class ShareUpdate
 {
@@ -37,7 +37,7 @@ internal static class ShareUpdate
         return after;
     }
 
-    /// <summary>A topic that is deleted or given up goes at once, not with the next assignment.</summary>
+    /// <summary>A deleted or unsubscribed topic is removed at once, without waiting for the next assignment.</summary>
     private static PartitionsByTopic StillWanted(PartitionsByTopic target, ShareMember member, MetadataImage image) =>
         PartitionsByTopic.Of(target.Topics.Where(one => image.Topic(one.Topic) is { } topic && member.TopicNames.Contains(topic.Name))
             .Select(static one => (one.Topic, (IEnumerable<int>)one.Partitions)));
@@ -45,7 +45,7 @@ internal static class ShareUpdate
     private static bool IsInitializationOverdue(ShardStep step, ShareGroup group) =>
         group.State.InitializingTopics.Length > 0 && step.NowMs >= group.InitializingUntilMs;
 
-    /// <summary>True when partitions can be shared that nobody should have yet.</summary>
+    /// <summary>True when an initialized partition of a subscribed topic is in no member's target assignment.</summary>
     private static bool HasUnassigned(ShareGroup group, TopicImage[] topics)
     {
         HashSet<Uuid> subscribed = [.. topics.Select(static topic => topic.Id)];

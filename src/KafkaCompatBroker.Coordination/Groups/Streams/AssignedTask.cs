@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
 /// <summary>
-/// A partition of a subtopology, which one member processes at a time. An active task has the epoch in which its member got it; anything
-/// else has epoch 0.
+/// A task: one partition of a subtopology, which one member processes at a time. An active task has the epoch in which it was assigned;
+/// other tasks have epoch 0.
 /// </summary>
 internal readonly record struct AssignedTask(string Subtopology, int Partition, int Epoch = 0) : IComparable<AssignedTask>
 {

@@ -3,12 +3,12 @@ using static KafkaCompatBroker.Protocol.Messages.StreamsGroupMetadataValue;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
-/// <summary>Properties that decide on assignments.</summary>
-/// <param name="StandbyReplicas">On how many other processes the state of a task is kept, too.</param>
+/// <summary>The configs on which a task assignment depends.</summary>
+/// <param name="StandbyReplicas">Number of standby replicas of each task's state.</param>
 /// <param name="RackTags">Keys of the client tags in which the processes that keep the same state are to differ.</param>
 internal sealed record AssignmentConfigs(int StandbyReplicas, IReadOnlyList<string> RackTags)
 {
-    /// <summary>As the log keeps them, to tell in a later epoch whether they changed.</summary>
+    /// <summary>The form in which the log stores them, so that a later epoch can detect a change.</summary>
     public LastAssignmentConfig[] ToRecord()
     {
         LastAssignmentConfig standby = new()

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
-/// <summary>What an application says of where it runs (client.tag.KEY), in the order of the keys. Immutable.</summary>
+/// <summary>An application's client tags (client.tag.KEY), sorted by key. Immutable.</summary>
 internal sealed class ClientTags : IEquatable<ClientTags>
 {
     private readonly (string Key, string Value)[] _tags;
@@ -16,7 +16,7 @@ internal sealed class ClientTags : IEquatable<ClientTags>
     /// <summary>The value of a tag; null when it has none.</summary>
     public string? this[string key] => Array.Find(_tags, tag => tag.Key == key).Value;
 
-    /// <summary>Sorts; of a key that is there twice the last value counts.</summary>
+    /// <summary>Sorts the tags; for a duplicate key the last value wins.</summary>
     public static ClientTags Of(IEnumerable<(string Key, string Value)> tags)
     {
         (string Key, string Value)[] all = [.. tags.Reverse().DistinctBy(static tag => tag.Key)

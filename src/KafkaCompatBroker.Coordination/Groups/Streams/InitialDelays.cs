@@ -3,8 +3,8 @@ using KafkaCompatBroker.Coordination.Coordinators;
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
 /// <summary>
-/// Groups that have just got their first member and wait for more before tasks are assigned. By names: a group comes into being only when
-/// its records are applied.
+/// The initial rebalance delays of groups that have just got their first member. They are keyed by group id, because a group exists only
+/// once its records are applied.
 /// </summary>
 /// <param name="deadlines">Deadlines of the shard.</param>
 /// <param name="end">Assigns the tasks of a group that has waited long enough.</param>
@@ -14,7 +14,7 @@ internal sealed class InitialDelays(DeadlineQueue deadlines, Action<ShardStep, s
 
     public bool Contains(string groupId) => _waiting.ContainsKey(groupId);
 
-    /// <summary>Lets a group wait; one that waits already does so no longer for that.</summary>
+    /// <summary>Starts a group's delay, unless it is already running.</summary>
     public void Begin(string groupId, long untilMs)
     {
         if (Contains(groupId)) return;

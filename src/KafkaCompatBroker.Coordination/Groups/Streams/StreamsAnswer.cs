@@ -4,14 +4,16 @@ using static KafkaCompatBroker.Protocol.Messages.StreamsGroupHeartbeatResponse;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
-/// <summary>What a member is answered: its tasks when it may not know them, and whom to ask for the state of others.</summary>
+/// <summary>
+/// Builds the StreamsGroupHeartbeat response: the member's tasks when it may not know them, and the endpoints for interactive queries.
+/// </summary>
 internal static class StreamsAnswer
 {
-    /// <summary>From this version on members act on how far tasks are restored, and are told what tags they lack.</summary>
+    /// <summary>From this version on, the response carries the recovery lag settings and reports missing client tags.</summary>
     private const short FirstVersionWithRecovery = 1;
 
-    /// <param name="update">What the heartbeat came to.</param>
-    /// <param name="client">Who sent it.</param>
+    /// <param name="update">The result of the heartbeat.</param>
+    /// <param name="client">The sender.</param>
     /// <param name="request">The heartbeat.</param>
     /// <param name="owned">The tasks that it names.</param>
     /// <param name="nowMs">The time in milliseconds.</param>

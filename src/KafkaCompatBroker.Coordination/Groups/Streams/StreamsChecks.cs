@@ -3,10 +3,12 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
-/// <summary>What a StreamsGroupHeartbeat must obey. Clients print the texts, and people search for them: they are Kafka's.</summary>
+/// <summary>
+/// Validates a StreamsGroupHeartbeat. The error messages are Kafka's, because clients print them and users search for them.
+/// </summary>
 internal static class StreamsChecks
 {
-    /// <summary>Checks what can be told from the request alone.</summary>
+    /// <summary>Validates the request without looking at the group.</summary>
     /// <returns>INVALID_REQUEST, STREAMS_INVALID_TOPOLOGY; null otherwise.</returns>
     public static GroupError? Request(StreamsGroupHeartbeatRequest request)
     {
@@ -32,11 +34,12 @@ internal static class StreamsChecks
             ? Invalid("Topology can only be provided when (re-)joining.") : null;
     }
 
-    /// <returns>FENCED_MEMBER_EPOCH when the member is not in the epoch that it names, unless it may have missed the last answer; null
-    /// otherwise.</returns>
+    /// <returns>
+    /// FENCED_MEMBER_EPOCH when the epoch is not the member's, unless the member may have missed the last response; null otherwise.
+    /// </returns>
     public static GroupError? Epoch(StreamsMember member, int epoch, StreamsTasks? owned)
     {
-        // A member that was fenced comes back with 0 whatever it was before.
+        // A fenced member rejoins with epoch 0, whatever its epoch was.
         if (epoch == 0 || epoch == member.Epoch) return null;
         if (epoch < member.Epoch && epoch == member.PreviousEpoch && owned is not null && member.Assigned.HasAllOf(owned)) return null;
         string relation = epoch > member.Epoch ? "greater" : "smaller";
@@ -56,7 +59,7 @@ internal static class StreamsChecks
                 $"Static member {memberId} with instance id {instanceId} was fenced by member {current.MemberId}.");
     }
 
-    /// <returns>INVALID_REQUEST when the member has tasks that there are not; null otherwise.</returns>
+    /// <returns>INVALID_REQUEST when the member reports tasks that do not exist; null otherwise.</returns>
     public static GroupError? Tasks(ResolvedTopology topology, StreamsTasks owned)
     {
         foreach (AssignedTask task in owned.Active.All.Concat(owned.Standby.All).Concat(owned.Warmup.All))

@@ -48,7 +48,7 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
     /// <summary>The group's epoch, and what it was computed from.</summary>
     public StreamsGroupMetadataValue Metadata { get; private set; } = new() { Epoch = ConsumerGroup.FirstEpoch };
 
-    /// <summary>Null until a member has told it.</summary>
+    /// <summary>Null until a member has sent it.</summary>
     public StreamsGroupTopologyValue? Topology { get; private set; }
 
     /// <summary>Epoch for which the target assignment was computed.</summary>
@@ -59,10 +59,10 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
 
     public IReadOnlyDictionary<string, StreamsMember> Members => _members;
 
-    /// <summary>What members say to each other; not in the log.</summary>
+    /// <summary>State that members exchange through the coordinator; not in the log.</summary>
     public StreamsTalk Talk { get; } = new();
 
-    /// <summary>What the topology came to for the last heartbeat; null before there was one.</summary>
+    /// <summary>The topology as resolved for the last heartbeat; null before the first.</summary>
     public ResolvedTopology? LastResolved => _resolved?.Resolved;
 
     public StreamsMember? Member(string memberId) => _members.GetValueOrDefault(memberId);
@@ -71,14 +71,14 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
         instanceId is not null && _staticMembers.TryGetValue(instanceId, out string? memberId)
             ? _members.GetValueOrDefault(memberId) : null;
 
-    /// <summary>What a member should have; null when that was never said.</summary>
+    /// <summary>A member's target assignment; null when it has none yet.</summary>
     public StreamsTasks? Target(string memberId) => _targets.GetValueOrDefault(memberId);
 
-    /// <summary>What a member should have; a static member that is new has what the one before it had.</summary>
+    /// <summary>A member's target assignment. A new static member gets that of its predecessor.</summary>
     public StreamsTasks TargetOf(StreamsMember member) =>
         Target(StaticMember(member.InstanceId)?.MemberId ?? member.MemberId) ?? StreamsTasks.None;
 
-    /// <summary>What a topology comes to in the cluster of now.</summary>
+    /// <summary>Resolves a topology against the current metadata.</summary>
     public ResolvedTopology Resolve(StreamsGroupTopologyValue topology)
     {
         long offset = context.Table.Image.Offset;
@@ -88,7 +88,7 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
         return resolved;
     }
 
-    /// <summary>True when no other member processes the task or has yet to give it up.</summary>
+    /// <summary>True when no other member has the task as active or pending revocation.</summary>
     public bool IsFree(AssignedTask task, string memberId) =>
         !_owners.TryGetValue((task.Subtopology, task.Partition), out string? owner) || owner == memberId;
 
@@ -110,7 +110,7 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
 
     public void RemoveTarget(string memberId) => _targets.Remove(memberId);
 
-    /// <summary>Adds a member, or puts it in the place of the one of that id.</summary>
+    /// <summary>Adds a member, or replaces the one with the same id.</summary>
     public void Put(StreamsMember member)
     {
         if (_members.TryGetValue(member.MemberId, out StreamsMember? old)) Forget(old);
@@ -135,17 +135,17 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
         string memberId, string? instanceId, int generationOrEpoch, bool isTransactional, short apiVersion)
     {
         if (generationOrEpoch < 0 && IsEmpty) return ErrorCode.None;
-        // A producer that does not know its member's epoch is fenced by its own.
+        // A producer that does not know the member epoch is fenced by its producer epoch instead.
         if (isTransactional && generationOrEpoch == -1 && memberId.Length == 0 && instanceId is null) return ErrorCode.None;
         if (Member(memberId) is not { } member) return ErrorCode.UnknownMemberId;
         if (!isTransactional && apiVersion < FirstCommitVersionWithEpoch) return ErrorCode.UnsupportedVersion;
         return generationOrEpoch > member.Epoch ? ErrorCode.StaleMemberEpoch : ErrorCode.None;
     }
 
-    /// <summary>An epoch that is over still counts for tasks that the member has had since (KIP-1251).</summary>
+    /// <summary>An older epoch is still valid for tasks that the member has owned since that epoch (KIP-1251).</summary>
     public override ErrorCode CheckOffsetCommitOf(string memberId, int generationOrEpoch, Uuid topicId, TopicPartition partition)
     {
-        // Without members anybody may commit, and so may a producer without an epoch.
+        // Commits to an empty group, and those of a producer without a member epoch, have no member and are accepted.
         if (Member(memberId) is not { } member || generationOrEpoch == member.Epoch) return ErrorCode.None;
         if (Topology?.ReaderOf(partition.Topic)?.SubtopologyId is not { } part) return ErrorCode.StaleMemberEpoch;
         int? since = member.Assigned.Active.EpochOf(part, partition.Partition)

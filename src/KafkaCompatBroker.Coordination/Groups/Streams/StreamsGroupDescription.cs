@@ -48,7 +48,7 @@ internal static class StreamsGroupDescription
             })],
     };
 
-    /// <summary>Topics that are made for the application have the number of partitions that they need, once that is known.</summary>
+    /// <summary>Internal topics are shown with their required partition count once that is known.</summary>
     private static TopicInfo[] Of(StreamsGroupTopologyValue.TopicInfo[] topics, ResolvedSubtopology? resolved) =>
         [.. topics.OrderBy(static topic => topic.Name, StringComparer.Ordinal).Select(topic => new TopicInfo
         {

@@ -3,10 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
-/// <summary>
-/// Applies the records of streams groups. A compacted log has lost older records, so nothing is asked for here that an older record would
-/// have said.
-/// </summary>
+/// <summary>Applies the records of streams groups. Compaction removes older records, so no record may rely on an earlier one.</summary>
 internal static class StreamsGroupReplay
 {
     /// <returns>False when the record is not one of a streams group.</returns>

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Coordination.Image;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
-/// <summary>What the streams groups of a shard have in common. Nothing of it survives a crash.</summary>
+/// <summary>The state that the streams groups of a shard share. None of it is persisted.</summary>
 internal sealed class StreamsGroups : GroupsOfKind<StreamsGroup>
 {
     public StreamsGroups(GroupTable table)
@@ -33,25 +33,25 @@ internal sealed class StreamsGroups : GroupsOfKind<StreamsGroup>
         Table.Settings.StreamsHeartbeatIntervalMs, Table.Settings.StreamsMinHeartbeatIntervalMs,
         Table.Settings.StreamsMaxHeartbeatIntervalMs);
 
-    /// <summary>Least time between two target assignments (KIP-1263).</summary>
+    /// <summary>Minimum time between two target assignments (KIP-1263).</summary>
     public int AssignmentIntervalMs(string groupId) => Table.Config(groupId, "streams.assignment.interval.ms",
         Table.Settings.StreamsAssignmentIntervalMs, Table.Settings.StreamsMinAssignmentIntervalMs,
         Table.Settings.StreamsMaxAssignmentIntervalMs);
 
-    /// <summary>How long a group without members waits for more than the first one.</summary>
+    /// <summary>How long the first rebalance of an empty group waits for more members.</summary>
     public int InitialDelayMs(string groupId) => Table.Config(groupId, "streams.initial.rebalance.delay.ms",
         Table.Settings.StreamsInitialRebalanceDelayMs, 0, int.MaxValue);
 
-    /// <summary>How often members should say how far they have restored tasks.</summary>
+    /// <summary>How often members should report their task offsets.</summary>
     public int TaskOffsetIntervalMs(string groupId) => Table.Config(groupId, "streams.task.offset.interval.ms",
         Table.Settings.StreamsTaskOffsetIntervalMs, Table.Settings.StreamsMinTaskOffsetIntervalMs, int.MaxValue);
 
-    /// <summary>How many records may be missing from the state of a task that counts as restored.</summary>
+    /// <summary>The maximum lag, in records, at which a task's state counts as caught up.</summary>
     public long AcceptableRecoveryLag(string groupId) =>
         long.TryParse(Text(groupId, "streams.acceptable.recovery.lag"), NumberStyles.Integer, CultureInfo.InvariantCulture, out long lag)
             ? lag : Table.Settings.StreamsAcceptableRecoveryLag;
 
-    /// <summary>What the assignment depends on beside members and topology; a change of it leads to another one.</summary>
+    /// <summary>The configs on which the assignment depends; changing them triggers a new assignment.</summary>
     public AssignmentConfigs ConfigsOf(string groupId) => new(
         Table.Config(groupId, "streams.num.standby.replicas",
             Table.Settings.StreamsStandbyReplicas, 0, Table.Settings.StreamsMaxStandbyReplicas),
@@ -59,13 +59,13 @@ internal sealed class StreamsGroups : GroupsOfKind<StreamsGroup>
             ? tags.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
             : Table.Settings.StreamsRackTags);
 
-    /// <summary>A member has been heard.</summary>
+    /// <summary>Restarts a member's session timeout.</summary>
     public void RenewSession(ShardStep step, string groupId, string memberId) =>
         Timers.RenewSession(groupId, memberId, step.NowMs + Table.Config(groupId, "streams.session.timeout.ms",
             Table.Settings.StreamsSessionTimeoutMs, Table.Settings.StreamsMinSessionTimeoutMs,
             Table.Settings.StreamsMaxSessionTimeoutMs));
 
-    /// <summary>Takes a member out of its group: it left, or was not heard for too long.</summary>
+    /// <summary>Removes a member that has left or timed out.</summary>
     public void Remove(ShardStep step, StreamsGroup group, StreamsMember member)
     {
         Timers.Leave(group.GroupId, member.MemberId);
@@ -73,7 +73,7 @@ internal sealed class StreamsGroups : GroupsOfKind<StreamsGroup>
         StreamsRecords.WriteMemberTombstones(records, group.GroupId, member.MemberId);
         records.Add(StreamsRecords.Group(group.GroupId, group.Metadata.InEpoch(group.Metadata.Epoch + 1)));
 
-        // Nobody is left to be assigned anything, and the next first member does not wait for the assignment interval.
+        // The group is now empty: nothing is left to assign, and the next member need not wait for the assignment interval.
         if (group.Members.Count == 1) records.Add(StreamsRecords.TargetEpoch(group.GroupId, group.TargetEpoch, 0));
         foreach (CoordinatorRecord record in records) step.Write(record);
     }

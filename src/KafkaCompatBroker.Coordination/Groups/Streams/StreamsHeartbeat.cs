@@ -5,14 +5,14 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
-/// <summary>What a streams group answers to a heartbeat, and what has to be done for it outside.</summary>
-/// <param name="Response">The answer.</param>
+/// <summary>The result of a streams group heartbeat: the response, and the topics that the caller must create.</summary>
+/// <param name="Response">The response.</param>
 /// <param name="MissingTopics">Topics without which the application cannot run, to be created for the member.</param>
 public sealed record StreamsHeartbeatAnswer(
     StreamsGroupHeartbeatResponse Response, IReadOnlyList<CreateTopicsRequest.CreatableTopic> MissingTopics);
 
 /// <summary>
-/// StreamsGroupHeartbeat: a member joins with its topology, says that it is there and what tasks it has, or leaves (KIP-1071).
+/// Handles StreamsGroupHeartbeat, with which a member joins with its topology, renews its session, reports its tasks or leaves (KIP-1071).
 /// </summary>
 internal static class StreamsHeartbeat
 {
@@ -57,7 +57,7 @@ internal static class StreamsHeartbeat
         return null;
     }
 
-    /// <summary>Finds the group; a member that joins makes a new one, also in the place of a classic group without members.</summary>
+    /// <summary>Finds the group. A joining member creates a new one, which may replace an empty classic group.</summary>
     private static GroupError? TryFindGroup(
         StreamsGroups context, StreamsGroupHeartbeatRequest request, List<CoordinatorRecord> records, out StreamsGroup group)
     {
@@ -76,7 +76,7 @@ internal static class StreamsHeartbeat
             : new GroupError(ErrorCode.GroupMaxSizeReached, $"The streams group has reached its maximum capacity of {most} members.");
     }
 
-    /// <summary>Finds the member, makes a new one, or puts it in the place of the static member that left for a while.</summary>
+    /// <summary>Finds the member, creates a new one, or replaces a static member that has left temporarily.</summary>
     private static GroupError? TryFindMember(
         StreamsGroup group, StreamsGroupHeartbeatRequest request, StreamsTasks? owned, List<CoordinatorRecord> records,
         out StreamsMember member)
@@ -91,7 +91,7 @@ internal static class StreamsHeartbeat
             return foreign ?? StreamsChecks.Epoch(member, request.MemberEpoch, owned);
         }
 
-        // The same member comes again when the answer to its joining was lost.
+        // The same member joins again when the response to its join was lost.
         if (request.InstanceId is null || current is null || (current.MemberId == memberId && current.Epoch != StreamsMember.AwayEpoch))
             return null;
         if (current.Epoch != StreamsMember.AwayEpoch)
@@ -118,7 +118,7 @@ internal static class StreamsHeartbeat
         RebalanceTimeoutMs = request.RebalanceTimeoutMs != -1 ? request.RebalanceTimeoutMs : before.RebalanceTimeoutMs,
         TopologyEpoch = request.Topology?.Epoch ?? before.TopologyEpoch,
         ProcessId = request.ProcessId ?? before.ProcessId,
-        // Who joins anew may have no address any more.
+        // A member that rejoins may no longer have an endpoint.
         Endpoint = request.UserEndpoint is { } endpoint ? (endpoint.Host, endpoint.Port)
             : request.MemberEpoch == 0 ? null : before.Endpoint,
         Tags = request.ClientTags is null ? before.Tags : ClientTags.Of(request.ClientTags.Select(static tag => (tag.Key, tag.Value))),
@@ -147,7 +147,7 @@ internal static class StreamsHeartbeat
         if (request.ShutdownApplication) group.Talk.ShutdownRequester = member.MemberId;
         if (request.MemberEpoch == StreamsMember.AwayEpoch)
         {
-            // Its tasks stay its own until its session ends; who comes back may be in any epoch, so their epochs count no more.
+            // The member keeps its tasks until its session expires. Its replacement may have any epoch, so the assignment epochs are reset.
             step.Write(StreamsRecords.Assignment(group.GroupId, member with
             {
                 Epoch = StreamsMember.AwayEpoch,

@@ -1,15 +1,15 @@
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
-/// <summary>How far a member is on its way to the target assignment; the numbers are those of the log.</summary>
+/// <summary>A member's reconciliation state; the numbers are those stored in the log.</summary>
 internal enum StreamsMemberState : sbyte
 {
-    /// <summary>It has what the target of its epoch gives it.</summary>
+    /// <summary>The member has the target assignment of its epoch.</summary>
     Stable = 1,
 
-    /// <summary>It has to give up tasks and has not said that it did.</summary>
+    /// <summary>The member must revoke tasks and has not acknowledged that yet.</summary>
     UnrevokedTasks = 2,
 
-    /// <summary>It waits for tasks that others have not given up.</summary>
+    /// <summary>The member waits for tasks that other members have not revoked yet.</summary>
     UnreleasedTasks = 3,
 
     /// <summary>A state of a later version of Kafka.</summary>

@@ -98,7 +98,7 @@ internal static class StreamsRecords
             Tasks(value.WarmupTasksPendingRevocation, null)),
     };
 
-    /// <summary>Removes a member: its tasks are free first, and the member goes last.</summary>
+    /// <summary>Writes the tombstones of a member: its assignments first, its metadata last.</summary>
     public static void WriteMemberTombstones(ICollection<CoordinatorRecord> records, string groupId, string memberId)
     {
         records.Add(CoordinatorRecord.Tombstone(new StreamsGroupCurrentMemberAssignmentKey { GroupId = groupId, MemberId = memberId }));

@@ -2,33 +2,35 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
-/// <summary>What the members of a streams group say to each other through the coordinator. Not in the log: they say it again.</summary>
+/// <summary>
+/// The soft state of a streams group, which members exchange through the coordinator. It is not in the log, because members send it again.
+/// </summary>
 internal sealed class StreamsTalk
 {
-    // Longer than a member needs to take its tasks, shorter than it may take to give them up.
+    // Longer than a member needs to take over its tasks, and shorter than it may take to revoke them.
     private const int RemindAfterMs = 10_000;
 
     private readonly Dictionary<string, long> _reminders = new(StringComparer.Ordinal);
     private readonly Dictionary<string, TaskOffsets> _offsets = new(StringComparer.Ordinal);
 
-    /// <summary>Grows when somebody who may be asked for state has other tasks, or another address.</summary>
+    /// <summary>Bumped when a member with an endpoint gets different tasks, or when an endpoint changes.</summary>
     public int EndpointsEpoch { get; set; }
 
-    /// <summary>The member that wants all of the application to end; null when none does.</summary>
+    /// <summary>The member that requested the shutdown of the whole application; null when none has.</summary>
     public string? ShutdownRequester { get; set; }
 
     /// <summary>The nodes of the topology; null until a member has described them.</summary>
     public StreamsGroupDescribeResponse.TopologyDescriptionData? Description { get; set; }
 
-    /// <summary>When a member is asked for that next.</summary>
+    /// <summary>When the description is next requested from a member.</summary>
     public long? AsksForDescriptionAtMs { get; set; }
 
     /// <summary>
-    /// Whether a member is told its tasks again: it said some time ago that it has others, so the answer that told it may have been lost.
-    /// At once when it processes what may be another one's.
+    /// Whether to resend a member's assignment. It is resent when the member reported different tasks some time ago, because the response
+    /// may have been lost, and at once when the member runs a task that may belong to another.
     /// </summary>
     /// <param name="member">The member.</param>
-    /// <param name="owned">What it says that it has; null when that is as before.</param>
+    /// <param name="owned">The tasks that it reports; null when they are unchanged.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
     public bool Reminds(StreamsMember member, StreamsTasks? owned, long nowMs)
     {
@@ -43,7 +45,7 @@ internal sealed class StreamsTalk
     public void SetOffsets(string memberId, TaskOffsets offsets) => _offsets[memberId] = offsets;
 
     /// <param name="memberId">A member that is gone.</param>
-    /// <param name="isLast">True when it was the last one: whoever comes next begins anew.</param>
+    /// <param name="isLast">True when it was the last member, which clears the shutdown request.</param>
     public void Forget(string memberId, bool isLast)
     {
         _offsets.Remove(memberId);

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Coordination.Groups.Streams.Assignors;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
-/// <summary>Computes what every member of a group should have; records only what differs.</summary>
+/// <summary>Computes the target assignment of a streams group. Only changed targets are written.</summary>
 internal static class StreamsTarget
 {
     /// <summary>Assigns the tasks of a group as it stands in the log, when that has not been done for its epoch.</summary>
@@ -15,7 +15,7 @@ internal static class StreamsTarget
         foreach (CoordinatorRecord record in records) step.Write(record);
     }
 
-    /// <returns>What each member should have from now on, by its id.</returns>
+    /// <returns>The new target assignment of each member, by member id.</returns>
     public static IReadOnlyDictionary<string, StreamsTasks> Compute(
         StreamsGroups context, ShardStep step, StreamsGroup group, StreamsMember[] members, ResolvedTopology topology, int epoch,
         List<CoordinatorRecord> records)

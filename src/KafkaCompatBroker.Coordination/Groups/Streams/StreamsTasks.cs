@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
-/// <summary>What a member has to do, or does. Immutable.</summary>
-/// <param name="Active">Tasks that it processes, which nobody else does.</param>
-/// <param name="Standby">Tasks whose state it keeps beside the one who processes them.</param>
+/// <summary>A member's assigned or owned tasks, by role. Immutable.</summary>
+/// <param name="Active">Tasks that it alone processes.</param>
+/// <param name="Standby">Tasks for which it keeps a standby replica of the state.</param>
 /// <param name="Warmup">Tasks whose state it restores before it takes them over.</param>
 internal sealed record StreamsTasks(TaskSet Active, TaskSet Standby, TaskSet Warmup)
 {

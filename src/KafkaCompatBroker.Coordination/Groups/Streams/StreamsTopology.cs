@@ -4,8 +4,7 @@ using static KafkaCompatBroker.Protocol.Messages.StreamsGroupTopologyValue;
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
 /// <summary>
-/// What an application consists of, as its members say it and the log keeps it: subtopologies with the topics that they read, and those
-/// that are made for them.
+/// An application's topology as members send it and the log stores it: subtopologies with their source topics and internal topics.
 /// </summary>
 internal static class StreamsTopology
 {
@@ -43,7 +42,7 @@ internal static class StreamsTopology
     public static Subtopology? ReaderOf(this StreamsGroupTopologyValue topology, string topic) =>
         Array.Find(topology.Subtopologies, part => part.Sources().Contains(topic));
 
-    /// <summary>True when both say the same, in whatever order they list subtopologies and properties.</summary>
+    /// <summary>True when both are equal, ignoring the order of subtopologies and topic configs.</summary>
     public static bool IsSameAs(this StreamsGroupTopologyValue one, StreamsGroupTopologyValue other) =>
         CoordinatorRecords.WriteValue(InOrder(one), 0).AsSpan().SequenceEqual(CoordinatorRecords.WriteValue(InOrder(other), 0));
 

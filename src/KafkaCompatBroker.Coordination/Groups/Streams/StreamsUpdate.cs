@@ -6,15 +6,15 @@ using static KafkaCompatBroker.Protocol.Messages.StreamsGroupHeartbeatResponse;
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
 /// <summary>
-/// What one heartbeat of a member makes of its group: first the topology, then the group's epoch, the target assignment, and the member's
-/// own tasks.
+/// The changes that one heartbeat makes to a streams group, in order: the topology, the group epoch, the target assignment, and the
+/// member's current tasks.
 /// </summary>
 /// <param name="context">The groups of the shard.</param>
 /// <param name="step">The step of the heartbeat.</param>
 /// <param name="group">The group as it stands in the log.</param>
 /// <param name="records">Records in the order in which they are written.</param>
-/// <param name="before">The member as it was; one without anything when it is new.</param>
-/// <param name="after">The member with what the heartbeat says.</param>
+/// <param name="before">The member before the heartbeat; an empty one when it is new.</param>
+/// <param name="after">The member updated from the heartbeat.</param>
 internal sealed class StreamsUpdate(
     StreamsGroups context, ShardStep step, StreamsGroup group, List<CoordinatorRecord> records, StreamsMember before, StreamsMember after)
 {
@@ -38,10 +38,10 @@ internal sealed class StreamsUpdate(
     /// <summary>The group's topology, from <see cref="TryTakeTopology"/> on.</summary>
     public StreamsGroupTopologyValue Topology => _topology!;
 
-    /// <summary>What the topology comes to in the cluster of now.</summary>
+    /// <summary>The topology resolved against the current metadata.</summary>
     public ResolvedTopology Resolved { get; private set; } = null!;
 
-    /// <summary>What the member is told beside its tasks.</summary>
+    /// <summary>The statuses for the response.</summary>
     public List<StatusData> Statuses { get; } = [];
 
     /// <summary>Records the member when it changed.</summary>
@@ -77,14 +77,14 @@ internal sealed class StreamsUpdate(
         return null;
     }
 
-    /// <summary>Begins a new epoch when something changed on which assignments depend.</summary>
+    /// <summary>Bumps the group epoch when anything that affects the assignment has changed.</summary>
     public void UpdateEpoch()
     {
         long hash = context.Hashes.OfGroup(Topology.RequiredTopics(), context.Table.Image);
         int validatedEpoch = Resolved.IsReady ? Topology.Epoch : -1;
         AssignmentConfigs configs = context.ConfigsOf(group.GroupId);
 
-        // A static member that comes back from elsewhere is to disturb nobody.
+        // A static member that returns from another host must not trigger a rebalance.
         bool isSame = After.InstanceId is null ? After.SameMetadataAs(before) : After.SameWishesAs(before);
         if (!before.IsNew && isSame && hash == group.Metadata.MetadataHash
             && validatedEpoch == group.Metadata.ValidatedTopologyEpoch && configs.AreSameAs(group.Metadata.LastAssignmentConfigs))
@@ -98,7 +98,7 @@ internal sealed class StreamsUpdate(
         records.Add(StreamsRecords.Group(group.GroupId, metadata));
     }
 
-    /// <summary>Keeps what the member says of the state that it has restored, as far as there are such tasks.</summary>
+    /// <summary>Stores the task offsets that the member reports, for the tasks that exist.</summary>
     public void TakeOffsets(StreamsGroupHeartbeatRequest request)
     {
         if (request.TaskOffsets is null && request.TaskEndOffsets is null) return;
@@ -109,10 +109,10 @@ internal sealed class StreamsUpdate(
     }
 
     /// <summary>
-    /// Computes the target anew when the group has reached a new epoch, unless it waits for more members or the last time is not long
-    /// enough ago (KIP-1263).
+    /// Recomputes the target assignment when the group epoch is ahead of it, unless the initial delay or the assignment interval has not
+    /// elapsed (KIP-1263).
     /// </summary>
-    /// <returns>Epoch of the target in force, and what the member should have.</returns>
+    /// <returns>The current assignment epoch and the member's target assignment.</returns>
     public (int Epoch, StreamsTasks Target) UpdateTarget()
     {
         int delayMs = context.InitialDelayMs(group.GroupId);
@@ -133,7 +133,7 @@ internal sealed class StreamsUpdate(
         return (_epoch, StreamsTarget.Compute(context, step, group, [.. Members], Resolved, _epoch, records)[After.MemberId]);
     }
 
-    /// <summary>Brings the member nearer to the target, and watches that it gives up what it must.</summary>
+    /// <summary>Reconciles the member towards its target, and starts or cancels its revocation timeout.</summary>
     /// <returns>As <see cref="TaskReconciliation.TryStep"/>.</returns>
     public GroupError? Reconcile(int targetEpoch, StreamsTasks target, StreamsTasks? owned)
     {

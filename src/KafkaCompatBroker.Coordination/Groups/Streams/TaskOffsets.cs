@@ -1,8 +1,7 @@
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
 /// <summary>
-/// How far a member has restored the state of tasks, and how far it could, as it said last. Not in the log: after a crash members say it
-/// again.
+/// The task offsets and task end offsets that a member last reported. They are not in the log; members report them again after a crash.
 /// </summary>
 /// <param name="Reached">Offsets up to which it has the state.</param>
 /// <param name="Ends">Offsets up to which there is state.</param>

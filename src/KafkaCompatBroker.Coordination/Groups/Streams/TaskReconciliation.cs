@@ -4,21 +4,22 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
 /// <summary>
-/// Takes one member one step nearer to its target: first it gives up what is no longer its own, and only when it says that it did does it
-/// get the target's epoch and what is free of the target. So nobody processes what another one does, and no two members of a process need
-/// the same files. A task that only changes its role keeps its state.
+/// Moves one member one step towards its target assignment. The member first revokes the tasks that it loses. Only after it acknowledges
+/// that does it get the target epoch and those target tasks that are free. So no two members process the same task, and no two members of a
+/// process need the same state files. A task that only changes its role keeps its state.
 /// </summary>
 /// <param name="group">The group as it stands in the log.</param>
 /// <param name="member">The member.</param>
 /// <param name="targetEpoch">Epoch of the target.</param>
-/// <param name="target">What the member should have.</param>
-/// <param name="owned">What the member says it has; null when it does not say.</param>
+/// <param name="target">The member's target assignment.</param>
+/// <param name="owned">The tasks that the member reports as owned; null when the request omits them.</param>
 internal sealed class TaskReconciliation(
     StreamsGroup group, StreamsMember member, int targetEpoch, StreamsTasks target, StreamsTasks? owned)
 {
     /// <param name="next">The member after the step; the same one when there is nothing to do.</param>
-    /// <returns>FENCED_MEMBER_EPOCH for a member in a state that a later version of Kafka wrote, until it starts anew; null
-    /// otherwise.</returns>
+    /// <returns>
+    /// FENCED_MEMBER_EPOCH for a member in a state that a later version of Kafka wrote, until it rejoins without tasks; null otherwise.
+    /// </returns>
     public GroupError? TryStep(out StreamsMember next)
     {
         next = member;
@@ -46,10 +47,10 @@ internal sealed class TaskReconciliation(
         }
     }
 
-    /// <summary>True when the member says that it has one of these, or says nothing.</summary>
+    /// <summary>True when the member reports one of these as owned, or omits its owned tasks.</summary>
     private bool Has(StreamsTasks tasks) => owned is null || owned.HasAnyOf(tasks);
 
-    /// <param name="epoch">The epoch in which the member stays while it has to give up tasks.</param>
+    /// <param name="epoch">The epoch in which the member stays while it has tasks to revoke.</param>
     private StreamsMember Advance(int epoch)
     {
         StreamsTasks present = member.Assigned;
@@ -71,7 +72,7 @@ internal sealed class TaskReconciliation(
             };
         }
 
-        // What it has given up is free for it, too, and what it takes over it keeps no longer beside the one who had it.
+        // Tasks that the member itself has revoked are free for it too. A task that becomes active stops being a standby or warm-up task.
         AssignedTask[] taken = [.. target.Active.All.Where(task => !kept.Active.Has(task) && IsFree(task))];
         TaskSet active = kept.Active.And(taken.Select(task => task with { Epoch = targetEpoch }));
         StreamsTasks assigned = new(
@@ -86,7 +87,7 @@ internal sealed class TaskReconciliation(
         };
     }
 
-    /// <summary>What the member has of the state that it should keep, in whatever role it has it now.</summary>
+    /// <summary>The wanted standby or warm-up tasks whose state the member already has, in any role.</summary>
     private TaskSet Replicas(StreamsTasks present, TaskSet wanted) =>
         wanted.Where(task => present.Standby.Has(task) || present.Warmup.Has(task) || (present.Active.Has(task) && IsFreeBeside(task)));
 

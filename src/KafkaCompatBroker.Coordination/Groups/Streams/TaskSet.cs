@@ -15,7 +15,7 @@ internal sealed class TaskSet : IEquatable<TaskSet>
 
     public IReadOnlyList<AssignedTask> All => _tasks;
 
-    /// <summary>Sorts; of a task that is there twice the first counts.</summary>
+    /// <summary>Sorts the tasks; among duplicates the first one wins.</summary>
     public static TaskSet Of(IEnumerable<AssignedTask> tasks)
     {
         AssignedTask[] all = [.. tasks.DistinctBy(static task => (task.Subtopology, task.Partition)).Order()];

@@ -5,8 +5,8 @@ using static KafkaCompatBroker.Protocol.Messages.StreamsGroupTopologyDescription
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
 /// <summary>
-/// The sources, processors and sinks of topologies, for operators to see (KIP-1331). Kept in memory, as by the plugin that comes with
-/// Kafka; a new coordinator asks the members again.
+/// The sources, processors and sinks of topologies, for operators to inspect (KIP-1331). They are kept in memory, as Kafka's bundled plugin
+/// does; a new coordinator requests them from the members again.
 /// </summary>
 internal static class TopologyDescriptions
 {
@@ -18,7 +18,9 @@ internal static class TopologyDescriptions
     // Tens of thousands of nodes; every group may have one.
     private const int BytesMax = 4 * 1024 * 1024;
 
-    /// <summary>Whether the member that is answered now is to describe the topology: the first one, and later one at a time.</summary>
+    /// <summary>
+    /// Whether this response should request the topology description: from the first member, and later from one member at a time.
+    /// </summary>
     public static bool Asks(StreamsGroup group, long nowMs)
     {
         StreamsTalk talk = group.Talk;

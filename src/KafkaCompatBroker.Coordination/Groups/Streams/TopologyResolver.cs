@@ -5,15 +5,15 @@ using static KafkaCompatBroker.Protocol.Messages.StreamsGroupTopologyValue;
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
 /// <summary>
-/// Finds out what tasks a topology has in a cluster, and how many partitions the topics need that are made for it: as many as what is read
-/// to fill them, and topics that are joined all the same.
+/// Computes the tasks of a topology in a cluster, and the partition counts of its internal topics. An internal topic gets as many
+/// partitions as the topics that feed it, and copartitioned topics all get the same count.
 /// </summary>
 internal sealed class TopologyResolver
 {
     private const int NamesTold = 3;
     private const short DefaultReplicationFactor = -1;
 
-    // Tasks are subtopologies times partitions: a small request could ask for more than there is memory.
+    // The task count is subtopologies times partitions, so a small request could otherwise exhaust memory.
     private const int TasksMax = 250_000;
 
     private readonly StreamsGroupTopologyValue _topology;
@@ -21,7 +21,7 @@ internal sealed class TopologyResolver
     private readonly bool _isKafkasRule;
     private readonly Subtopology[] _parts;
 
-    // Partition counts of topics that are made for the application.
+    // Partition counts of the internal topics.
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
 
     private TopologyResolver(StreamsGroupTopologyValue topology, MetadataImage image, bool isKafkasRule)
@@ -145,7 +145,7 @@ internal sealed class TopologyResolver
         return null;
     }
 
-    /// <summary>Topics that are joined must have equally many partitions; those without a wish of their own follow the others.</summary>
+    /// <summary>Copartitioned topics must have the same partition count; those without an explicit count follow the others.</summary>
     /// <returns>What is wrong with the topics; null when all is well.</returns>
     private string? EqualizeJoined()
     {

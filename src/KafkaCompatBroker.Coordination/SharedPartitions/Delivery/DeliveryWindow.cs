@@ -3,9 +3,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
 /// <summary>
-/// The records of a partition that are on their way to the members of one share group (KIP-932): from the first that is not settled to the
-/// last that was delivered. Pure and not thread-safe. What members say counts only after it is written: <see cref="Acknowledge"/> decides,
-/// <see cref="Complete"/> or <see cref="RollBack"/> ends it.
+/// The in-flight records of one share-partition (KIP-932), from the first that is not in a final state to the last that was delivered. Pure
+/// and not thread-safe. An acknowledgement takes effect only once it is written: <see cref="Acknowledge"/> prepares the change, and <see
+/// cref="Complete"/> or <see cref="RollBack"/> finishes it.
 /// </summary>
 public sealed class DeliveryWindow
 {
@@ -13,8 +13,8 @@ public sealed class DeliveryWindow
 
     private readonly DeliveryRanges _ranges;
 
-    /// <param name="startOffset">First offset that is not settled.</param>
-    /// <param name="known">What the share coordinator knows of records from there on.</param>
+    /// <param name="startOffset">The share-partition start offset: the first offset that is not in a final state.</param>
+    /// <param name="known">The state batches that the share coordinator has stored from that offset on.</param>
     public DeliveryWindow(long startOffset, IEnumerable<ShareStateBatch> known)
     {
         _ranges = new(startOffset);
@@ -37,19 +37,19 @@ public sealed class DeliveryWindow
         _ranges.Tidy();
     }
 
-    /// <summary>First offset that is not settled.</summary>
+    /// <summary>The share-partition start offset: the first offset that is not in a final state.</summary>
     public long StartOffset => _ranges.StartOffset;
 
     /// <summary>First offset that was never read for a member.</summary>
     public long EndOffset => _ranges.EndOffset;
 
-    /// <summary>True while a member has a record.</summary>
+    /// <summary>True while any record is acquired.</summary>
     public bool HasLocks => _ranges.Count(static range => range.State == DeliveryState.Acquired) > 0;
 
     /// <summary>True while a record waits for the dead-letter topic.</summary>
     public bool HasDeadLetters => _ranges.Count(static range => range.State == DeliveryState.Archiving) > 0;
 
-    /// <summary>When the next member loses a record; <see cref="long.MaxValue"/> when none has one.</summary>
+    /// <summary>When the next acquisition lock expires; <see cref="long.MaxValue"/> when there is none.</summary>
     public long NextLockEndMs
     {
         get
@@ -61,17 +61,19 @@ public sealed class DeliveryWindow
         }
     }
 
-    /// <summary>Offsets from the start on that are settled, or will be when what is decided is written.</summary>
+    /// <summary>
+    /// The delivery complete count: offsets in the window that are in a final state, or will be once pending writes succeed.
+    /// </summary>
     public int SettledCount => int.CreateSaturating(_ranges.Count(static range => DeliveryRange.IsFinal(range.Next ?? range.State)));
 
-    /// <summary>Number of ranges: what the window costs.</summary>
+    /// <summary>Number of ranges, which determines the cost of the window.</summary>
     public int RangeCount => _ranges.All.Length;
 
-    /// <summary>Where a member finds its next records; null while as many are on their way as may be.</summary>
+    /// <summary>The next offset to fetch; null while the limit of in-flight records is reached.</summary>
     public long? NextOffset(in DeliveryLimits limits) =>
         _ranges.NextAvailable(StartOffset)?.First ?? (Room(limits) > 0 ? EndOffset : null);
 
-    /// <summary>Up to which offset the log has to be read for a member that wants so many records.</summary>
+    /// <summary>The offset up to which the log must be read to acquire the given number of records.</summary>
     public long LastOffsetFor(long records, in DeliveryLimits limits)
     {
         foreach (DeliveryRange range in _ranges.All)
@@ -84,13 +86,13 @@ public sealed class DeliveryWindow
         return EndOffset + Math.Min(records, Room(limits)) - 1;
     }
 
-    /// <summary>Gives a member what nobody has of batches that were read.</summary>
-    /// <param name="demand">Who wants how much.</param>
-    /// <param name="from">Where the reading began; between there and the last batch is nothing but the batches.</param>
+    /// <summary>Acquires the available records of the read batches for a member.</summary>
+    /// <param name="demand">The member and how many records it requests.</param>
+    /// <param name="from">The offset at which the read began; from there to the last batch the log has no other batches.</param>
     /// <param name="read">The batches in their order.</param>
-    /// <param name="limits">What the group's properties say.</param>
+    /// <param name="limits">The group's delivery configs.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
-    /// <param name="aborted">Gets the aborted records that are passed over: the next leader may read at another isolation level.</param>
+    /// <param name="aborted">Receives the skipped aborted records, because the next leader may read at another isolation level.</param>
     public IReadOnlyList<AcquiredRange> Acquire(
         in RecordDemand demand, long from, IReadOnlyList<ReadBatch> read, in DeliveryLimits limits, long nowMs,
         DeliveryChange? aborted = null)
@@ -102,7 +104,7 @@ public sealed class DeliveryWindow
     }
 
     /// <summary>
-    /// Decides what a member says of its records; all of it or nothing. What is below the start offset is settled and is passed over.
+    /// Validates and prepares a member's acknowledgements, all or none. Offsets below the start offset are already final and are skipped.
     /// </summary>
     public AcknowledgeOutcome Acknowledge(string member, IReadOnlyList<Acknowledgement> all, in DeliveryLimits limits, long nowMs)
     {
@@ -128,21 +130,21 @@ public sealed class DeliveryWindow
         return new(ErrorCode.None, null, change);
     }
 
-    /// <summary>A change is written.</summary>
+    /// <summary>Applies a change that has been written.</summary>
     public void Complete(DeliveryChange change)
     {
         foreach (DeliveryRange range in change.Pending) range.Free(range.Next ?? range.State);
         _ranges.Tidy();
     }
 
-    /// <summary>A change could not be written: members have again what they had.</summary>
+    /// <summary>Rolls back a change that could not be written: the members keep their acquired records.</summary>
     public void RollBack(DeliveryChange change)
     {
         foreach (DeliveryRange range in change.Pending) (range.Next, range.IsRejected) = (null, false);
         _ranges.Tidy();
     }
 
-    /// <summary>A member is gone, and all that it had goes to others.</summary>
+    /// <summary>Releases all records that a departed member had acquired.</summary>
     public DeliveryChange Release(string member, in DeliveryLimits limits)
     {
         foreach (DeliveryRange range in _ranges.All)
@@ -150,7 +152,7 @@ public sealed class DeliveryWindow
         return Expire(Over, limits);
     }
 
-    /// <summary>Takes records from members whose time is over.</summary>
+    /// <summary>Releases the records whose acquisition locks have expired.</summary>
     public DeliveryChange Expire(long nowMs, in DeliveryLimits limits)
     {
         DeliveryChange change = new();
@@ -165,7 +167,7 @@ public sealed class DeliveryWindow
         return change;
     }
 
-    /// <summary>The first records that wait for the dead-letter topic; they do until <see cref="Archive"/>.</summary>
+    /// <summary>The first records that wait for the dead-letter topic. They stay in that state until <see cref="Archive"/>.</summary>
     public List<DeadLetter> DeadLetters(int most, in DeliveryLimits limits)
     {
         List<DeadLetter> letters = [];
@@ -173,7 +175,7 @@ public sealed class DeliveryWindow
         {
             if (range.State != DeliveryState.Archiving) continue;
 
-            // The reason is not written: a new leader tells it from the number of deliveries.
+            // The reason is not persisted, so a new leader infers it from the delivery count.
             bool isRejected = range.IsRejected || range.DeliveryCount < limits.Deliveries;
             for (long offset = range.First; offset <= range.Last && letters.Count < most; offset++)
                 letters.Add(new(offset, range.DeliveryCount, isRejected));
@@ -182,7 +184,7 @@ public sealed class DeliveryWindow
         return letters;
     }
 
-    /// <summary>Records are in the dead-letter topic, or will never be.</summary>
+    /// <summary>Archives records that have been written to the dead-letter topic, or never will be.</summary>
     public DeliveryChange Archive(IEnumerable<DeadLetter> letters)
     {
         DeliveryChange change = new();
@@ -196,7 +198,7 @@ public sealed class DeliveryWindow
         return change;
     }
 
-    /// <summary>The log begins later now.</summary>
+    /// <summary>Follows an increase of the log start offset.</summary>
     public void MoveStart(long logStartOffset) => _ranges.MoveStart(logStartOffset);
 
     private static DeliveryState AfterRelease(DeliveryRange range, in DeliveryLimits limits) =>

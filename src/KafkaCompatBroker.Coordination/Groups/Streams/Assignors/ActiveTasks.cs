@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Groups.Streams.Assignors;
 
-/// <summary>Gives each active task to one member, so that in the end none has two more than another.</summary>
+/// <summary>Assigns each active task to one member, so that the members' task counts differ by at most one.</summary>
 internal sealed class ActiveTasks
 {
     private readonly AssignorWorker[] _workers;
@@ -37,7 +37,7 @@ internal sealed class ActiveTasks
         return true;
     }
 
-    /// <returns>Tasks whose state is nowhere, or only where there is no room.</returns>
+    /// <returns>The tasks whose state no process has, or only processes that have no capacity left.</returns>
     private List<AssignedTask> GiveToWhereStateIs(AssignedTask[] open)
     {
         Dictionary<AssignedTask, HashSet<AssignorProcess>> keepers = [];
@@ -66,7 +66,7 @@ internal sealed class ActiveTasks
         {
             while (true)
             {
-                // Work only becomes more: who is first in the queue is the least busy unless that was said too long ago.
+                // Loads only grow, so the head of the queue is the least loaded member unless its entry is stale.
                 queue.TryPeek(out AssignorWorker? worker, out (int, double, int) said);
                 (int, double, int) now = Busyness(said.Item3);
                 queue.DequeueEnqueue(worker!, now);

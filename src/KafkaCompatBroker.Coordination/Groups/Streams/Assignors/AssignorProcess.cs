@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Groups.Streams.Assignors;
 
-/// <summary>A process of an application while tasks are assigned; it may do a task only once.</summary>
+/// <summary>An application process during assignment; it may have each task only once.</summary>
 internal sealed class AssignorProcess
 {
     private readonly HashSet<AssignedTask> _tasks = [];
@@ -11,10 +11,10 @@ internal sealed class AssignorProcess
 
     public AssignorWorker[] Workers { get; }
 
-    /// <summary>All members of a process say the same of where it runs.</summary>
+    /// <summary>All members of a process have the same client tags.</summary>
     public ClientTags Tags => Workers[0].Member.Tags;
 
-    /// <summary>Tasks for each member.</summary>
+    /// <summary>Tasks per member.</summary>
     public double Load => (double)_tasks.Count / Workers.Length;
 
     public bool Has(AssignedTask task) => _tasks.Contains(task);

@@ -1,9 +1,11 @@
 namespace KafkaCompatBroker.Coordination.Groups.Streams.Assignors;
 
-/// <summary>Has the state of tasks kept by other processes, too: those that run elsewhere first, then those that have it already.</summary>
+/// <summary>
+/// Assigns standby tasks to other processes. It prefers those with different rack-aware tags, then those that already have the state.
+/// </summary>
 internal sealed class StandbyTasks(AssignorProcess[] processes, StreamsAssignorGroup group, AssignedTask[] tasks)
 {
-    // A process that has state keeps it only while it has no more to do than an even share.
+    // A process that already has the state is preferred only while its load is below an even share.
     private readonly double _evenLoad = Math.Ceiling(
         (group.Parts.Values.Sum(static part => (long)part.TaskCount) + ((double)tasks.Length * group.StandbyCount)) / group.Members.Count);
 

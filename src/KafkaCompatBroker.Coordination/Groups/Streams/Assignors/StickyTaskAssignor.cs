@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Coordination.Groups.Streams.Assignors;
 
 /// <summary>
-/// Leaves tasks where they are, or where their state is, as long as members have equally many; the rest goes to those with the least to do.
-/// Standby tasks go to other processes, when tags are given to ones that run elsewhere.
+/// Keeps tasks on their members, or where their state is, as long as the assignment stays balanced. The remaining tasks go to the least
+/// loaded members. Standby tasks go to other processes, preferably those with different rack-aware tags.
 /// </summary>
 internal sealed class StickyTaskAssignor : IStreamsAssignor
 {
@@ -26,7 +26,7 @@ internal sealed class StickyTaskAssignor : IStreamsAssignor
             static worker => new StreamsTasks(TaskSet.Of(worker.Active), TaskSet.Of(worker.Standby), TaskSet.None));
     }
 
-    /// <summary>Tasks of the same partition stand together: so members mostly have the same partitions of topics that are joined.</summary>
+    /// <summary>Tasks of the same partition are adjacent, so that a member usually gets the same partitions of joined topics.</summary>
     private static AssignedTask[] Tasks(StreamsAssignorGroup group, bool isStateful) =>
         [.. group.Parts.Where(part => part.Value.IsStateful == isStateful)
             .SelectMany(static part => Enumerable.Range(0, part.Value.TaskCount)
