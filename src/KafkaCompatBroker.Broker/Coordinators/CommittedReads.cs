@@ -5,8 +5,8 @@ using KafkaCompatBroker.Coordination.Image;
 namespace KafkaCompatBroker.Broker.Coordinators;
 
 /// <summary>
-/// Answers questions while the replicas are behind: from a shard of its own that has the log up to the high watermark. It is made when
-/// somebody asks, and kept until that moves. Any thread.
+/// Serves reads while the followers lag, from a separate shard that has replayed the log up to the high watermark. That shard is built on
+/// demand and kept until the high watermark moves. Thread-safe.
 /// </summary>
 internal sealed class CommittedReads<TShard>(ShardSite<TShard> site, Partition partition, int index, int leaderEpoch)
     where TShard : class, ICoordinatorShard
@@ -15,7 +15,7 @@ internal sealed class CommittedReads<TShard>(ShardSite<TShard> site, Partition p
     private long _highWatermark = -1;
     private TShard? _shard;
 
-    /// <summary>Asks, off the threads that everybody waits for: the log may have to be read.</summary>
+    /// <summary>Runs a query on the thread pool, not on the caller's thread, because it may have to read the log.</summary>
     public Task<ShardAnswer<TResponse>> AskAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> question, MetadataImage image)
         where TResponse : class => Task.Run(() =>
     {

@@ -2,10 +2,10 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
-/// <summary>What clients of a coordinator are told when its log refuses a write.</summary>
+/// <summary>Maps the errors of an append to a coordinator's log to the errors that its clients get.</summary>
 internal static class CoordinatorErrors
 {
-    /// <summary>Gives an error that clients of coordinators act on: look for another one, try again, or give up.</summary>
+    /// <summary>Returns an error that clients of a coordinator handle: they find the coordinator again, retry, or fail.</summary>
     public static ErrorCode Of(ErrorCode append) => append switch
     {
         ErrorCode.UnknownTopicOrPartition or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend
@@ -16,6 +16,6 @@ internal static class CoordinatorErrors
         _ => append,
     };
 
-    /// <summary>Whether a batch was refused for its size.</summary>
+    /// <summary>Whether a batch was rejected because of its size.</summary>
     public static bool IsTooLarge(ErrorCode append) => append is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge;
 }

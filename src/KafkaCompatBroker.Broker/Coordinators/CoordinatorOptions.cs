@@ -4,19 +4,21 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
-/// <summary>Makes the empty shard of a partition that this broker leads from <paramref name="leaderEpoch"/> on.</summary>
+/// <summary>Creates the empty shard of a partition that this broker leads from <paramref name="leaderEpoch"/> on.</summary>
 public delegate TShard ShardFactory<out TShard>(int partition, int leaderEpoch)
     where TShard : class, ICoordinatorShard;
 
-/// <summary>Carries out what a shard asked for. Called once its records are committed, inside its mailbox; must not block.</summary>
+/// <summary>
+/// Runs an effect that a shard requested. Called inside the shard's mailbox once the records are committed; must not block.
+/// </summary>
 public delegate void ShardEffects(int partition, int leaderEpoch, ShardEffect effect);
 
-/// <summary>What differs between the coordinators of groups, transactions and share groups.</summary>
+/// <summary>The settings that differ between the group, transaction and share coordinators.</summary>
 public sealed record CoordinatorOptions
 {
     public required int BrokerId { get; init; }
 
-    /// <summary>Whose records the log holds.</summary>
+    /// <summary>Which coordinator's records the log holds.</summary>
     public required CoordinatorLog Log { get; init; }
 
     /// <summary>Name of the internal topic.</summary>
@@ -25,12 +27,12 @@ public sealed record CoordinatorOptions
     /// <summary>How batches are compressed.</summary>
     public CompressionType Codec { get; init; }
 
-    /// <summary>How long an answer may wait for its records to be committed, in milliseconds; read for each write.</summary>
+    /// <summary>How long a response may wait for its records to be committed, in milliseconds; read for each write.</summary>
     public Func<int> CommitTimeoutMs { get; init; } = () => 5_000;
 
     /// <summary>
-    /// How long a batch is kept open for the records of further steps, in milliseconds; 0 appends each step for itself, -1 keeps it open
-    /// for what waits in the mailbox already.
+    /// How long a batch stays open for the records of further steps, in milliseconds. 0 appends each step separately; -1 keeps the batch
+    /// open for the work that is already in the mailbox.
     /// </summary>
     public int AppendLingerMs { get; init; }
 
@@ -44,7 +46,8 @@ public sealed record CoordinatorOptions
     public int LoadsAtOnce { get; init; } = 1;
 
     /// <summary>
-    /// Whether a shard goes on when this broker stays the leader in a new epoch; not where its records carry the epoch, as markers do.
+    /// Whether a shard stays loaded when this broker remains the leader in a new epoch. Must be false if its records carry the epoch, as
+    /// transaction markers do.
     /// </summary>
     public bool OutlivesEpochs { get; init; }
 

@@ -12,8 +12,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Coordinators;
 
 /// <summary>
-/// Runs the shards of one coordinator: one for each partition of its topic that this broker leads. Follows the metadata image on the
-/// publisher's thread and leaves the work to the shards' mailboxes; commands come from any thread.
+/// Runs the shards of one coordinator: one for each partition of its topic that this broker leads. It receives metadata images on the
+/// publisher's thread and posts the work to the shards' mailboxes. Commands may come from any thread.
 /// </summary>
 public sealed class CoordinatorRuntime<TShard> : IDisposable
     where TShard : class, ICoordinatorShard
@@ -37,14 +37,14 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
     /// <summary>Name of the internal topic.</summary>
     public string Topic => _options.Topic;
 
-    /// <summary>The partition that keeps a key: a group id, a transactional id; null while the topic does not exist.</summary>
+    /// <summary>The partition that owns a key, such as a group id or a transactional id; null while the topic does not exist.</summary>
     public int? PartitionOf(string key)
     {
         int count = _assigned.Hosts.Length;
         return count == 0 ? null : JavaHash.CoordinatorPartition(key, count);
     }
 
-    /// <summary>Gives a command to the shard that keeps a key; the answer comes when what the command wrote is committed.</summary>
+    /// <summary>Runs a command on the shard that owns a key. Completes when the command's records are committed.</summary>
     public ValueTask<ShardAnswer<TResponse>> AskAsync<TResponse>(string key, Action<TShard, ShardStep, Reply<TResponse>> command)
         where TResponse : class
     {
@@ -54,7 +54,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
             : hosts[JavaHash.CoordinatorPartition(key, hosts.Length)].AskAsync(command);
     }
 
-    /// <summary>Gives a command to the shard of one partition.</summary>
+    /// <summary>Runs a command on the shard of one partition.</summary>
     public ValueTask<ShardAnswer<TResponse>> AskAsync<TResponse>(int partition, Action<TShard, ShardStep, Reply<TResponse>> command)
         where TResponse : class
     {
@@ -64,7 +64,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
             : hosts[partition].AskAsync(command);
     }
 
-    /// <summary>Asks the shard that keeps a key something that changes nothing; answered from what is committed.</summary>
+    /// <summary>Runs a read-only query on the shard that owns a key. The result reflects committed state.</summary>
     public Task<ShardAnswer<TResponse>> ReadAsync<TResponse>(string key, Action<TShard, ShardStep, Reply<TResponse>> question)
         where TResponse : class
     {
@@ -74,12 +74,14 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
             : hosts[JavaHash.CoordinatorPartition(key, hosts.Length)].ReadAsync(question);
     }
 
-    /// <summary>Asks every shard that this broker leads something that changes nothing; answered from what is committed.</summary>
+    /// <summary>Runs a read-only query on every shard that this broker leads. The results reflect committed state.</summary>
     public Task<ShardAnswer<TResponse>[]> ReadAllAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> question)
         where TResponse : class =>
         Task.WhenAll(_assigned.Hosts.Where(host => host.IsLed).Select(host => host.ReadAsync(question)));
-    /// <summary>Appends the marker that ends a transaction in one partition, and tells the shard; completes when it is committed.</summary>
-    /// <returns>None, NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, or why the log refused it.</returns>
+    /// <summary>
+    /// Appends a transaction marker to one partition and applies it to the shard. Completes when the marker is committed.
+    /// </summary>
+    /// <returns>None, NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, or the error of the append.</returns>
     public Task<ErrorCode> WriteMarkerAsync(int partition, TransactionMarker marker)
     {
         ImmutableArray<ShardHost<TShard>> hosts = _assigned.Hosts;
@@ -87,10 +89,12 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
             ? Task.FromResult(ErrorCode.NotCoordinator) : hosts[partition].WriteMarkerAsync(marker);
     }
 
-    /// <summary>Takes over the shards that are led here and follows the image from then on; after the partitions do.</summary>
+    /// <summary>
+    /// Loads the shards that this broker leads and subscribes to metadata updates. Call it after the partition host has subscribed.
+    /// </summary>
     public void Follow(MetadataPublisher publisher) => publisher.Follow(Assign, Apply);
 
-    /// <summary>Answers everybody who waits: the broker stops, clients look for another coordinator.</summary>
+    /// <summary>Fails all waiting requests at shutdown, so that clients look for another coordinator.</summary>
     public void Stop()
     {
         Assigned assigned = _assigned;

@@ -4,22 +4,24 @@ using KafkaCompatBroker.Coordination.Coordinators;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
-/// <summary>A coordinator that has to do with other brokers: its shards and its connections, which end together.</summary>
-/// <param name="site">What coordinators of this broker share.</param>
-/// <param name="peerListener">The listener by which brokers reach each other.</param>
+/// <summary>
+/// Base class of a coordinator that sends requests to other brokers. Owns its shards and its connections, and stops them together.
+/// </summary>
+/// <param name="site">The dependencies that this broker's coordinators share.</param>
+/// <param name="peerListener">The inter-broker listener.</param>
 public abstract class CoordinatorServices<TShard>(CoordinatorSite site, PeerListener peerListener)
     where TShard : class, ICoordinatorShard
 {
     private readonly List<PeerConnections> _peers = [];
     private CoordinatorRuntime<TShard>? _runtime;
 
-    /// <summary>How long another broker may take to answer.</summary>
+    /// <summary>The timeout of requests to other brokers.</summary>
     protected TimeSpan RequestTimeout => TimeSpan.FromMilliseconds(site.Cluster.BrokerValues().Int("request.timeout.ms"));
 
-    /// <summary>Begins to coordinate; after the partitions follow the publisher.</summary>
+    /// <summary>Starts the coordinator. Call it after the partition host has subscribed to the publisher.</summary>
     public void Follow(MetadataPublisher publisher) => _runtime?.Follow(publisher);
 
-    /// <summary>Sends everybody who waits to the next coordinator.</summary>
+    /// <summary>Fails all waiting requests, so that clients look for the next coordinator.</summary>
     public void Stop()
     {
         GiveUp();
@@ -27,10 +29,10 @@ public abstract class CoordinatorServices<TShard>(CoordinatorSite site, PeerList
         foreach (PeerConnections peers in _peers) peers.Dispose();
     }
 
-    /// <summary>Ends what is being tried again and again.</summary>
+    /// <summary>Stops all retry loops.</summary>
     protected abstract void GiveUp();
 
-    /// <summary>Makes the runtime of the shards; once.</summary>
+    /// <summary>Creates the runtime of the shards. Call it once.</summary>
     protected CoordinatorRuntime<TShard> Run(CoordinatorOptions options, ShardFactory<TShard> create) =>
         _runtime = new(options, create, site.Partitions, site.Timers, site.Time, site.Logger);
 

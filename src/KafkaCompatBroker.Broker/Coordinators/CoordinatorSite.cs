@@ -5,10 +5,10 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
-/// <summary>The parts of a broker that its coordinators stand on.</summary>
-/// <param name="Cluster">The newest image and the broker's properties.</param>
+/// <summary>The broker components that the coordinators depend on.</summary>
+/// <param name="Cluster">The latest metadata image and the broker's configuration.</param>
 /// <param name="Partitions">The replicas of this broker.</param>
 /// <param name="Timers">Deadlines, and the monotonic clock.</param>
 /// <param name="Time">The wall clock.</param>
-/// <param name="Logger">Receives what operators should know.</param>
+/// <param name="Logger">The broker's logger.</param>
 public sealed record CoordinatorSite(ClusterView Cluster, PartitionHost Partitions, TimerQueue Timers, TimeProvider Time, ILogger Logger);

@@ -4,13 +4,13 @@ using KafkaCompatBroker.Protocol.Records;
 namespace KafkaCompatBroker.Broker.Coordinators;
 
 /// <summary>
-/// A batch that still takes records of further steps. Those it has are applied already, at the offsets that they will have; should the log
-/// refuse the batch, the shard knows what never happened and must be loaded again. Used inside the shard's mailbox only.
+/// A batch that still accepts the records of further steps. Its records are already applied, at the offsets that they will get. If the
+/// append fails, the shard's state is ahead of the log and the shard must be reloaded. Used inside the shard's mailbox only.
 /// </summary>
 /// <param name="records">The records so far.</param>
 /// <param name="baseOffset">Offset of the first record.</param>
 /// <param name="wallClockMs">When the first step ran.</param>
-/// <param name="dueMs">When it must be appended at the latest, on the monotonic scale.</param>
+/// <param name="dueMs">The deadline for appending the batch, on the monotonic clock.</param>
 internal sealed class OpenBatch(RecordBatchBuilder records, long baseOffset, long wallClockMs, long dueMs)
 {
     private readonly List<ShardStep> _steps = [];
@@ -26,7 +26,7 @@ internal sealed class OpenBatch(RecordBatchBuilder records, long baseOffset, lon
     /// <summary>Offset of the next record.</summary>
     public long NextOffset => baseOffset + records.RecordCount;
 
-    /// <summary>Steps that wait for the batch, reads among them.</summary>
+    /// <summary>The steps that wait for the batch, including reads.</summary>
     public IReadOnlyList<ShardStep> Steps => _steps;
 
     public void Add(ShardStep step) => _steps.Add(step);

@@ -5,10 +5,10 @@ using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
-/// <summary>What this broker appends itself to the partitions of users.</summary>
+/// <summary>Helps with records that the broker itself appends to user partitions.</summary>
 internal static class OwnAppends
 {
-    /// <summary>Waits until the in-sync replicas have what was appended; the errors are those that a producer would get.</summary>
+    /// <summary>Waits until the ISR has the appended records. Returns the errors that a producer would get.</summary>
     public static async ValueTask<ErrorCode> CommittedAsync(
         Partition partition, AppendOutcome outcome, PartitionView after, TimerQueue timers, int timeoutMs)
     {

@@ -9,16 +9,16 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Coordinators;
 
 /// <summary>
-/// One partition of a coordinator's topic on this broker: its mailbox, its one timer entry, and where it stands between "led elsewhere" and
-/// "serves". All fields but the mailbox belong to the mailbox. Nothing survives a crash; the log does.
+/// One partition of a coordinator's topic on this broker: its mailbox, its single timer entry, and whether it is unloaded, loading or
+/// active. Apart from the mailbox itself, all fields belong to the mailbox. Only the log survives a crash.
 /// </summary>
 internal sealed class ShardHost<TShard> : TimerEntry
     where TShard : class, ICoordinatorShard
 {
-    // Long enough that a shard which fails again and again costs nothing, short enough for clients that try again.
+    // Long enough that a shard which keeps failing costs little, and short enough for clients that retry.
     private const long ReloadDelayMs = 1_000;
 
-    // Replicas that are well commit sooner.
+    // Healthy replicas commit within this time.
     private static readonly TimeSpan ReadPatience = TimeSpan.FromMilliseconds(250);
     private readonly ShardSite<TShard> _site;
     private readonly int _index;
@@ -42,13 +42,13 @@ internal sealed class ShardHost<TShard> : TimerEntry
         _mailbox = new ShardMailbox(Settle, Failed, () => _replica?.Log.Disk);
     }
 
-    /// <summary>Whether this broker leads the partition, its shard being loaded or not.</summary>
+    /// <summary>Whether this broker leads the partition, even if the shard is not loaded yet.</summary>
     public bool IsLed => _isLed;
 
-    // The mailbox may hang in an append, and the metadata that would end the term may be on the same disk.
+    // Checked outside the mailbox: it may be blocked in an append, and the metadata that would unload the shard may be on the same disk.
     private bool HasHandedOver => _replica is { } replica && (replica.IsWithdrawn || replica.Log.Disk.IsSlow) && !replica.IsServingLeader;
 
-    /// <summary>Gives a command to the shard.</summary>
+    /// <summary>Runs a command on the shard.</summary>
     public ValueTask<ShardAnswer<TResponse>> AskAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> command)
         where TResponse : class
     {
@@ -59,7 +59,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
     }
 
     /// <summary>
-    /// Asks the shard a question. When what it knows is not committed and the replicas are behind, the answer is what was committed before.
+    /// Runs a read-only query. If the shard has uncommitted state and the followers lag, the result comes from the last committed state.
     /// </summary>
     public async Task<ShardAnswer<TResponse>> ReadAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> question)
         where TResponse : class
@@ -75,7 +75,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
             : await answer.ConfigureAwait(false);
     }
 
-    /// <summary>Writes the end of a transaction, as long as this broker leads the partition and the shard is loaded.</summary>
+    /// <summary>Writes a transaction marker, if this broker leads the partition and the shard is loaded.</summary>
     public async Task<ErrorCode> WriteMarkerAsync(TransactionMarker marker)
     {
         if (HasHandedOver) return ErrorCode.NotCoordinator;
@@ -90,13 +90,15 @@ internal sealed class ShardHost<TShard> : TimerEntry
         return (await reply.Answer.ConfigureAwait(false)).Error;
     }
 
-    /// <summary>This broker leads the partition from an epoch on: the shard is loaded, or goes on where it can.</summary>
+    /// <summary>
+    /// Called when this broker leads the partition in a new epoch. Loads the shard, or keeps the loaded one where possible.
+    /// </summary>
     public void Elect(Partition partition, int leaderEpoch, MetadataImage image)
     {
         _isLed = true;
         _replica = partition;
 
-        // The log of the new epoch is complete only when a write of the one before has ended.
+        // The log is complete for the new epoch only after an append of the previous epoch has finished.
         Task assigned = partition.Assigned;
         if (assigned.IsCompleted) PostAside(Begin);
         else _ = assigned.ContinueWith(_ => PostAside(Begin), TaskScheduler.Default);
@@ -108,7 +110,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
                 return;
 
             _leaderEpoch = leaderEpoch;
-            // Whoever stays the leader has the log that it had.
+            // A broker that remains the leader still has the same log.
             if (_site.Options.OutlivesEpochs && _partition == partition && (_term is not null || _loading is not null))
             {
                 _term?.TakeEpoch(leaderEpoch);
@@ -121,14 +123,14 @@ internal sealed class ShardHost<TShard> : TimerEntry
         }
     }
 
-    /// <summary>Another broker leads the partition, or nobody.</summary>
+    /// <summary>Called when another broker leads the partition, or it has no leader.</summary>
     public void Resign(int leaderEpoch)
     {
         _isLed = false;
         PostAside(() => Unload(leaderEpoch));
     }
 
-    /// <summary>The partition is no more, or the broker stops.</summary>
+    /// <summary>Called when the partition is deleted or the broker shuts down.</summary>
     public void Stop()
     {
         _isLed = false;
@@ -149,7 +151,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
 
     private void Settle()
     {
-        // What a step wants done at once is done before the next request.
+        // If a step set a deadline that is already due, handle it before the next request.
         if (_term is { IsAheadOfLog: false } term && term.DeadlineMs <= _site.Timers.NowMs)
             term.Tick();
         if (_term is { IsAheadOfLog: true })
@@ -171,7 +173,8 @@ internal sealed class ShardHost<TShard> : TimerEntry
         _term?.Tick();
     }
 
-    // An entry that is queued for an earlier time stays: deadlines mostly move on, and looking in vain is cheaper than moving it each time.
+    // Leaves a timer that is set for an earlier time: deadlines mostly move later, and a spurious tick is cheaper than rescheduling each
+    // time.
     private void Arm()
     {
         long dueMs = Math.Min(_reloadAtMs, _term?.DeadlineMs ?? long.MaxValue);
@@ -199,7 +202,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
             TaskScheduler.Default);
     }
 
-    /// <summary>Loads the log into a new shard; null when nobody wants it any more.</summary>
+    /// <summary>Loads the log into a new shard; null if the load was cancelled.</summary>
     private async Task<TShard?> LoadAsync(Partition partition, int leaderEpoch, object loading)
     {
         await _site.Loads.WaitAsync().ConfigureAwait(false);
@@ -273,14 +276,14 @@ internal sealed class ShardHost<TShard> : TimerEntry
     {
         if (_term is { IsDeciding: true } term)
         {
-            // Nothing of it is in the log or in the state that the log gives.
+            // The failed step has changed neither the log nor the state that is replayed from it.
             BrokerLog.CoordinatorStepFailed(_site.Logger, cause, _site.Options.Topic, _index);
             term.FailStep();
             Arm();
             return;
         }
 
-        // The state may be half changed: the log says what it should be.
+        // The state may be partly changed, so reload it from the log.
         BrokerLog.CoordinatorFailed(_site.Logger, cause, _site.Options.Topic, _index);
         Drop();
     }

@@ -7,8 +7,8 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Coordinators;
 
 /// <summary>
-/// Applies a coordinator's log to a shard, from its start to its end: batches in any codec, transactional ones with their markers,
-/// tombstones. Records of a type that only a newer broker knows, and control records of other kinds, are stepped over.
+/// Replays a coordinator's log into a shard from start to end: batches in any codec, transactional batches with their markers, and
+/// tombstones. Skips record types that only a newer broker knows, and other kinds of control records.
 /// </summary>
 internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordinatorShard shard, int bufferBytes)
 {
@@ -18,14 +18,14 @@ internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordi
     /// <summary>Bytes read so far.</summary>
     public long SizeBytes { get; private set; }
 
-    /// <summary>Records of types that are not known here.</summary>
+    /// <summary>The number of records of unknown types.</summary>
     public long UnknownCount { get; private set; }
 
-    /// <summary>Loads everything up to an offset; false when <paramref name="isUnwanted"/> said so in between.</summary>
+    /// <summary>Loads all records up to an offset; false if <paramref name="isUnwanted"/> cancelled the load.</summary>
     /// <exception cref="RecordFormatException">A batch cannot be parsed.</exception>
-    /// <exception cref="InvalidDataException">The log has damage that waits for a repair.</exception>
+    /// <exception cref="InvalidDataException">The log is corrupt and waits for a repair.</exception>
     /// <exception cref="IOException">The log's files cannot be opened.</exception>
-    /// <exception cref="WireFormatException">A record is damaged, or of a version that only a newer broker knows.</exception>
+    /// <exception cref="WireFormatException">A record is corrupt, or has a version that only a newer broker knows.</exception>
     public bool Load(Func<bool> isUnwanted, long endOffset = long.MaxValue)
     {
         long offset = log.LogStartOffset;
@@ -114,7 +114,7 @@ internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordi
         if (!record.HasKey)
             return false;
 
-        // Messages keep slices of these bytes, so every record has its own.
+        // Decoded messages keep slices of these bytes, so every record needs its own copy.
         byte[] bytes = new byte[record.Key.Length + record.Value.Length];
         record.Key.CopyTo(bytes);
         record.Value.CopyTo(bytes.AsSpan(record.Key.Length));

@@ -4,12 +4,13 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Coordinators;
 
 /// <summary>
-/// Runs what is posted one by one and in order, without a thread of its own: whoever posts into an empty mailbox runs it, others only leave
-/// their work there. After a number of works the rest moves to the pool, so that no socket callback serves others for long. Work may
-/// append to the shard's log, so while its disk is slow the mailbox runs on the threads of that log directory.
+/// Runs posted work items one at a time and in order, without a thread of its own. A thread that posts to an empty mailbox runs the
+/// mailbox; other threads only enqueue. After a fixed number of items the remainder moves to the thread pool, so that a socket callback
+/// never serves other clients for long. Work may append to the shard's log, so while its disk is slow the mailbox runs on the threads of
+/// that log directory.
 /// </summary>
-/// <param name="ran">Called after each work that did not throw, before the next one.</param>
-/// <param name="failed">Told of a work that threw; the mailbox goes on.</param>
+/// <param name="ran">Called after each work item that did not throw, before the next one.</param>
+/// <param name="failed">Receives the exception of a work item; the mailbox continues.</param>
 /// <param name="disk">The disk of the shard's log; null while there is none.</param>
 internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<DiskActivity?> disk) : IThreadPoolWorkItem
 {
@@ -18,18 +19,18 @@ internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<Di
     private readonly ConcurrentQueue<IShardWork> _works = new();
     private int _count;
 
-    /// <summary>Whether more waits behind the work that runs; asked from inside it.</summary>
+    /// <summary>Whether more work is queued behind the running item. Read it from inside that item.</summary>
     public bool HasMore => Volatile.Read(ref _count) > 1;
 
-    // A stalled disk refuses appends at once.
+    // A stalled disk does not count, because it rejects appends at once.
     private DiskActivity? SlowDisk => disk() is { IsSlow: true, IsStalled: false } slow ? slow : null;
 
     /// <summary>Posts work.</summary>
     /// <param name="work">Must not block.</param>
-    /// <param name="mayRunHere">False on threads that everybody waits for: the timers' and the metadata publisher's.</param>
+    /// <param name="mayRunHere">False on shared threads that must not be delayed: the timer thread and the metadata publisher's.</param>
     public void Post(IShardWork work, bool mayRunHere)
     {
-        // An empty mailbox is the usual case, and then the work need not go through the queue.
+        // The mailbox is usually empty, and then the work can bypass the queue.
         if (mayRunHere && SlowDisk is null && Interlocked.CompareExchange(ref _count, 1, 0) == 0)
         {
             Run(work);
@@ -80,7 +81,7 @@ internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<Di
         }
         catch (Exception cause)
         {
-            // Shell loop: what fails costs one shard a reload, never the broker.
+            // Top-level loop: a failure reloads one shard and never stops the broker.
             failed(cause);
         }
     }

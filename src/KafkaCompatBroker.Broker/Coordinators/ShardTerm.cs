@@ -9,13 +9,13 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Coordinators;
 
 /// <summary>
-/// A shard from the end of its loading until it is unloaded: steps, the batch that gathers their records, the answers
-/// that wait for the high watermark, and those whom the shard keeps waiting. Used inside the shard's mailbox only.
+/// A shard from the end of its loading until it is unloaded. Runs its steps and holds the open batch of their records, the responses that
+/// wait for the high watermark, and the requests that the shard has deferred. Used inside the shard's mailbox only.
 /// </summary>
 internal sealed class ShardTerm<TShard>
     where TShard : class, ICoordinatorShard
 {
-    // A log that refuses is not asked again at once, nor are operators told each time.
+    // After a failed append the shard backs off, and it does not log every failure.
     private const int RestMs = 500;
     private const int LogPauseMs = 10_000;
     private const int TicksAtOnceMax = 1_000;
@@ -41,8 +41,8 @@ internal sealed class ShardTerm<TShard>
     private bool _isParked;
     private bool _isClosed;
 
-    /// <param name="site">What all shards have in common.</param>
-    /// <param name="mailbox">Where the term runs.</param>
+    /// <param name="site">The dependencies that all shards share.</param>
+    /// <param name="mailbox">The mailbox in which this object is used.</param>
     /// <param name="partition">The shard's log.</param>
     /// <param name="leaderEpoch">The epoch in which this broker leads it.</param>
     /// <param name="shard">The shard with the whole log applied.</param>
@@ -70,12 +70,12 @@ internal sealed class ShardTerm<TShard>
         }
     }
 
-    /// <summary>Whether a command or a deadline runs, of which nothing is in the log yet.</summary>
+    /// <summary>Whether a command or a tick is running and has not written to the log yet.</summary>
     public bool IsDeciding { get; private set; }
-    /// <summary>The log refused records that are applied already: the shard must be loaded again before the next command.</summary>
+    /// <summary>The log rejected records that are already applied, so the shard must be reloaded before the next command.</summary>
     public bool IsAheadOfLog { get; private set; }
 
-    /// <summary>The shard begins to take commands.</summary>
+    /// <summary>Activates the shard, which accepts commands from now on.</summary>
     public void Begin(MetadataImage image)
     {
         _image = image;
@@ -105,7 +105,7 @@ internal sealed class ShardTerm<TShard>
 
     public void MetadataChanged(MetadataImage image, MetadataChanges changes)
     {
-        // What came while the shard was loaded is in the image that it began with.
+        // Changes that arrived during loading are already in the image that the shard started with.
         if (image.Offset <= _image.Offset)
             return;
 
@@ -113,7 +113,9 @@ internal sealed class ShardTerm<TShard>
         Take(changes);
     }
 
-    /// <summary>This broker leads in a new epoch, without a break: what was decided stands, and is in the log or comes now.</summary>
+    /// <summary>
+    /// Called when this broker remains the leader in a new epoch. Earlier decisions stay valid: they are in the log or are appended now.
+    /// </summary>
     public void TakeEpoch(int leaderEpoch)
     {
         _writer.LeaderEpoch = _wait.LeaderEpoch = leaderEpoch;
@@ -124,7 +126,7 @@ internal sealed class ShardTerm<TShard>
             Flush();
     }
 
-    /// <summary>Gives up the command or the deadline that threw: only those whom it would have answered hear of that.</summary>
+    /// <summary>Abandons the command or tick that threw. Only the requests that it would have completed get an error.</summary>
     public void FailStep()
     {
         ShardStep broken = _current!;
@@ -137,7 +139,7 @@ internal sealed class ShardTerm<TShard>
         else
             asking.Fail(ErrorCode.UnknownServerError);
     }
-    /// <summary>Carries out deadlines that have passed.</summary>
+    /// <summary>Handles the deadlines that have expired.</summary>
     public void Tick()
     {
         long nowMs = _site.Timers.NowMs;
@@ -156,7 +158,7 @@ internal sealed class ShardTerm<TShard>
                 Rest(step);
         }
     }
-    /// <summary>Ends the term: nobody is left waiting.</summary>
+    /// <summary>Unloads the shard and completes all waiting requests.</summary>
     public void Close()
     {
         ShardStep step = NewStep();
@@ -172,7 +174,7 @@ internal sealed class ShardTerm<TShard>
         }
     }
 
-    /// <summary>Ends the term without asking a shard that failed.</summary>
+    /// <summary>Fails all waiting requests without calling the shard, which may be broken.</summary>
     public void Abandon()
     {
         _isClosed = true;
@@ -198,7 +200,7 @@ internal sealed class ShardTerm<TShard>
         _restsUntilMs = step.NowMs + RestMs;
     }
 
-    // What was due is not done: it comes again when the log has had its rest.
+    // The tick failed, so it is retried after a backoff.
     private void Rest(ShardStep refused)
     {
         _restsUntilMs = refused.NowMs + RestMs;
@@ -224,7 +226,7 @@ internal sealed class ShardTerm<TShard>
         return End(step, error != ErrorCode.None && IsEpochToCome(error) && TryHold(step) ? ErrorCode.None : error);
     }
 
-    // The partition has a new epoch already; whether this broker leads in it the shard hears next.
+    // Whether the append failed because the partition already has a new epoch. The shard learns next whether this broker leads in it.
     private bool IsEpochToCome(ErrorCode refusal)
     {
         bool isOver = _site.Options.OutlivesEpochs && refusal == ErrorCode.NotLeaderOrFollower && !IsAheadOfLog;
@@ -234,10 +236,10 @@ internal sealed class ShardTerm<TShard>
 
     private bool TryHold(ShardStep step) =>
         step.ProducerId < 0 && _writer.TryGather(_batch ??= _writer.Open(step, BatchDueMs(step)), step);
-    /// <summary>Leaves the records of a step to a batch of several; false when they are better appended at once.</summary>
+    /// <summary>Adds the records of a step to a shared batch; false if they should be appended at once.</summary>
     private bool TryGather(ShardStep step)
     {
-        // Records of a transaction carry its producer in the header of their batch.
+        // Transactional records need their own batch, because its header carries the producer.
         if (step.ProducerId >= 0 || !Lingers)
             return false;
         if (_batch is not null && _writer.TryGather(_batch, step))
@@ -251,7 +253,7 @@ internal sealed class ShardTerm<TShard>
         _batch = batch;
         if (_site.Options.AppendLingerMs < 0 && !_isFlushPosted)
         {
-            // Behind what waits already: that shares the batch, and what comes later does not delay it.
+            // Flush after the work that is already queued: that work shares the batch, and later work does not delay it.
             _isFlushPosted = true;
             _mailbox.Post(_flushing, mayRunHere: false);
         }
@@ -271,7 +273,7 @@ internal sealed class ShardTerm<TShard>
         Flush();
     }
 
-    /// <summary>Appends the open batch; then no step of it is undone any more, or all are.</summary>
+    /// <summary>Appends the open batch. Its steps succeed or fail together.</summary>
     private ErrorCode Flush()
     {
         if (_batch is not { } batch)
@@ -349,7 +351,7 @@ internal sealed class ShardTerm<TShard>
         BrokerLog.CoordinatorWriteRefused(_site.Logger, _partition.Name, error);
     }
 
-    /// <summary>The high watermark moved, or this broker leads no longer.</summary>
+    /// <summary>Called when the high watermark has moved or this broker is no longer the leader.</summary>
     private void CommitsMoved()
     {
         if (_isClosed)
@@ -370,7 +372,7 @@ internal sealed class ShardTerm<TShard>
 
     private void CarryOut(ShardStep step)
     {
-        // By index: no enumerator for each heartbeat.
+        // Indexed, to avoid allocating an enumerator for each heartbeat.
         for (int index = 0; index < step.Effects.Count; index++)
             _site.Options.Effects(_partition.Name.Partition, _writer.LeaderEpoch, step.Effects[index]);
     }

@@ -7,18 +7,20 @@ using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
-/// <summary>Appends what a shard decided in one leader epoch, and applies it. Used inside the shard's mailbox only.</summary>
+/// <summary>
+/// Appends a shard's records to its log in one leader epoch, and applies them to the shard. Used inside the shard's mailbox only.
+/// </summary>
 internal sealed class ShardWriter(CoordinatorOptions options, Partition partition, int leaderEpoch, ICoordinatorShard shard)
 {
-    // What a record needs at most beside its key and value: its length, times, offsets, and the lengths of both.
+    // The maximum size of a record without its key and value: its length, timestamp, offset, and the key and value lengths.
     private const int RecordOverheadMax = 32;
 
-    // A buffer of a usual batch is kept without asking.
+    // A buffer up to this size is kept without checking the configured limit.
     private const int SmallBufferBytes = 64 * 1024;
 
     private RecordBatchBuilder? _builder;
 
-    /// <summary>The epoch in which this broker leads; the log takes records of no other one.</summary>
+    /// <summary>The epoch in which this broker leads; the log rejects appends for any other epoch.</summary>
     public int LeaderEpoch { get; set; } = leaderEpoch;
 
     /// <summary>The offset after the last record that is in the log.</summary>
@@ -30,12 +32,12 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
     /// <summary>Whether everything that was appended is committed.</summary>
     public bool IsCommitted => EndOffset <= HighWatermark || EndOffset <= LookAtHighWatermark();
 
-    /// <summary>Takes the high watermark over from the partition.</summary>
+    /// <summary>Reads the partition's current high watermark and caches it.</summary>
     public long LookAtHighWatermark() => HighWatermark = partition.HighWatermark;
 
     /// <summary>Appends the records of a step as one batch, then applies them. No batch may be open.</summary>
     /// <param name="step">The step.</param>
-    /// <param name="maySplit">Whether several batches may hold the records when they are too many for one.</param>
+    /// <param name="maySplit">Whether the records may be split into several batches if they do not fit in one.</param>
     public ErrorCode Write(ShardStep step, bool maySplit) => Write(step, 0, step.Records.Count, maySplit);
 
     /// <summary>Appends the marker that ends a transaction, then applies it. No batch may be open.</summary>
@@ -49,13 +51,13 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
         return error;
     }
 
-    /// <summary>Whether the log would refuse any batch now, which a step should learn before it is applied.</summary>
+    /// <summary>The error that any append would get now. Check it before a step's records are applied.</summary>
     public ErrorCode Check() => partition.CheckAppendOfCoordinator(LeaderEpoch);
 
     /// <summary>Begins a batch for the records of several steps.</summary>
     public OpenBatch Open(ShardStep first, long dueMs) => new(Restart(first), EndOffset, first.WallClockMs, dueMs);
 
-    /// <summary>Applies the records of a step and adds them to a batch; does nothing when it has no room for all of them.</summary>
+    /// <summary>Applies the records of a step and adds them to a batch. Does nothing if they do not all fit.</summary>
     public bool TryGather(OpenBatch batch, ShardStep step)
     {
         (byte[] Key, byte[]? Value)[] encoded = [.. step.Records.Select(Encode)];
@@ -73,8 +75,8 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
         return true;
     }
 
-    /// <summary>Appends a batch that was gathered.</summary>
-    /// <returns>What the log said; NOT_LEADER_OR_FOLLOWER when it gave other offsets than those that were applied.</returns>
+    /// <summary>Appends an open batch.</summary>
+    /// <returns>The error of the append; NOT_LEADER_OR_FOLLOWER if the log assigned other offsets than those that were applied.</returns>
     public ErrorCode Append(OpenBatch batch)
     {
         ErrorCode error = Append(batch.Records.BuildInPlace(), batch.WallClockMs, out long offset);

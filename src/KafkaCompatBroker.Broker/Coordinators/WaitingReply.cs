@@ -4,19 +4,19 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
-/// <summary>A reply of any type, as the runtime keeps it.</summary>
+/// <summary>A pending reply of any response type, as the runtime stores it.</summary>
 internal interface IWaitingReply
 {
-    /// <summary>Sends what the shard answered.</summary>
+    /// <summary>Sends the shard's response.</summary>
     void Send();
 
-    /// <summary>Sends an error in its place; nothing when an answer was sent already.</summary>
+    /// <summary>Sends an error instead. Does nothing if a response was already sent.</summary>
     void Fail(ErrorCode error);
 }
 
 /// <summary>
-/// Somebody who waits for a shard, once. The handler goes on where the answer is sent, inside the mailbox: what it posts from there runs
-/// later, so no command ever runs inside another one of its shard.
+/// The pending reply to one shard command; used once. The request handler resumes where the response is sent, inside the mailbox. Work that
+/// it posts from there runs later, so a command never runs inside another command of the same shard.
 /// </summary>
 internal class WaitingReply<TResponse> : Reply<TResponse>, IWaitingReply, IValueTaskSource<ShardAnswer<TResponse>>
     where TResponse : class

@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// <summary>The log.cleaner.* properties in the form that the log store takes.</summary>
 internal static class CleanerSettings
 {
-    // Kafka has no rule for the load factor; a table that is full, or never filled, is of no use.
+    // Kafka does not validate the load factor, but a table that may become full, or may not be filled at all, is useless.
     private const double LoadFactorLeast = 0.1;
     private const double LoadFactorMost = 0.95;
 

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// The DeleteRecords that wait for the followers of one partition. Guarded by the partition's lock, but for the completions.
+/// The DeleteRecords requests that wait for the followers of one partition. Guarded by the partition's lock, except for the completions.
 /// </summary>
 internal sealed class DeletionWaits
 {
@@ -15,7 +15,7 @@ internal sealed class DeletionWaits
 
     public bool Remove(WaitingDeletionPart part) => _parts.Remove(part);
 
-    /// <summary>Takes out what the low watermark has reached.</summary>
+    /// <summary>Removes and returns the waits whose offset the low watermark has reached.</summary>
     public List<WaitingDeletionPart> Take(long lowWatermark)
     {
         List<WaitingDeletionPart> ready = _parts.FindAll(part => part.RequiredOffset <= lowWatermark);

@@ -15,15 +15,17 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Groups;
 
-/// <summary>The coordinator of groups with the properties of this broker.</summary>
+/// <summary>Builds the group coordinator from this broker's configuration.</summary>
 public sealed class GroupCoordinator(ClusterView cluster)
 {
     private volatile CurrentSettings? _settings;
 
-    /// <summary>Has the state of partitions kept that a share group begins to share. Set before the runtime serves.</summary>
+    /// <summary>
+    /// Initializes the share state of partitions that a share group starts to consume. Set it before the runtime serves requests.
+    /// </summary>
     public Action<int, InitializeShareState>? InitializeShareState { get; set; }
 
-    /// <summary>Makes the runtime; it serves once it follows the metadata.</summary>
+    /// <summary>Creates the runtime, which serves requests once it subscribes to the metadata.</summary>
     public CoordinatorRuntime<GroupShard> CreateRuntime(PartitionHost partitions, TimerQueue timers, TimeProvider time, ILogger logger)
     {
         ConfigValues values = cluster.BrokerValues();
@@ -77,7 +79,7 @@ public sealed class GroupCoordinator(ClusterView cluster)
         return runtime.AskAsync<TopicResolution>(
             partition, (shard, step, reply) => shard.TopicsResolved(step, resolution, found, reply)).AsTask();
     });
-    /// <summary>The present settings, read once for each change of properties.</summary>
+    /// <summary>The current settings, parsed once for each configuration change.</summary>
     private GroupSettings Settings()
     {
         ConfigValues values = cluster.BrokerValues();

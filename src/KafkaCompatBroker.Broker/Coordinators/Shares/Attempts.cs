@@ -3,30 +3,32 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
-/// <summary>Asks again while leaders change or logs are loaded, so that members of share groups do not hear of that. Any thread.</summary>
+/// <summary>
+/// Retries requests while leaders change or coordinators load, so that members of share groups do not see those errors. Thread-safe.
+/// </summary>
 public sealed class Attempts(TimeProvider time)
 {
     private const int FirstPauseMs = 5;
     private const int LongestPauseMs = 500;
 
-    // Longer than a cluster needs to miss a broker, shorter than a client waits for its answer.
+    // Longer than the cluster needs to detect a failed broker, and shorter than a client's request timeout.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
     private volatile bool _isStopped;
 
-    /// <summary>How long one attempt waits for another broker.</summary>
+    /// <summary>The timeout of one request to another broker.</summary>
     public static TimeSpan Timeout { get; } = TimeSpan.FromSeconds(10);
 
     /// <summary>True once the broker stops.</summary>
     public bool IsStopped => _isStopped;
 
-    /// <summary>Nothing is tried again from now on.</summary>
+    /// <summary>Stops all retries.</summary>
     public void Stop() => _isStopped = true;
 
-    /// <summary>The first answer that a later attempt would not change, or the last one.</summary>
-    /// <param name="attempt">Asks once.</param>
-    /// <param name="errorOf">The error of an answer.</param>
-    /// <param name="unreachable">Stands for the answer of a broker that gives none.</param>
+    /// <summary>Returns the first result that is not a retriable error, or the last result when the retries time out.</summary>
+    /// <param name="attempt">Makes one attempt.</param>
+    /// <param name="errorOf">Extracts the error code from a result.</param>
+    /// <param name="unreachable">The result to use when a broker does not respond.</param>
     public async ValueTask<T> RunAsync<T>(Func<ValueTask<T>> attempt, Func<T, ErrorCode> errorOf, T unreachable)
     {
         long began = time.GetTimestamp();

@@ -7,10 +7,10 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
-/// <summary>Tells how far partitions can be read, here or on another broker. Any thread.</summary>
+/// <summary>Looks up the end offsets of partitions, locally or on another broker. Thread-safe.</summary>
 public sealed class EndOffsets(PartitionHost host, PeerConnections peers, TimeSpan timeout)
 {
-    /// <summary>The high watermark of a partition; null when its leader cannot say.</summary>
+    /// <summary>The high watermark of a partition; null if its leader does not provide it.</summary>
     public async Task<long?> FindAsync(TopicPartition name)
     {
         int leader = host.Image.Topic(name.Topic)?.Partition(name.Partition)?.Leader ?? -1;

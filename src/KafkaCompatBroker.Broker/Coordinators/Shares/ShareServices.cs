@@ -12,14 +12,14 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
-/// <summary>The share coordinator of a broker and what belongs to it, composed once (KIP-932).</summary>
+/// <summary>Builds and owns a broker's share coordinator and its related services (KIP-932).</summary>
 public sealed class ShareServices : CoordinatorServices<ShareStateShard>
 {
     private readonly Attempts _attempts;
 
-    /// <param name="site">What coordinators of this broker share.</param>
-    /// <param name="peerListener">The listener by which brokers reach each other.</param>
-    /// <param name="creation">Makes the coordinator's topic and dead-letter topics.</param>
+    /// <param name="site">The dependencies that this broker's coordinators share.</param>
+    /// <param name="peerListener">The inter-broker listener.</param>
+    /// <param name="creation">Creates the coordinator's topic and dead-letter topics.</param>
     public ShareServices(CoordinatorSite site, PeerListener peerListener, TopicCreation creation)
         : base(site, peerListener)
     {
@@ -51,18 +51,18 @@ public sealed class ShareServices : CoordinatorServices<ShareStateShard>
         Delivery = new ShareDelivery(site, States, deadLetters, new DiskReadThreads(site.Timers));
     }
 
-    /// <summary>Ends of partitions, on whichever broker leads them.</summary>
+    /// <summary>Looks up the end offsets of partitions on their leaders.</summary>
     public EndOffsets EndOffsets { get; }
 
     /// <summary>Reads and deletes the state of share groups.</summary>
     public ShareStates States { get; }
 
-    /// <summary>Records for the members of share groups.</summary>
+    /// <summary>Delivers records to the members of share groups.</summary>
     public ShareDelivery Delivery { get; }
 
     protected override void GiveUp() => _attempts.Stop();
 
-    // Aside, since files go. What is not cut off now is the next time.
+    // Runs on the thread pool, because it deletes files. If it fails, the next prune deletes the records.
     private static void Prune(PartitionHost host, int index, PruneShareState prune)
     {
         host.Find(TopicName.ShareGroupState, index, out Partition? partition);

@@ -6,14 +6,14 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
 /// <summary>
-/// Has share coordinators begin to keep the state of partitions that a group shares, and tells the group. What does not come about in some
-/// seconds the group asks for again.
+/// Initializes the state of a group's partitions on the share coordinators, and reports the result to the group. The group requests any
+/// that are still missing again after a few seconds.
 /// </summary>
 public sealed class ShareStateInitializer(ShareStates states, CoordinatorRuntime<GroupShard> groups)
 {
     private const long NoOffset = -1;
 
-    /// <summary>Works on one wish of a shard.</summary>
+    /// <summary>Handles one initialization request of a shard.</summary>
     public async Task RunAsync(int shardPartition, InitializeShareState asked)
     {
         ErrorCode[] answers = await Task.WhenAll(asked.Partitions.Select(partition => states.InitializeAsync(

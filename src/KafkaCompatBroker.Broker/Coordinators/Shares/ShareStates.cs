@@ -10,29 +10,29 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
-/// <summary>Asks the share coordinator of a partition of a group, here or on another broker. Any thread.</summary>
+/// <summary>A client of the share coordinator that owns a share partition, on this broker or another. Thread-safe.</summary>
 public sealed class ShareStates(
     ClusterView cluster, CoordinatorRuntime<ShareStateShard> runtime, PeerConnections peers, TopicCreation creation, Attempts attempts)
 {
     private static readonly ShareStateAnswer NoCoordinator = ShareStateAnswer.Refused(ErrorCode.CoordinatorNotAvailable);
 
-    // Without a persister groups remember their records only while members read.
+    // Without a persister, a group's delivery state lasts only while it has members that read.
     private readonly bool _keepsNothing = cluster.BrokerValues().Text("group.share.persister.class.name")
         is "" or "org.apache.kafka.server.share.persister.NoOpStatePersister";
 
-    /// <summary>Tells where a group stands in a partition.</summary>
+    /// <summary>Reads the summary of a share partition's state.</summary>
     public Task<ShareStateAnswer> ReadAsync(SharePartitionKey key) =>
         AskAsync(key, (shard, step, reply) => shard.ReadSummary(step, key, reply), leader => ReadThereAsync(leader, key));
 
-    /// <summary>Tells the leader of a partition all that is known of a group's records.</summary>
+    /// <summary>Reads the full state of a share partition, for the partition's leader.</summary>
     public Task<ShareStateAnswer> LoadAsync(SharePartitionKey key, int leaderEpoch) => AskAsync(
         key, (shard, step, reply) => shard.Read(step, key, leaderEpoch, reply), leader => LoadThereAsync(leader, key, leaderEpoch));
 
-    /// <summary>Has kept what members did with records.</summary>
+    /// <summary>Persists changes of the delivery state.</summary>
     public Task<ShareStateAnswer> WriteAsync(SharePartitionKey key, WriteShareGroupStateRequest.PartitionData data) =>
         AskAsync(key, (shard, step, reply) => shard.Write(step, key, data, reply), leader => WriteThereAsync(leader, key, data));
 
-    /// <summary>Has the state of a partition kept from an offset on (-1: where the first member begins).</summary>
+    /// <summary>Initializes the state of a share partition with a start offset (-1: wherever the first member begins).</summary>
     public async Task<ErrorCode> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) => (await AskAsync(
         key, (shard, step, reply) => shard.Initialize(step, key, stateEpoch, startOffset, reply),
         leader => InitializeThereAsync(leader, key, stateEpoch, startOffset)).ConfigureAwait(false)).Error;
@@ -41,7 +41,7 @@ public sealed class ShareStates(
     public Task<ShareStateAnswer> DeleteAsync(SharePartitionKey key) =>
         AskAsync(key, (shard, step, reply) => shard.Delete(step, key, reply), leader => DeleteThereAsync(leader, key));
 
-    /// <summary>Asks the coordinator only if it is this broker; NOT_COORDINATOR otherwise.</summary>
+    /// <summary>Runs a command only if this broker is the coordinator; NOT_COORDINATOR otherwise.</summary>
     public async ValueTask<ShareStateAnswer> AskHereAsync(
         SharePartitionKey key, Action<ShareStateShard, ShardStep, Reply<ShareStateAnswer>> command)
     {
@@ -69,7 +69,7 @@ public sealed class ShareStates(
                 : leader == cluster.NodeId ? await AskHereAsync(key, command).ConfigureAwait(false)
                 : await askThere(leader).ConfigureAwait(false);
 
-            // A coordinator may hear of a new topic later than this broker.
+            // The coordinator may learn of a new topic later than this broker.
             return answer.Error == ErrorCode.UnknownTopicOrPartition
                 && cluster.Image.Topic(key.TopicId)?.Partition(key.Partition) is not null ? NoCoordinator : answer;
         }

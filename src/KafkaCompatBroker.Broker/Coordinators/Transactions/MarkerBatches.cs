@@ -3,11 +3,11 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
 /// <summary>
-/// Sends markers to one other broker. Those that come before a thread is free to send share a request, so that many transactions cost few
-/// requests when there is much to do; no request waits for the answer of another one.
+/// Sends transaction markers to one other broker. Markers that arrive before a thread is free to send share a request, so that under load
+/// many transactions need few requests. No request waits for the response to another.
 /// </summary>
-/// <param name="send">Sends a request; fails when there is no answer.</param>
-/// <param name="schedule">Runs something soon, on another thread.</param>
+/// <param name="send">Sends a request; throws if there is no response.</param>
+/// <param name="schedule">Runs an action soon, on another thread.</param>
 internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMarkersResponse>> send, Action<Action> schedule)
 {
     private const int MarkersAtOnceMax = 1_000;
@@ -16,7 +16,7 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
     private readonly Queue<Waiting> _waiting = new();
     private bool _isScheduled;
 
-    /// <summary>Sends a marker; null when the answer lacks it.</summary>
+    /// <summary>Sends a marker; null if the response has no result for it.</summary>
     public Task<WriteTxnMarkersResponse.WritableTxnMarkerResult?> SendAsync(WriteTxnMarkersRequest.WritableTxnMarker marker)
     {
         Waiting waiting = new(marker);
@@ -34,7 +34,7 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
 
     private void SendNext()
     {
-        // Answers are told apart by their producers: a second marker of one waits for the next request.
+        // Results are matched by producer id, so a second marker of the same producer waits for the next request.
         Dictionary<long, Waiting> batch = [];
         bool hasMore;
         lock (_lock)

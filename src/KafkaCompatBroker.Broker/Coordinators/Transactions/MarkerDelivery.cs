@@ -12,9 +12,9 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
 /// <summary>
-/// Brings the outcome of transactions to their partitions, here at once and to other brokers by WriteTxnMarkers, and tries again until
-/// every partition has it, is deleted, or has a newer coordinator. Nothing survives a crash: the coordinator's log says what has to be
-/// delivered.
+/// Writes transaction markers to a transaction's partitions: directly on this broker, and with WriteTxnMarkers on others. Retries until
+/// every partition has its marker, is deleted, or has seen a newer coordinator epoch. Keeps no durable state: the coordinator's log records
+/// which markers remain to be written.
 /// </summary>
 public sealed class MarkerDelivery(
     PartitionHost host, TransactionCoordinator coordinator, MarkerWriter writer, PeerConnections peers, TimeProvider time, ILogger logger)
@@ -28,14 +28,14 @@ public sealed class MarkerDelivery(
     private readonly ConcurrentDictionary<(ProducerClaim Producer, int CoordinatorEpoch, long DecidedMs), bool> _active = new();
     private readonly ConcurrentDictionary<int, MarkerBatches> _batches = new();
     private readonly CancellationTokenSource _stopped = new();
-    /// <summary>Begins a delivery; nothing when it is under way.</summary>
+    /// <summary>Starts writing the markers of a transaction, unless that is already in progress.</summary>
     public void Deliver(int shardPartition, WriteMarkers markers)
     {
         if (_active.TryAdd(KeyOf(markers), true))
             _ = DeliverAsync(shardPartition, markers);
     }
 
-    /// <summary>Gives up what is under way: the broker stops.</summary>
+    /// <summary>Cancels all deliveries at shutdown.</summary>
     public void Stop() => _stopped.Cancel();
 
     private static (ProducerClaim Producer, int CoordinatorEpoch, long DecidedMs) KeyOf(WriteMarkers markers) =>
@@ -50,11 +50,11 @@ public sealed class MarkerDelivery(
         }
         catch (OperationCanceledException)
         {
-            // The next coordinator goes on.
+            // The next coordinator writes the remaining markers.
         }
         catch (Exception cause)
         {
-            // Shell loop: a failure nobody foresaw costs one delivery, which the shard asks for again.
+            // Top-level loop: an unexpected failure loses one delivery, which the shard requests again.
             BrokerLog.MarkersFailed(logger, cause, markers.Producer.TransactionalId);
         }
         finally
@@ -91,7 +91,7 @@ public sealed class MarkerDelivery(
         }
     }
 
-    // An epoch that is above that of the marker has nothing open that the marker could end.
+    // If the producer's epoch is above the marker's, there is no open transaction that the marker could end.
     internal static bool IsSettled(ErrorCode error) => error is ErrorCode.None or ErrorCode.InvalidProducerEpoch;
 
     private async Task<(TopicPartition Partition, ErrorCode Error)[]> WriteOnceAsync(TopicPartition[] partitions, WriteMarkers markers)

@@ -8,7 +8,7 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
 /// <summary>
-/// Writes transaction markers to the partitions that this broker leads; those of committed offsets go through their coordinator.
+/// Writes transaction markers to the partitions that this broker leads. Markers for the offsets topic go through the group coordinator.
 /// </summary>
 /// <param name="host">The replicas of this broker.</param>
 /// <param name="timers">Bounds the wait for replicas.</param>
@@ -36,7 +36,7 @@ public sealed class MarkerWriter(
         return await OwnAppends.CommittedAsync(partition, outcome, after, timers, commitTimeoutMs).ConfigureAwait(false);
     }
 
-    // Whoever sends markers looks for leaders, not for coordinators.
+    // The sender of markers handles leader errors, not coordinator errors.
     private static ErrorCode OfGroups(ErrorCode error) => error switch
     {
         ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress => ErrorCode.NotLeaderOrFollower,

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
-/// <summary>The answer to a transaction marker: it is committed.</summary>
+/// <summary>The result of writing a transaction marker: the marker is committed.</summary>
 internal sealed class MarkerWritten
 {
     public static readonly MarkerWritten Instance = new();

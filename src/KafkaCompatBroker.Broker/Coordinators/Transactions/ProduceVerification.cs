@@ -7,18 +7,18 @@ using KafkaCompatBroker.Storage.Policies;
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
 /// <summary>
-/// The partitions of one Produce request on which a transaction would begin: before anything is appended, their coordinator says that it
-/// knows of them.
+/// The partitions of one Produce request on which a transaction would begin. Before anything is appended, the transaction coordinator must
+/// confirm that they are part of the transaction.
 /// </summary>
 public sealed class ProduceVerification(string transactionalId, TransactionSupport support)
 {
     private readonly Dictionary<Partition, (VerificationGuard Guard, ErrorCode Error)> _partitions = [];
     private ProducerClaim _claim = new(transactionalId, TransactionState.NoProducerId, TransactionState.NoProducerEpoch);
 
-    /// <summary>Whether nobody has to be asked.</summary>
+    /// <summary>Whether no partition needs verification.</summary>
     public bool IsEmpty => _partitions.Count == 0;
 
-    /// <summary>Looks at the records for a partition.</summary>
+    /// <summary>Adds a partition if its records need verification.</summary>
     public void Add(Partition partition, ReadOnlyMemory<byte> records, long nowMs)
     {
         bool mustAsk = support == TransactionSupport.AddsPartitions || partition.Log.Config.VerifiesTransactions;
@@ -39,7 +39,7 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
         _partitions[partition] = (guard, error);
     }
 
-    /// <summary>Asks the coordinator.</summary>
+    /// <summary>Verifies the partitions with the coordinator.</summary>
     public async Task AskAsync(TransactionVerifier verifier, CancellationToken token)
     {
         Partition[] asked = [.. _partitions.Where(static pair => pair.Value.Error == ErrorCode.None).Select(static pair => pair.Key)];
@@ -49,7 +49,7 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
             _partitions[asked[i]] = (_partitions[asked[i]].Guard, support.Translate(answers[i]));
     }
 
-    /// <summary>The guard under which to append; the error, with a text, when the coordinator refused.</summary>
+    /// <summary>Gets the verification guard for the append, or the error and its message if verification failed.</summary>
     public ErrorCode Check(Partition partition, out VerificationGuard? guard, out string? message)
     {
         bool isAsked = _partitions.TryGetValue(partition, out (VerificationGuard Guard, ErrorCode Error) found);

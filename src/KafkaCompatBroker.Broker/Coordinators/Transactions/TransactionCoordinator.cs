@@ -7,14 +7,14 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
 /// <summary>
-/// What handlers ask of the transactional ids that this broker coordinates. An id that is coordinated elsewhere is NOT_COORDINATOR, one
-/// whose shard is being loaded COORDINATOR_LOAD_IN_PROGRESS. Any thread.
+/// The operations that request handlers call for the transactional ids that this broker coordinates. They return NOT_COORDINATOR for an id
+/// that another broker coordinates, and COORDINATOR_LOAD_IN_PROGRESS while its shard is loading. Thread-safe.
 /// </summary>
 public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> runtime, ProducerIds producerIds)
 {
     private const long NoSpare = -1;
 
-    /// <summary>Gives a producer id out; with a transactional id, the one that belongs to it.</summary>
+    /// <summary>Allocates a producer id, or returns the one that belongs to the request's transactional id.</summary>
     public async Task<ProducerAnswer> InitProducerIdAsync(InitProducerIdRequest request, CancellationToken token)
     {
         if (request.TransactionalId is not null)
@@ -34,7 +34,7 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
         (await AskAsync(claim.TransactionalId, (shard, step, _, reply) =>
             shard.AddPartitions(step, claim, partitions, clientVersion, reply), token).ConfigureAwait(false)).Error;
 
-    /// <summary>Tells which partitions are part of a transaction.</summary>
+    /// <summary>Checks which partitions are part of a transaction.</summary>
     public async Task<VerificationAnswer> VerifyAsync(ProducerClaim claim, IReadOnlyList<TopicPartition> partitions)
     {
         ShardAnswer<VerificationAnswer> answer = await runtime.AskAsync<VerificationAnswer>(
@@ -58,12 +58,12 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
             ?? new DescribeTransactionsResponse.TransactionStateData { TransactionalId = transactionalId, ErrorCode = answer.Error };
     }
 
-    /// <summary>Lists the transactions that are coordinated here; an error when a shard cannot say.</summary>
+    /// <summary>Lists the transactions that this broker coordinates; an error if a shard is unavailable.</summary>
     public async Task<ListTransactionsResponse> ListAsync(TransactionFilter filter)
     {
         ShardAnswer<ListTransactionsResponse>[] answers = await runtime.ReadAllAsync<ListTransactionsResponse>(
             (shard, step, reply) => shard.List(step, filter, reply)).ConfigureAwait(false);
-        // A shard that left in between is somebody else's to list.
+        // A shard that has moved meanwhile is listed by its new coordinator.
         ErrorCode error = Array.Find(answers, answer => answer.Error is not (ErrorCode.None or ErrorCode.NotCoordinator)).Error;
         return error != ErrorCode.None
             ? new ListTransactionsResponse { ErrorCode = error }
@@ -73,7 +73,7 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
             };
     }
 
-    /// <summary>Notes that the outcome of a transaction stands in all its partitions.</summary>
+    /// <summary>Completes a transaction after its markers are written to all its partitions.</summary>
     public async Task<ErrorCode> MarkersWrittenAsync(int shardPartition, WriteMarkers markers)
     {
         ShardAnswer<ProducerAnswer> answer = await runtime.AskAsync<ProducerAnswer>(
@@ -82,7 +82,7 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
         if (answer.Error != ErrorCode.None)
             return answer.Error;
 
-        // Those who wait for this go on at once, not at the next deadline.
+        // Resume the requests that wait for the completion now, not at the next deadline.
         _ = runtime.AskAsync<ProducerAnswer>(shardPartition, (shard, step, reply) =>
         {
             if (shard.DeadlineMs <= step.NowMs)
@@ -92,7 +92,7 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
         return ErrorCode.None;
     }
 
-    /// <summary>Aborts a transaction that ran out of time; the shard asks again when that fails.</summary>
+    /// <summary>Aborts a transaction that has timed out. If that fails, the shard requests it again.</summary>
     public async Task AbortOverdueAsync(int shardPartition, AbortWithNewId overdue)
     {
         (ErrorCode error, long spare) = await producerIds.NextAsync(CancellationToken.None).ConfigureAwait(false);

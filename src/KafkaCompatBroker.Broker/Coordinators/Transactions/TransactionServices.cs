@@ -9,17 +9,15 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
-/// <summary>
-/// The transaction coordinator of a broker and what belongs to it, composed once: shards, markers, connections to other brokers.
-/// </summary>
+/// <summary>Builds and owns a broker's transaction coordinator: its shards, marker writers and connections to other brokers.</summary>
 public sealed class TransactionServices : CoordinatorServices<TransactionShard>
 {
     private readonly MarkerDelivery _delivery;
     private readonly ClusterView _cluster;
 
-    /// <param name="site">What coordinators of this broker share.</param>
-    /// <param name="producerIds">Gives out producer ids.</param>
-    /// <param name="peerListener">The listener by which brokers reach each other.</param>
+    /// <param name="site">The dependencies that this broker's coordinators share.</param>
+    /// <param name="producerIds">Allocates producer ids.</param>
+    /// <param name="peerListener">The inter-broker listener.</param>
     /// <param name="groupMarkers">Writes a marker to one partition of the offsets topic.</param>
     public TransactionServices(
         CoordinatorSite site, ProducerIds producerIds, PeerListener peerListener,
@@ -45,13 +43,13 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
         Verifier = new TransactionVerifier(_cluster, Coordinator, Connect("verification"), RequestTimeout);
     }
 
-    /// <summary>Coordinates the transactions of this broker's partitions of the log.</summary>
+    /// <summary>Coordinates the transactions in the partitions of the transaction log that this broker leads.</summary>
     public TransactionCoordinator Coordinator { get; }
 
     /// <summary>Writes markers to partitions that this broker leads.</summary>
     public MarkerWriter Markers { get; }
 
-    /// <summary>Asks coordinators about transactions, for those who write their records.</summary>
+    /// <summary>Verifies transactions with their coordinators before transactional records are written.</summary>
     public TransactionVerifier Verifier { get; }
 
     protected override void GiveUp() => _delivery.Stop();

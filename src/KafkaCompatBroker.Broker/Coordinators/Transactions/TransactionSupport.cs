@@ -5,17 +5,17 @@ namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 /// <summary>What a client understands of KIP-890, which follows from the version of its request.</summary>
 public enum TransactionSupport
 {
-    /// <summary>It adds partitions itself and does not know TRANSACTION_ABORTABLE: INVALID_TXN_STATE in its place.</summary>
+    /// <summary>The client adds partitions itself and does not know TRANSACTION_ABORTABLE, so it gets INVALID_TXN_STATE instead.</summary>
     Plain,
 
-    /// <summary>It adds partitions itself and knows TRANSACTION_ABORTABLE.</summary>
+    /// <summary>The client adds partitions itself and knows TRANSACTION_ABORTABLE.</summary>
     Abortable,
 
-    /// <summary>Its records add the partition to the transaction.</summary>
+    /// <summary>The client's records implicitly add the partition to the transaction.</summary>
     AddsPartitions,
 }
 
-/// <summary>Puts the coordinator's refusals into the words of those who write records.</summary>
+/// <summary>Maps the transaction coordinator's errors to errors for producers.</summary>
 public static class TransactionSupports
 {
     /// <summary>The error for a client that writes records of a transaction.</summary>
@@ -26,7 +26,7 @@ public static class TransactionSupports
         _ => error,
     };
 
-    /// <summary>Whether the coordinator could not be asked, or had no answer yet: the client should simply try again.</summary>
+    /// <summary>Whether the coordinator was unreachable or not ready, so that the client should retry.</summary>
     public static bool IsPassing(ErrorCode error) => error is ErrorCode.ConcurrentTransactions
         or ErrorCode.NetworkException
         or ErrorCode.CoordinatorLoadInProgress

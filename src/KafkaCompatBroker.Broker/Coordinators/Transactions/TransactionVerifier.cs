@@ -9,12 +9,12 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
 /// <summary>
-/// Asks the coordinator of a transactional id, here or on another broker, whether partitions are part of its transaction, or to make them
-/// so (KIP-890). Any thread.
+/// Checks with the coordinator of a transactional id, on this broker or another, that partitions are part of its transaction, or adds them
+/// to it (KIP-890). Thread-safe.
 /// </summary>
 public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordinator coordinator, PeerConnections peers, TimeSpan timeout)
 {
-    /// <summary>The answer for every partition, in order, in the coordinator's own words.</summary>
+    /// <summary>Returns the coordinator's untranslated error code for every partition, in order.</summary>
     public async Task<ErrorCode[]> AskAsync(
         ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, TransactionSupport support, CancellationToken token)
     {

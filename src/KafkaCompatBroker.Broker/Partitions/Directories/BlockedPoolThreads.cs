@@ -1,9 +1,9 @@
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// Followers append on threads of .NET's pool, and so do requests that had to wait. The pool does not know when a system call blocks one,
-/// and would take seconds to add another, in which heartbeats and elections wait. So its minimum is raised while writes hang. Other
-/// brokers in the process may do the same, so only what was added here is taken away again. One thread only.
+/// Raises the thread pool's minimum while writes are blocked. Followers append on pool threads, and so do requests that had to wait. The
+/// pool does not notice when a system call blocks a thread and would take seconds to add another, which delays heartbeats and elections.
+/// Other brokers in the process may do the same, so this object only removes what it added. Not thread-safe.
 /// </summary>
 internal sealed class BlockedPoolThreads
 {
@@ -14,7 +14,7 @@ internal sealed class BlockedPoolThreads
 
     private int _added;
 
-    /// <summary>Keeps as many threads of the pool free as there were before so many writes began to hang.</summary>
+    /// <summary>Keeps as many pool threads free as there were before the given number of writes blocked.</summary>
     public void Compensate(int blockedWrites)
     {
         // Background work, such as checkpoints, hangs too and is not counted.

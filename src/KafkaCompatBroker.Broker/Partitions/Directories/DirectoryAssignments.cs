@@ -8,9 +8,9 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// Tells the controller in which log directory a replica of this broker is wherever the metadata has it otherwise (KIP-858), so that it
-/// knows what is lost when a directory fails. Looks at replicas whose metadata changed and at those that moved; nothing is kept over a
-/// restart, which looks at all. A replica that withdraws (<see cref="ReplicaWithdrawals"/>) is said to be in the directory LOST.
+/// Reports a replica's log directory to the controller whenever the metadata differs (KIP-858), so that the controller knows which replicas
+/// are lost when a directory fails. Checks replicas whose metadata changed and those that moved. Nothing is persisted: a restart checks all
+/// replicas. A withdrawn replica (<see cref="ReplicaWithdrawals"/>) is reported as being in the directory LOST.
 /// </summary>
 internal sealed class DirectoryAssignments(
     PartitionHost host, LogStore logs, IActiveController controller, Func<long> brokerEpoch, TimeProvider time) : IDisposable
@@ -26,7 +26,7 @@ internal sealed class DirectoryAssignments(
     private bool _isSending;
 
     /// <summary>
-    /// Looks at all replicas of the newest image and at those that change from then on; to be called after the host follows.
+    /// Checks all replicas of the latest image, and those that change later. Call it after the partition host has subscribed.
     /// </summary>
     public void Follow(MetadataPublisher publisher)
     {
@@ -71,8 +71,8 @@ internal sealed class DirectoryAssignments(
                 PartitionImage partition = topic.Partitions[index];
                 if (!partition.Replicas.Contains(host.BrokerId) || DirectoryOf(new(topic.Id, index)) is not { } directory) continue;
 
-                // A fetch that was in flight may get a withdrawn replica back into the ISR. And Apache Kafka's controller elects a replica
-                // that returns only when it is told a second time.
+                // A fetch that was in flight may get a withdrawn replica back into the ISR. And Apache Kafka's controller elects a
+                // returning replica only after a second report.
                 bool mustRepeat = directory == Uuid.LostDirectory
                     ? partition.Isr.Contains(host.BrokerId)
                     : partition.Leader == PartitionImage.NoLeader
@@ -110,7 +110,7 @@ internal sealed class DirectoryAssignments(
 
     private async Task SendAllAsync(CancellationToken token)
     {
-        // Whoever publishes an image must not wait for what it leads to.
+        // The thread that publishes an image must not wait for these requests.
         await Task.Yield();
         while (Take() is { Length: > 0 } batch)
         {
@@ -138,7 +138,8 @@ internal sealed class DirectoryAssignments(
     }
 
     /// <summary>
-    /// False when it has to be said again. What the controller does not know as a replica of this broker is not: its image will say so.
+    /// False if the request must be retried. A partition that the controller does not know as a replica of this broker is not retried: a
+    /// later image will show that.
     /// </summary>
     private async Task<bool> SendAsync(TopicIdPartition[] batch, CancellationToken token)
     {

@@ -8,8 +8,9 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// In which log directory a new replica is made: where an administrator wanted it (KIP-113), where the controller placed it (KIP-858),
-/// else where the fewest are, but not in a cordoned one while there is another (KIP-1066). Any thread; wishes end with the process.
+/// Chooses the log directory of a new replica: the one an administrator requested (KIP-113), else the one the controller assigned
+/// (KIP-858), else the one with the fewest logs, avoiding cordoned directories if possible (KIP-1066). Thread-safe. Requested directories
+/// are not persisted.
 /// </summary>
 public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
 {
@@ -18,18 +19,21 @@ public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
 
     private readonly ConcurrentDictionary<TopicPartition, string> _wishes = new();
 
-    /// <summary>Notes where a replica that is not here yet is to be made.</summary>
+    /// <summary>Sets the preferred directory of a replica that is not on this broker yet.</summary>
     public void Wish(TopicPartition name, LogDirectory directory)
     {
         if (_wishes.Count < WishesMax || _wishes.ContainsKey(name)) _wishes[name] = directory.Path;
     }
 
-    /// <summary>Whether the controller has recorded a directory as cordoned. It places replicas by that, so clients see that.</summary>
+    /// <summary>
+    /// Whether the controller has recorded a directory as cordoned. The controller places replicas by that record, so it is what clients
+    /// are shown.
+    /// </summary>
     public bool IsRecordedAsCordoned(MetadataImage image, LogDirectory directory) =>
         image.Brokers.GetValueOrDefault(config.NodeId) is { CordonedLogDirs.IsDefaultOrEmpty: false } broker
         && broker.CordonedLogDirs.Contains(directory.Id);
 
-    /// <summary>Whether a directory takes no new replicas by this broker's properties, which the next heartbeat reports.</summary>
+    /// <summary>Whether this broker's configuration cordons a directory. The next heartbeat reports that to the controller.</summary>
     public bool IsCordoned(MetadataImage image, LogDirectory directory)
     {
         if (!RecordVersions.KeepsCordons(image.MetadataVersion)) return false;
@@ -38,8 +42,9 @@ public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
     }
 
     /// <summary>The directory for a replica that is not on the disk; null when none is usable.</summary>
-    /// <exception cref="StorageException">The replica is in a directory that is offline: an empty one elsewhere must not take its
-    /// place.</exception>
+    /// <exception cref="StorageException">
+    /// The replica is in an offline directory, and an empty replica elsewhere must not replace it.
+    /// </exception>
     public LogDirectory? For(MetadataImage image, TopicPartition name, PartitionImage partition)
     {
         Uuid assigned = partition.Directories[Array.IndexOf(partition.Replicas, config.NodeId)];

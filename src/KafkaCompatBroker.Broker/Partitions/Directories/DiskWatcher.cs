@@ -6,9 +6,9 @@ using KafkaCompatBroker.Storage.Policies;
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// The thread that notices a slow disk. Appends run on the thread of their request, which is fastest while the page cache takes them. When
-/// one overruns, its directory is marked slow, so that later ones go to that directory's threads, and the threads that it has caught are
-/// replaced. The watcher sleeps while nothing is written.
+/// The thread that detects a slow disk. Appends run on the thread of their request, which is fastest while the page cache absorbs them.
+/// When one overruns, the watcher marks its directory as slow, so that later appends go to that directory's threads, and replaces the
+/// blocked threads. The watcher sleeps while nothing is written.
 /// </summary>
 internal sealed class DiskWatcher : IDisposable
 {

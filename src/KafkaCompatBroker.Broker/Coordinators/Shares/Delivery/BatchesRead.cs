@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
-/// <summary>The batches in some bytes of a log, and where each of them ends.</summary>
+/// <summary>The batches in a range of log bytes, and the position at which each ends.</summary>
 internal sealed class BatchesRead
 {
     private readonly List<ReadBatch> _batches = [];
@@ -13,8 +13,8 @@ internal sealed class BatchesRead
     public IReadOnlyList<ReadBatch> Batches => _batches;
 
     /// <param name="records">Whole batches.</param>
-    /// <param name="from">The offset from which on they were read.</param>
-    /// <param name="aborted">Transactions whose records are not for the reader, in any order.</param>
+    /// <param name="from">The offset at which the read started.</param>
+    /// <param name="aborted">The aborted transactions, whose records must not be delivered, in any order.</param>
     public static BatchesRead In(ReadOnlySpan<byte> records, long from, FetchResponse.AbortedTransaction[]? aborted)
     {
         if (aborted is { Length: > 1 }) aborted = [.. aborted.OrderBy(static transaction => transaction.FirstOffset)];
@@ -26,7 +26,7 @@ internal sealed class BatchesRead
         {
             while (nextAborted < aborted?.Length && aborted[nextAborted].FirstOffset <= batch.LastOffset)
                 abortedProducers.Add(aborted[nextAborted++].ProducerId);
-            // A marker ends the producer's transaction, whichever way. Members get markers and say that they are no records.
+            // A commit or abort marker ends the producer's transaction. Members receive markers and acknowledge them as gaps.
             if (batch.IsControl) abortedProducers.Remove(batch.ProducerId);
             bool isAborted = batch.IsTransactional && abortedProducers.Contains(batch.ProducerId);
             position += batch.SizeInBytes;
@@ -39,10 +39,10 @@ internal sealed class BatchesRead
         return read;
     }
 
-    /// <summary>How many of the bytes it takes to have an offset; null when they end before it.</summary>
+    /// <summary>The number of bytes up to the end of the batch that contains an offset; null if the bytes end before it.</summary>
     public int? BytesUpTo(long offset) => _batches.FindIndex(batch => batch.Last >= offset) is >= 0 and var index ? _ends[index] : null;
 
-    /// <summary>Those of the bytes that hold some offsets.</summary>
+    /// <summary>The batches that contain a range of offsets.</summary>
     public ReadOnlyMemory<byte> Cut(ReadOnlyMemory<byte> records, long first, long last)
     {
         int begin = _batches.FindIndex(batch => batch.Last >= first);

@@ -7,19 +7,21 @@ using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
-/// <summary>Dead letters as one batch: each says in its headers which record it stands for and why (KIP-1191).</summary>
-/// <param name="groupId">The group that gave them up.</param>
-/// <param name="source">Where the records are.</param>
-/// <param name="bytesMax">How large the dead-letter topic lets a batch be.</param>
+/// <summary>Builds a batch of dead-letter records. The headers of each name the source record and the cause (KIP-1191).</summary>
+/// <param name="groupId">The group that failed to process the records.</param>
+/// <param name="source">The partition of the source records.</param>
+/// <param name="bytesMax">The maximum batch size of the dead-letter topic.</param>
 internal sealed class DeadLetterBatch(string groupId, Partition source, int bytesMax)
 {
-    // The most that lengths, time and offset take in a record with these headers.
+    // The maximum size of the lengths, timestamp and offset in a record with these headers.
     private const int RecordOverheadMax = 64;
     private const int ReadBytes = 1024 * 1024;
 
     private readonly Dictionary<long, (byte[]? Key, byte[]? Value)> _copies = [];
 
-    /// <summary>A batch with the first of the letters, one at least. What is gone or too large for the topic is not copied.</summary>
+    /// <summary>
+    /// Builds a batch of the first dead letters, at least one. Keys and values that are deleted or too large for the topic are not copied.
+    /// </summary>
     public RecordBatchBuilder Build(IReadOnlyList<DeadLetter> letters, bool copies, long nowMs)
     {
         long last = copies ? Math.Max(letters[0].Offset, Copy(letters)) : long.MaxValue;
@@ -83,7 +85,7 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
         }
         catch (RecordFormatException)
         {
-            // That may be why nobody could process them: their letters say where they are.
+            // The corruption may be why no member could process the records. Their dead letters still give their offsets.
         }
         finally
         {

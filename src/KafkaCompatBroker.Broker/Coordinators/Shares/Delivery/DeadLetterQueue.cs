@@ -12,8 +12,8 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
 /// <summary>
-/// Brings the records that share groups gave up to their dead-letter topics (KIP-1191), each at least once. As in Kafka, a topic that does
-/// not take them does not hold up the group: operators are told instead. Any thread.
+/// Writes the records that share groups failed to process to their dead-letter topics (KIP-1191), at least once each. As in Kafka, a topic
+/// that rejects them does not block the group; the broker logs the loss instead. Thread-safe.
 /// </summary>
 public sealed class DeadLetterQueue(CoordinatorSite site, PeerConnections peers, TopicCreation creation, Attempts attempts)
 {
@@ -26,7 +26,7 @@ public sealed class DeadLetterQueue(CoordinatorSite site, PeerConnections peers,
 
     private long NowMs => site.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <returns>How many of the first letters are dealt with; 0 when that is left to the next leader.</returns>
+    /// <returns>How many dead letters, from the first on, were handled; 0 if they are left to the next leader.</returns>
     internal async Task<int> SendAsync(string groupId, SharedLog log, IReadOnlyList<DeadLetter> letters)
     {
         string topic = log.Settings.DeadLetterTopic;

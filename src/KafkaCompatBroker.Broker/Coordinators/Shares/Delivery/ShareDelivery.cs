@@ -8,8 +8,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
 /// <summary>
-/// Gives records of the partitions that this broker leads to the members of share groups (KIP-932): their sessions, and a window for each
-/// group and partition as long as the group has a session here. Any thread.
+/// Delivers records of the partitions that this broker leads to members of share groups (KIP-932). Keeps their share sessions, and a
+/// delivery window for each group and partition while the group has a session on this broker. Thread-safe.
 /// </summary>
 public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, DeadLetterQueue deadLetters, IDiskReads disk)
 {
@@ -24,12 +24,13 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
     internal DeadLetterQueue DeadLetters => deadLetters;
 
     /// <summary>
-    /// Begins a session, or begins it anew: then the member keeps what it has. SHARE_SESSION_LIMIT_REACHED when there are too many.
+    /// Opens a session, or replaces one, in which case the member keeps its acquired records. Returns SHARE_SESSION_LIMIT_REACHED if there
+    /// are too many sessions.
     /// </summary>
     /// <param name="groupId">The group.</param>
     /// <param name="memberId">The member.</param>
-    /// <param name="connection">Cancelled when the member's connection ends, and its session with it.</param>
-    /// <param name="session">The session; null with an error.</param>
+    /// <param name="connection">Cancelled when the member's connection closes, which ends the session.</param>
+    /// <param name="session">The session; null if there is an error.</param>
     internal ErrorCode Open(string groupId, string memberId, CancellationToken connection, out ShareSession? session)
     {
         session = null;
@@ -57,8 +58,8 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
     /// <summary>Finds the session that a request continues.</summary>
     /// <param name="groupId">The group.</param>
     /// <param name="memberId">The member.</param>
-    /// <param name="epoch">The epoch that the request carries; null for the last one of a session.</param>
-    /// <param name="session">The session; null with an error.</param>
+    /// <param name="epoch">The request's share session epoch; null for the final request of a session.</param>
+    /// <param name="session">The session; null if there is an error.</param>
     /// <returns>SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH, or None.</returns>
     internal ErrorCode Continue(string groupId, string memberId, int? epoch, out ShareSession? session)
     {
@@ -78,7 +79,7 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
         }
     }
 
-    /// <summary>Ends a session: others get what the member has.</summary>
+    /// <summary>Ends a session and releases the member's acquired records.</summary>
     internal void End(ShareSession session)
     {
         SharedPartition[] partitions;
@@ -105,7 +106,7 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
         }
     }
 
-    /// <summary>Takes what a member says of the records of a partition that it has; answered when that is written.</summary>
+    /// <summary>Applies a member's acknowledgements for one partition. Completes when they are persisted.</summary>
     internal async ValueTask<(ErrorCode Error, string? Reason)> AcknowledgeAsync(
         ShareSession session, Uuid topicId, int partition, IReadOnlyList<Acknowledgement> all, bool mayRenew)
     {
@@ -116,7 +117,7 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
             ? (ErrorCode.UnknownTopicOrPartition, null) : await shared.AcknowledgeAsync(session.MemberId, all).ConfigureAwait(false);
     }
 
-    /// <summary>Gives a member records; completes when there are some, or after some milliseconds.</summary>
+    /// <summary>Acquires records for a member. Completes when there are records or the wait time expires.</summary>
     internal async ValueTask<IReadOnlyList<SharedRead>> FetchAsync(
         ShareSession session, IReadOnlyList<(Uuid Topic, int Partition)> partitions, ShareFetchLimits asked, int waitMs,
         CancellationToken closed)
@@ -126,7 +127,7 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
         return fetch.Reads;
     }
 
-    /// <summary>Finds the partition of a reading as it is led now, and the group's window of it.</summary>
+    /// <summary>Finds the current leader replica for a read, and the group's delivery window for it.</summary>
     internal void Locate(ShareSession session, SharedRead read, ShareFetchOperation fetch)
     {
         read.Clear();
@@ -152,14 +153,14 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
         (read.Replica, read.Shared, read.Error) = (replica, shared, error);
     }
 
-    /// <summary>Lets go of a window that does not tell the truth any more; the next fetch loads another.</summary>
+    /// <summary>Removes a stale window; the next fetch loads a new one.</summary>
     internal void Forget(SharedPartition partition)
     {
         lock (_lock)
             Remove(partition);
     }
 
-    /// <summary>Lets go of a window that nobody uses.</summary>
+    /// <summary>Removes a window if it is idle and its group has no session.</summary>
     internal void CameToRest(SharedPartition partition)
     {
         lock (_lock)

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
-/// <summary>Tells members what the share coordinator said to the leader of a partition.</summary>
+/// <summary>Maps the errors that a partition leader gets from the share coordinator to errors for members.</summary>
 internal static class ShareErrors
 {
     public static ErrorCode ForMember(ErrorCode error) => error switch

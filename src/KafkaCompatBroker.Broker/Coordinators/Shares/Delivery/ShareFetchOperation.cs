@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
 /// <summary>
-/// A ShareFetch from its first reading to its answer. When nothing is there for the member it waits in every partition: for new records,
-/// for records that others give back, for its deadline or the end of the connection.
+/// A ShareFetch request from its first read to its response. If there are no records for the member, it waits on all its partitions for new
+/// or released records, until its deadline or until the connection closes.
 /// </summary>
 internal sealed class ShareFetchOperation : TimerEntry
 {
@@ -21,7 +21,7 @@ internal sealed class ShareFetchOperation : TimerEntry
         ShareDelivery delivery, ShareSession session, IReadOnlyList<(Uuid Topic, int Partition)> partitions, in ShareFetchLimits asked)
     {
         (_delivery, _session, _asked) = (delivery, session, asked);
-        // Each time another partition is the first.
+        // Rotate the partitions, so that each request starts with a different one.
         int count = partitions.Count;
         _reads = new SharedRead[count];
         for (int index = 0; index < count; index++)
@@ -33,10 +33,10 @@ internal sealed class ShareFetchOperation : TimerEntry
 
     public IReadOnlyList<SharedRead> Reads => _reads;
 
-    /// <summary>Whether one record is enough for an answer.</summary>
+    /// <summary>Whether a single record completes the request.</summary>
     public bool TakesAnything => _asked is { BytesMin: <= 1, BytesMax: > 0, Demand.RecordsMax: > 0 };
 
-    /// <summary>Completes when there is something to answer, at the latest after some milliseconds.</summary>
+    /// <summary>Completes when there is something to return or the wait time expires.</summary>
     public async ValueTask RunAsync(int waitMs, TimerQueue timers, CancellationToken closed)
     {
         _isDue = waitMs <= 0;
@@ -68,13 +68,13 @@ internal sealed class ShareFetchOperation : TimerEntry
         WakeAside();
     }
 
-    /// <summary>There may be something to read: it is read and answered on this thread, which must hold no lock.</summary>
+    /// <summary>Signals that there may be records. The read and the response run on this thread, which must hold no lock.</summary>
     internal void Wake() => _wakeup.Signal();
 
-    /// <summary>The same on another thread.</summary>
+    /// <summary>Wakes the request on a thread pool thread.</summary>
     internal void WakeAside() => ThreadPool.UnsafeQueueUserWorkItem(static fetch => fetch.Wake(), this, preferLocal: false);
 
-    /// <summary>Takes what there is for the member; false when there is nothing to answer.</summary>
+    /// <summary>Acquires the available records for the member; false if there is nothing to return.</summary>
     private bool TryRead()
     {
         if (_session.IsEnded) return true;
@@ -93,7 +93,7 @@ internal sealed class ShareFetchOperation : TimerEntry
             if (read.Shared is { } shared && recordsLeft > 0 && bytesLeft > 0)
             {
                 shared.Read(read, _asked with { BytesMax = bytesLeft, Demand = _asked.Demand with { RecordsMax = recordsLeft } });
-                // Whoever ended the session took back what the member had until then.
+                // Ending the session released only the records that the member had acquired until then.
                 if (_session.IsEnded && read.Acquired.Count > 0)
                 {
                     read.Clear();
@@ -110,7 +110,7 @@ internal sealed class ShareFetchOperation : TimerEntry
         return hasAnswer;
     }
 
-    /// <summary>Waits in every partition. False when something came since the last reading.</summary>
+    /// <summary>Parks the request on every partition. False if records arrived since the last read.</summary>
     private bool TryRest() => Array.TrueForAll(
         _reads, static read => read.Replica is not { } replica || replica.TryPark(read, read.ReadableBytes));
 }

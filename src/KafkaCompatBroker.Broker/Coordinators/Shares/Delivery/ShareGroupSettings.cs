@@ -8,7 +8,7 @@ using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
-/// <summary>The properties by which a share group reads, as they are now. Any thread.</summary>
+/// <summary>The current configuration of a share group. Thread-safe.</summary>
 internal sealed class ShareGroupSettings(ClusterView cluster, string groupId)
 {
     /// <summary>As in ListOffsets.</summary>
@@ -24,10 +24,10 @@ internal sealed class ShareGroupSettings(ClusterView cluster, string groupId)
 
     public DeliveryLimits Limits => Current.Limits;
 
-    /// <summary>How far members may see.</summary>
+    /// <summary>How far members may read.</summary>
     public ReadLimit ReadLimit => Current.ReadLimit;
 
-    /// <summary>Where records go that the group gives up; empty for nowhere.</summary>
+    /// <summary>The group's dead-letter topic; empty if it has none.</summary>
     public string DeadLetterTopic => Text("errors.deadletterqueue.topic.name");
 
     /// <summary>Whether dead letters have the key and value of their records.</summary>
@@ -36,7 +36,7 @@ internal sealed class ShareGroupSettings(ClusterView cluster, string groupId)
     private Known Current => _known is { } known && ReferenceEquals(known.Image, cluster.Image) ? known : _known = Read(cluster.Image);
 
     /// <summary>
-    /// Where a group begins that has read nothing: <see cref="End"/>, <see cref="Start"/>, or a time in milliseconds since 1970.
+    /// Where a group without a start offset begins: <see cref="End"/>, <see cref="Start"/>, or a Unix time in milliseconds.
     /// </summary>
     public long Beginning(long nowMs)
     {
@@ -48,7 +48,7 @@ internal sealed class ShareGroupSettings(ClusterView cluster, string groupId)
         }
         catch (OverflowException)
         {
-            // Longer than there are clocks.
+            // The duration is too long to represent.
             return Start;
         }
     }

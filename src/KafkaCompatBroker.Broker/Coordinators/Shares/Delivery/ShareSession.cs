@@ -2,10 +2,10 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
-/// <summary>A member of a share group that reads from this broker. Its end takes its records away.</summary>
+/// <summary>The share session of one member on this broker. Ending it releases the member's acquired records.</summary>
 internal sealed class ShareSession(string groupId, string memberId, ShareGroupSettings settings)
 {
-    // More than a broker leads; a client can make up partitions without end.
+    // More than a broker leads. The limit is needed because a client can name any number of nonexistent partitions.
     private const int PartitionsMax = 100_000;
 
     private HashSet<(Uuid Topic, int Partition)> _known = [];
@@ -35,7 +35,7 @@ internal sealed class ShareSession(string groupId, string memberId, ShareGroupSe
     /// <summary>Moves to the next epoch, which wraps to 1: 0 and -1 have meanings of their own.</summary>
     public void Advance() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
 
-    /// <summary>The member reads some partitions, too, and others no more; false when they would be too many.</summary>
+    /// <summary>Adds partitions to the session and removes forgotten ones; false if there would be too many.</summary>
     public bool TryChange(IEnumerable<(Uuid, int)> named, IEnumerable<(Uuid, int)> forgotten)
     {
         if (_known.IsSupersetOf(named) && !_known.Overlaps(forgotten)) return true;

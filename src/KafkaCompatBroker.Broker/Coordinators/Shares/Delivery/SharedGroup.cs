@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
-/// <summary>What a share group has on this broker; guarded by <see cref="ShareDelivery"/>.</summary>
+/// <summary>The sessions and share partitions of one group on this broker; guarded by the lock of <see cref="ShareDelivery"/>.</summary>
 internal sealed class SharedGroup
 {
     public Dictionary<string, ShareSession> Sessions { get; } = new(StringComparer.Ordinal);

@@ -8,14 +8,14 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
 /// <summary>
-/// The log of a partition as one share group reads it while this broker leads it in one epoch. One reader at a time; only the read threads
-/// wait for the disk.
+/// A partition's log as one share group reads it during one leader epoch of this broker. One reader at a time; only the disk read threads
+/// block on the disk.
 /// </summary>
 internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSettings settings, IDiskReads disk)
 {
     private const int ReadBytesMin = 4096;
 
-    // Members ask for records, the log is read by bytes: about as many as it took of late.
+    // Members request a number of records, but the log is read by bytes. This is about the size that recent reads needed.
     private long _readBytes = ReadBytesMin;
     private Task<Loaded>? _load;
 
@@ -25,12 +25,12 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
 
     public ShareGroupSettings Settings => settings;
 
-    /// <summary>What the group may see now; an error once the epoch is over.</summary>
+    /// <summary>What the group may read now; an error once the leader epoch has changed.</summary>
     public PartitionView View() => replica.View(leaderEpoch, mustLead: true, settings.ReadLimit);
 
     /// <summary>
-    /// Reads whole batches with some offsets, as far as they fit; the first one always does. Records that are not in the page cache are
-    /// loaded for a later call: the result is empty now, and <paramref name="loaded"/> is called when they are there.
+    /// Reads the whole batches that contain a range of offsets, as many as fit and at least one. Records that are not in the page cache are
+    /// loaded for a later call: the result is empty now, and <paramref name="loaded"/> is called when they are ready.
     /// </summary>
     public BatchesRead Read(long first, long last, int bytesMax, Action loaded, out FetchRead found)
     {
@@ -65,7 +65,7 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
         return batches.BytesUpTo(endOffset - 1) ?? enough;
     }
 
-    /// <summary>Where a group begins that has read nothing; see <see cref="ShareGroupSettings.Beginning"/>.</summary>
+    /// <summary>Finds the start offset of a group that has none; see <see cref="ShareGroupSettings.Beginning"/>.</summary>
     public async Task<(ErrorCode Error, long Offset)> FindBeginningAsync(long beginning)
     {
         PartitionView view = View();
@@ -108,6 +108,6 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
         }
     }
 
-    // Its records are in memory, not in an open file, so one that nobody takes needs no release.
+    // The records are in memory, not in an open file, so an unused result need not be released.
     private sealed record Loaded(long First, BatchesRead Batches, FetchRead Read);
 }

@@ -8,8 +8,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
 /// <summary>
-/// A partition as one share group reads it while this broker leads it in one epoch: the pure <see cref="DeliveryWindow"/> and the lock that
-/// guards it. Nobody is awaited inside the lock; reading the page cache inside of it keeps members from reading the same records.
+/// A share partition during one leader epoch of this broker: the pure <see cref="DeliveryWindow"/> and the lock that guards it. Nothing is
+/// awaited under the lock. The page cache is read under it, so that two members do not read the same records.
 /// </summary>
 internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, ShareDelivery delivery) : TimerEntry
 {
@@ -27,7 +27,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
 
     public SharePartitionKey Key => key;
 
-    /// <summary>True while nobody has a record and nothing has to be written.</summary>
+    /// <summary>True while no record is acquired and no state has to be written.</summary>
     public bool IsAtRest
     {
         get
@@ -44,10 +44,10 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
 
     private TimerQueue Timers => delivery.Site.Timers;
 
-    /// <summary>Whether it belongs to the replica as it leads now.</summary>
+    /// <summary>Whether this object belongs to the given replica and leader epoch.</summary>
     public bool IsOf(Partition replica, int epoch) => ReferenceEquals(log.Replica, replica) && log.LeaderEpoch == epoch;
 
-    /// <summary>Asks the share coordinator what is known. Until then there is nothing to read.</summary>
+    /// <summary>Reads the state from the share coordinator. No records are delivered until then.</summary>
     public async Task LoadAsync()
     {
         (ErrorCode error, ShareState state) = await delivery.States.LoadAsync(key, log.LeaderEpoch).ConfigureAwait(false);
@@ -58,7 +58,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             long beginning = log.Settings.Beginning(delivery.Site.Time.GetUtcNow().ToUnixTimeMilliseconds());
             (error, startOffset) = await log.FindBeginningAsync(beginning).ConfigureAwait(false);
 
-            // The next leader would begin later, and leave out what came in between.
+            // Persist the start offset. Otherwise the next leader would start later and skip the records in between.
             if (error == ErrorCode.None && beginning != ShareGroupSettings.Start)
                 error = (await delivery.States.WriteAsync(key, ToWrite(startOffset, -1, [])).ConfigureAwait(false)).Error;
         }
@@ -70,7 +70,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             return;
         }
 
-        // What is known of offsets behind the end of the log is not about the records that will get them.
+        // State for offsets beyond the log end offset does not apply to the records that will get those offsets.
         long last = log.Replica.Log.LogEndOffset - 1;
         lock (_lock)
         {
@@ -81,7 +81,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         GoOn();
     }
 
-    /// <summary>Gives a member records that nobody has.</summary>
+    /// <summary>Acquires available records for a member.</summary>
     public void Read(SharedRead read, in ShareFetchLimits asked)
     {
         ErrorCode error;
@@ -93,12 +93,12 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
 
         if (error == ErrorCode.None) return;
 
-        // Whoever comes next tries again. Clients do not expect to hear of a coordinator here.
+        // The next fetch loads the state again. Clients do not expect coordinator errors here.
         delivery.Forget(this);
         if (error != ErrorCode.CoordinatorNotAvailable) read.Error = error;
     }
 
-    /// <summary>About how many bytes there are for a member; counted no further than to those that are enough.</summary>
+    /// <summary>Estimates the bytes that are available to a member, up to a limit.</summary>
     public int SizeOfNext(long endOffset, int enough)
     {
         lock (_lock)
@@ -107,7 +107,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         }
     }
 
-    /// <summary>Takes what a member says of its records; answered when the share coordinator has written it.</summary>
+    /// <summary>Applies a member's acknowledgements. Completes when the share coordinator has persisted them.</summary>
     public async ValueTask<(ErrorCode Error, string? Reason)> AcknowledgeAsync(string memberId, IReadOnlyList<Acknowledgement> all)
     {
         TaskCompletionSource<ErrorCode> written = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -125,10 +125,10 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         return (error, error == ErrorCode.None ? null : error.Text());
     }
 
-    /// <summary>Takes back what a member has.</summary>
+    /// <summary>Releases the records that a member has acquired.</summary>
     public void Release(string memberId) => Change(window => window.Release(memberId, Limits));
 
-    /// <summary>Wakes a fetch when there may be records for it.</summary>
+    /// <summary>Registers a fetch, to wake it when there may be records for it.</summary>
     public void Join(ShareFetchOperation fetch)
     {
         lock (_lock)
@@ -144,7 +144,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         }
     }
 
-    /// <summary>Gives and writes nothing more: another window may tell the truth from now on.</summary>
+    /// <summary>Stops delivering records and writing state, because another window may replace this one.</summary>
     public void Close(ErrorCode error)
     {
         lock (_lock)
@@ -185,17 +185,17 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
                 return;
             }
 
-            // Only what was aborted: behind it there may be records.
+            // All records read were aborted; there may be others after them.
             found.Lease?.Dispose();
         }
     }
 
-    /// <summary>The first record for a member before an offset; under the lock.</summary>
+    /// <summary>The first available offset before an end offset. Call it under the lock.</summary>
     private long? NextOffset(long endOffset)
     {
         if (log.Replica.Log.LogStartOffset is var start && start > _window?.StartOffset)
         {
-            // Nobody will acknowledge what was deleted: unless the new start is written, it counts as lag.
+            // No member will acknowledge deleted records, so they count as lag until the new start offset is written.
             _window.MoveStart(start);
             WriteAside(new DeliveryChange());
         }
@@ -203,14 +203,14 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         return _window?.NextOffset(Limits) is { } next && next < endOffset ? next : null;
     }
 
-    /// <summary>Has a change written for which nobody waits; under the lock.</summary>
+    /// <summary>Persists a change that no request waits for. Call it under the lock.</summary>
     private void WriteAside(DeliveryChange change)
     {
         _unwritten.Add(new(change, null));
         _ = Task.Run(WriteAllAsync);
     }
 
-    /// <summary>Changes the window at once and has that written: if it is not, the next leader only does something again.</summary>
+    /// <summary>Changes the window at once and persists the change. If that write is lost, the next leader only repeats work.</summary>
     private void Change(Func<DeliveryWindow, DeliveryChange> change)
     {
         lock (_lock)
@@ -222,7 +222,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         GoOn();
     }
 
-    /// <summary>Does what follows from a change of the window.</summary>
+    /// <summary>After a change of the window, sets the lock timer, wakes a fetch and archives dead letters.</summary>
     private void GoOn()
     {
         lock (_lock)
@@ -241,7 +241,9 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         delivery.CameToRest(this);
     }
 
-    /// <summary>Wakes who has waited longest when there are records; it wakes the next when it leaves. Under the lock.</summary>
+    /// <summary>
+    /// Wakes the oldest waiting fetch if there are records; that one wakes the next when it completes. Call it under the lock.
+    /// </summary>
     private void WakeNext()
     {
         if (_waiting.Count == 0 || NextOffset(log.Replica.HighWatermark) is null) return;
@@ -263,18 +265,18 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         });
     }
 
-    /// <summary>Comes back when the next member loses a record; under the lock.</summary>
+    /// <summary>Sets the timer for the next acquisition lock timeout. Call it under the lock.</summary>
     private void Schedule(DeliveryWindow window)
     {
         long endMs = window.NextLockEndMs;
 
-        // When it cannot be cancelled it runs just now, and schedules itself.
+        // If the timer cannot be cancelled, it is firing now and will reschedule itself.
         if (endMs >= _wakesAtMs || (_wakesAtMs != long.MaxValue && !Timers.Cancel(this))) return;
         _wakesAtMs = endMs;
         Timers.Add(this, endMs - Timers.NowMs);
     }
 
-    /// <summary>One write at a time; what is decided meanwhile goes together with the next.</summary>
+    /// <summary>Writes one request at a time; changes made meanwhile are batched into the next.</summary>
     private async Task WriteAllAsync()
     {
         while (TakeUnwritten() is var (taken, data))
@@ -290,7 +292,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
                 }
             }
 
-            // The state belongs to another leader, or to a later use of the partition.
+            // The state belongs to another leader or to a later state epoch.
             if (error is not (ErrorCode.None or ErrorCode.CoordinatorNotAvailable)) delivery.Forget(this);
             foreach (Unwritten one in taken) one.Answer?.SetResult(error);
             GoOn();

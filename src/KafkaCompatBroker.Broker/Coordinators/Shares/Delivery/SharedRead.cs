@@ -6,24 +6,24 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
-/// <summary>One partition of a <see cref="ShareFetchOperation"/>: where it is, and what the last reading found.</summary>
+/// <summary>One partition of a <see cref="ShareFetchOperation"/>: its replica, and the result of the last read.</summary>
 internal sealed class SharedRead(ShareFetchOperation owner, Uuid topicId, int partition) : FetchWait
 {
     public Uuid TopicId { get; } = topicId;
 
     public int Partition { get; } = partition;
 
-    /// <summary>The replica here; null with <see cref="Error"/>.</summary>
+    /// <summary>The local replica; null if <see cref="Error"/> is set.</summary>
     public Partition? Replica { get; set; }
 
-    /// <summary>The group's window; null with <see cref="Error"/>.</summary>
+    /// <summary>The group's window; null if <see cref="Error"/> is set.</summary>
     public SharedPartition? Shared { get; set; }
 
     public ErrorCode Error { get; set; }
 
     public IReadOnlyList<AcquiredRange> Acquired { get; set; } = [];
 
-    /// <summary>Whole batches with <see cref="Acquired"/>, kept there by <see cref="Lease"/>.</summary>
+    /// <summary>The whole batches that contain <see cref="Acquired"/>; <see cref="Lease"/> keeps their memory valid.</summary>
     public ReadOnlyMemory<byte> Records { get; set; }
 
     public IDisposable? Lease { get; set; }
@@ -31,12 +31,12 @@ internal sealed class SharedRead(ShareFetchOperation owner, Uuid topicId, int pa
     /// <summary>The first offset that the group may not see yet.</summary>
     public long EndOffset { get; set; }
 
-    /// <summary>Running total of readable bytes at the reading, for parking.</summary>
+    /// <summary>The running total of readable bytes at the last read, for parking.</summary>
     public long ReadableBytes { get; set; }
 
     public override void Wake() => owner.Wake();
 
-    /// <summary>Forgets the last reading.</summary>
+    /// <summary>Discards the result of the last read.</summary>
     public void Clear()
     {
         Lease?.Dispose();
