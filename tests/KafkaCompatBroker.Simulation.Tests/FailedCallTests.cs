@@ -35,4 +35,19 @@ public sealed class FailedCallTests
             Assert.True(calls > 100, $"{calls} calls say little");
         }
     }
+
+    [Fact]
+    public void A_follower_without_space_deletes_what_its_leader_has_deleted()
+    {
+        ScriptedReplica replica = new(flushesEveryAppend: false);
+        replica.Copy(10, highWatermark: 8);
+        long sizeBytes = replica.Log.SizeBytes;
+        replica.Disk.IsFull = true;
+
+        Assert.False(replica.Copy(12, highWatermark: 12, leaderStart: 9));
+        replica.KeepHouse();
+
+        Assert.Equal((9, 10), (replica.Log.LogStartOffset, replica.Log.LogEndOffset));
+        Assert.True(replica.Log.SizeBytes < sizeBytes);
+    }
 }

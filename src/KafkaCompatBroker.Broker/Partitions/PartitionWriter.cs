@@ -71,7 +71,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
     /// <summary>Changes the log as a follower, provided that it still follows in that epoch.</summary>
     /// <param name="leaderEpoch">The epoch in which the leader was asked.</param>
     /// <param name="change">Appends or truncates.</param>
-    /// <param name="leader">What the leader said, to be taken over when the change succeeds; null for nothing.</param>
+    /// <param name="leader">What the leader said, to be taken over when the change succeeds or only lacks space; null for nothing.</param>
     /// <returns>FENCED_LEADER_EPOCH when it follows no more, or the error of the change.</returns>
     /// <exception cref="IOException">The change threw it.</exception>
     public ErrorCode Follow(int leaderEpoch, Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader)
@@ -87,14 +87,19 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
                 {
                     if (!IsFollowing(leaderEpoch)) return error = ErrorCode.FencedLeaderEpoch;
                     int truncations = state.Log.Truncations;
+                    LeaderOffsets? accepted = null;
                     try
                     {
-                        return error = change(state.Log);
+                        error = change(state.Log);
+
+                        // A copy without space still has to learn what it may delete.
+                        if (error == ErrorCode.None || (error == ErrorCode.KafkaStorageError && !state.Log.IsOffline)) accepted = leader;
+                        return error;
                     }
                     finally
                     {
                         // Also after a change that failed halfway.
-                        ready = TakeOverFollowerLog(truncations, error == ErrorCode.None ? leader : null, out needsSync);
+                        ready = TakeOverFollowerLog(truncations, accepted, out needsSync);
                     }
                 }
             }
