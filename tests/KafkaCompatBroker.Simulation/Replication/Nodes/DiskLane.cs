@@ -2,6 +2,7 @@ using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Logs;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 
@@ -11,7 +12,8 @@ internal sealed class DiskLane(BrokerProcess broker) : IStorageLane, IDisposable
     private const int StallMs = 300;
 
     private readonly SimulatedLane _background = new();
-    private long _frozenSinceMs = -1;
+    private readonly DiskHealth _health = new(StallMs);
+    private long _sampledMs;
 
     private long NowMs => broker.History.Timeline.NowMs;
 
@@ -30,11 +32,13 @@ internal sealed class DiskLane(BrokerProcess broker) : IStorageLane, IDisposable
     public void Watch()
     {
         bool isFrozen = broker.Machine.IsDiskFrozen;
-        _frozenSinceMs = !isFrozen ? -1 : _frozenSinceMs < 0 ? NowMs : _frozenSinceMs;
-        bool isStalled = isFrozen && NowMs - _frozenSinceMs >= StallMs;
+        CallSample writes = new(Count: isFrozen ? 1 : 0, HasOverrun: isFrozen, HasProgress: !isFrozen);
+        _health.Update(writes, syncs: writes, hasLongWrites: false, NowMs - _sampledMs);
+        _sampledMs = NowMs;
+        bool isStalled = _health.IsStalled;
 
         // Not IsStalled too: requests would wait for its end on other threads. So their appends come late, after the hand-over.
-        broker.Logs.Directories[0].Disk.IsSlow = isFrozen;
+        broker.Logs.Directories[0].Disk.IsSlow = _health.IsSlow;
         foreach (TopicIdPartition id in broker.Host.Partitions.Select(static partition => partition.Id).OrderBy(static id => $"{id}"))
         {
             if (isStalled) broker.Host.Withdrawals.Report(id, ReplicaFaults.DiskStalled);
