@@ -45,7 +45,7 @@ public sealed class ShardStep(long nowMs, long wallClockMs)
     public void Answer<TResponse>(Reply<TResponse> reply, TResponse response)
         where TResponse : class
     {
-        if (reply.Response is not null) throw new InvalidOperationException("The request has an answer already.");
+        if (reply.Response is not null) throw new InvalidOperationException("The request already has a response.");
         reply.Response = response;
         (_answered ??= new(1)).Add(reply);
     }

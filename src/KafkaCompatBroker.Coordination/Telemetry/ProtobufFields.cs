@@ -46,7 +46,7 @@ internal ref struct ProtobufFields(ReadOnlySpan<byte> message)
             Fixed64 => BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong))),
             Fixed32 => BinaryPrimitives.ReadUInt32LittleEndian(Take(sizeof(uint))),
             Sized => 0,
-            _ => throw new FormatException($"Field {Field} is of no known type."),
+            _ => throw new FormatException($"Field {Field} has an unknown wire type."),
         };
         return true;
     }
@@ -61,7 +61,7 @@ internal ref struct ProtobufFields(ReadOnlySpan<byte> message)
             if (next < 0x80) return value;
         }
 
-        throw new FormatException("A number has no end.");
+        throw new FormatException("A varint is too long.");
     }
 
     private ReadOnlySpan<byte> Take(ulong count)

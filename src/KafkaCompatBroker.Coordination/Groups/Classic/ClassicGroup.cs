@@ -187,7 +187,7 @@ internal sealed class ClassicGroup : Group
         foreach (ClassicMember member in Members.All) Rebalance.RenewSession(step, member);
 
         // group.max.size has been lowered: the members must rejoin, and the excess ones are rejected.
-        if (Members.Count > Table.Settings.MaxSize) Rebalance.Prepare(step, $"{Members.Count} members are more than group.max.size");
+        if (Members.Count > Table.Settings.MaxSize) Rebalance.Prepare(step, $"{Members.Count} members exceed group.max.size");
     }
 
     /// <inheritdoc/>

@@ -122,7 +122,7 @@ internal static class ClassicJoin
         member.SessionTimeoutMs = request.SessionTimeoutMs;
         group.Members.Offer(member, ProtocolsOf(request));
         group.Members.Await(member, join);
-        group.Rebalance.PrepareOrComplete(step, ReasonOf($"member {memberId} joins again", request));
+        group.Rebalance.PrepareOrComplete(step, ReasonOf($"member {memberId} rejoined", request));
     }
 
     private static void Add(
@@ -168,7 +168,7 @@ internal static class ClassicJoin
         group.Members.Replace(old, successor);
         group.Rebalance.RenewSession(step, successor);
         group.Members.Await(successor, join);
-        group.Rebalance.PrepareOrComplete(step, ReasonOf($"static member {old.InstanceId} started again as {memberId}", request));
+        group.Rebalance.PrepareOrComplete(step, ReasonOf($"static member {old.InstanceId} rejoined as {memberId}", request));
     }
 
     private static string ReasonOf(string what, JoinGroupRequest request) =>

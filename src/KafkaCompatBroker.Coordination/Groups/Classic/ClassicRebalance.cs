@@ -188,7 +188,7 @@ internal sealed class ClassicRebalance(ClassicGroup group)
     private void SyncDeadlineReached(ShardStep step)
     {
         if (_syncsOwed.Count == 0) return;
-        string reason = $"members did not ask for their assignment in time: {string.Join(", ", _syncsOwed)}";
+        string reason = $"members did not send SyncGroup in time: {string.Join(", ", _syncsOwed)}";
         foreach (string memberId in _syncsOwed.ToArray())
         {
             if (Members.TryFind(memberId, out ClassicMember? member)) Remove(step, member);

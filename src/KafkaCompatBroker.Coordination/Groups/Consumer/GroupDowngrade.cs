@@ -115,6 +115,6 @@ internal static class GroupDowngrade
         foreach (ClassicMember vote in votes.All)
             if (classic.Members.TryFind(vote.MemberId, out ClassicMember? member)) classic.Members.Offer(member, vote.Protocols);
         if (mustRebalance && classic.State == ClassicGroupState.Stable)
-            classic.Rebalance.Prepare(later, "the group speaks the classic protocol again");
+            classic.Rebalance.Prepare(later, "the group was downgraded to the classic protocol");
     }).Set(step.NowMs);
 }
