@@ -5,15 +5,15 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>
-/// The active controller, in this process or another, whichever leads at the moment. Others are reached over two connections: the broker's
-/// life must not wait behind what it asks for clients. A controller that cannot be reached in time shows as <see cref="TimeoutException"/>
-/// in the broker's life and as REQUEST_TIMED_OUT elsewhere.
+/// Sends requests to the active controller, in this process or another. A remote controller is reached over two connections, so that
+/// lifecycle requests never wait behind requests made for clients. If no controller is reached in time, a lifecycle request throws <see
+/// cref="TimeoutException"/> and any other request gets REQUEST_TIMED_OUT.
 /// </summary>
 /// <param name="local">This node's controller, null when it has none.</param>
 /// <param name="lifecycle">For registration and heartbeats.</param>
-/// <param name="requests">For the rest.</param>
-/// <param name="heartbeatTimeout">Longest wait for an answer about the broker's life.</param>
-/// <param name="requestTimeout">Longest wait for other answers.</param>
+/// <param name="requests">For all other requests.</param>
+/// <param name="heartbeatTimeout">Timeout of registrations and heartbeats.</param>
+/// <param name="requestTimeout">Timeout of all other requests.</param>
 public sealed class ActiveController(
     ControllerShell? local, ControllerChannel lifecycle, ControllerChannel requests, TimeSpan heartbeatTimeout, TimeSpan requestTimeout)
         : IActiveController
@@ -45,8 +45,8 @@ public sealed class ActiveController(
     /// <inheritdoc cref="ControllerChannel.IsQuorumGoneAsync"/>
     public Task<bool> IsQuorumGoneAsync() => lifecycle.IsQuorumGoneAsync();
 
-    /// <summary>Asks another node that leads the quorum how its voters are.</summary>
-    /// <exception cref="TimeoutException">None could be reached, or none leads.</exception>
+    /// <summary>Sends DescribeQuorum to the quorum leader, which is another node.</summary>
+    /// <exception cref="TimeoutException">There is no leader, or it could not be reached.</exception>
     public Task<DescribeQuorumResponse> DescribeQuorumAsync() => requests.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
         static () => new DescribeQuorumRequest { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] },
         null, static answer => answer.ErrorCode, heartbeatTimeout, CancellationToken.None);

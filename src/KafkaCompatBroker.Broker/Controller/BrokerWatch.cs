@@ -11,14 +11,15 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>
-/// Fences a broker whose process is gone without waiting for the end of its session. It is gone when no connection of its heartbeats is
-/// open and its host refuses connections at all of its <see cref="DirectListeners"/> that took them before, in the same start. Silence
-/// proves nothing, nor does a proxy or a listener that was never seen open: those brokers have their session. Any thread.
+/// Fences a broker whose process has died, without waiting for its session to expire. A broker counts as dead when its heartbeat connection
+/// is closed and its host refuses connections on all <see cref="DirectListeners"/> that accepted them earlier in the same broker epoch. A
+/// probe that times out proves nothing, nor does a proxy or a listener that was never seen open: such brokers are fenced by the session
+/// timeout. Thread-safe.
 /// </summary>
 public sealed class BrokerWatch(
     int nodeId, ControllerShell controller, MetadataPublisher publisher, QuorumEndpoints endpoints, TimeProvider time, ILogger logger)
 {
-    // A process that ends closes its sockets one by one: about a second of knocking.
+    // An exiting process closes its sockets one by one, so probing goes on for about a second.
     private const int KnocksMax = 9;
     private const int FirstKnocksMax = 3;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(4);
@@ -28,7 +29,7 @@ public sealed class BrokerWatch(
     private readonly Dictionary<int, Watched> _watched = [];
     private volatile bool _isWatching;
 
-    /// <summary>Without this it does nothing.</summary>
+    /// <summary>Enables early fencing; nothing is watched before this call.</summary>
     public void Start()
     {
         _isWatching = true;
@@ -38,9 +39,9 @@ public sealed class BrokerWatch(
 
     public void Stop() => _isWatching = false;
 
-    /// <summary>A heartbeat was accepted.</summary>
-    /// <param name="brokerId">Whose.</param>
-    /// <param name="from">Where it came from.</param>
+    /// <summary>Records that a heartbeat was accepted.</summary>
+    /// <param name="brokerId">The broker that sent it.</param>
+    /// <param name="from">The address it came from.</param>
     /// <param name="closed">Cancelled when its connection ends.</param>
     public void Heard(int brokerId, IPAddress from, CancellationToken closed)
     {
@@ -56,7 +57,7 @@ public sealed class BrokerWatch(
         closed.Register(() => _ = SuspectAsync(watched));
     }
 
-    // The broker that dies with the active controller has never sent a heartbeat to the next one.
+    // Watches voters without waiting for a heartbeat: a broker that dies with the active controller never sends one to the next.
     private void MeetVoters(MetadataImage image, IEnumerable<int> brokers)
     {
         foreach (int id in brokers)
@@ -82,7 +83,8 @@ public sealed class BrokerWatch(
         }
     }
 
-    // An address that is the broker's own where it runs may mean something else from here, such as localhost in a container.
+    // Finds the listeners that accept connections from here. The broker's address, such as localhost in a container, may mean another host
+    // on this node.
     private static async Task<List<IPEndPoint>> FindOpenAsync(BrokerImage broker, string host)
     {
         IPEndPoint[] own = await Knocking.PortsAsync(host, 0).ConfigureAwait(false);
@@ -99,7 +101,7 @@ public sealed class BrokerWatch(
         return open;
     }
 
-    // One lost packet must not leave a whole run of the broker unwatched.
+    // Retries, so that one lost packet does not leave the broker unwatched until it restarts.
     private static async Task<bool> IsOpenAsync(IPEndPoint port)
     {
         KnockAnswer answer = KnockAnswer.Silent;
@@ -163,15 +165,15 @@ public sealed class BrokerWatch(
         }
     }
 
-    /// <summary>One start of a broker.</summary>
+    /// <summary>One incarnation of a broker.</summary>
     private sealed class Watched(BrokerImage broker, Task<List<IPEndPoint>> ports)
     {
         public BrokerImage Broker => broker;
 
-        /// <summary>Where it was seen to listen.</summary>
+        /// <summary>The addresses at which it has accepted a probe.</summary>
         public Task<List<IPEndPoint>> Ports => ports;
 
-        /// <summary>Of the connection of its last heartbeat.</summary>
+        /// <summary>Cancelled when the connection of its last heartbeat closes.</summary>
         public CancellationToken Closed { get; set; } = new(canceled: true);
     }
 }

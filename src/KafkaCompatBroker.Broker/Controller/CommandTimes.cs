@@ -3,14 +3,16 @@ using KafkaCompatBroker.Broker.Serving.Measuring;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>Where the time of the controller's commands goes before they are written. Any thread.</summary>
+/// <summary>How long the controller's commands wait in the queue and how long they take to decide. Thread-safe.</summary>
 internal sealed class CommandTimes
 {
     public RecentDurations Waiting { get; } = new();
 
     public RecentDurations Deciding { get; } = new();
 
-    /// <summary>A command has just been decided; it came, and got its turn, at these ticks of <see cref="Stopwatch"/>.</summary>
+    /// <summary>
+    /// Records a command that has just been decided. The arguments are the <see cref="Stopwatch"/> ticks at which it arrived and started.
+    /// </summary>
     public void Decided(long cameTicks, long turnTicks)
     {
         long span = RecentDurations.CurrentSpan;

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>Follows the leadership of the quorum: this node's controller, if it has one, is active while the node leads.</summary>
-/// <param name="bootstrap">What the first leader of a cluster writes.</param>
+/// <param name="bootstrap">The records that the first leader of a new cluster writes.</param>
 internal sealed class ControllerActivation(
     ControllerShell? controller, QuorumEndpoints endpoints, IReadOnlyList<IMessage> bootstrap, int nodeId, ILogger logger)
 {
@@ -16,7 +16,7 @@ internal sealed class ControllerActivation(
         controller?.Deactivate();
         if (controller is not null && leadership.LeaderId == nodeId) _ = ActivateAsync(controller, leadership.Epoch);
 
-        // Last, so that the calls which this wakes wait behind the activation and are not refused.
+        // This comes last, so that the calls it wakes queue behind the activation and are not rejected.
         endpoints.LeaderIs(leadership.LeaderId);
     }
 

@@ -3,24 +3,28 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>How one request of a node is put to the active controller.</summary>
-/// <param name="Here">Serves it in this process.</param>
-/// <param name="ErrorOf">The error in which another node's answer says NOT_CONTROLLER.</param>
-/// <param name="TooLate">The answer when no controller gave one in time. Null for what the node's life in the cluster depends on, which
-/// has a connection of its own and ends in a <see cref="TimeoutException"/>.</param>
+/// <summary>Describes how one request of a node is sent to the active controller.</summary>
+/// <param name="Here">Handles the request in this process.</param>
+/// <param name="ErrorOf">Extracts from a remote response the error code that may be NOT_CONTROLLER.</param>
+/// <param name="TooLate">
+/// Builds the response for a timeout. Null for lifecycle requests, which use their own connection and throw <see cref="TimeoutException"/>.
+/// </param>
 public readonly record struct ControllerCall<TResponse>(
     Func<ControllerShell, Task<TResponse>> Here, Func<TResponse, ErrorCode> ErrorOf, Func<TResponse>? TooLate = null)
 {
-    /// <summary>Whose request it is: it travels in an Envelope, and is judged by his rights and not by those of this node.</summary>
+    /// <summary>
+    /// The client on whose behalf the request is sent. The request then travels in an Envelope and is authorized for the client's
+    /// principal, not this node's.
+    /// </summary>
     public RequestContext? Client { get; init; }
 }
 
-/// <summary>What a node asks of the active controller.</summary>
+/// <summary>The requests that a node sends to the active controller.</summary>
 public static class ControllerCalls
 {
     private const ErrorCode TimedOut = ErrorCode.RequestTimedOut;
 
-    // The epoch of a broker comes from the offset of the next record: commands are carried out one by one.
+    // The broker epoch is the offset of the next record, which is known because commands run one at a time.
     public static Task<BrokerRegistrationResponse> RegisterAsync(
         this IActiveController controller, BrokerRegistrationRequest request, CancellationToken token) =>
         controller.AskAsync(request, new ControllerCall<BrokerRegistrationResponse>(

@@ -7,26 +7,26 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>
-/// A node's way to the active controller, whichever that is at the moment. A call is tried again while the controller is not known, cannot
-/// be reached or has ceased to be active, until its time is over. Any thread.
+/// A node's connection to whichever controller is active. A call is retried until its timeout while the controller is unknown, unreachable
+/// or no longer active. Thread-safe.
 /// </summary>
 public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, string clientId, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(20);
 
-    // What a controller that was deposed may still need to answer.
+    // How long a controller that has lost leadership may still take to respond.
     private static readonly TimeSpan LastWords = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
     private NodeConnection? _connection;
 
-    /// <summary>Asks the active controller.</summary>
-    /// <param name="request">Makes what another node is asked.</param>
-    /// <param name="here">Asks the controller of this node; null when it has none.</param>
-    /// <param name="errorOf">The error in which an answer says NOT_CONTROLLER.</param>
-    /// <param name="timeout">Longest wait for the answer.</param>
-    /// <param name="token">Gives up at once.</param>
-    /// <exception cref="TimeoutException">It could not be reached, or did not answer in time.</exception>
+    /// <summary>Sends a request to the active controller.</summary>
+    /// <param name="request">Builds the request for a remote controller.</param>
+    /// <param name="here">Calls this node's controller; null if the node has none.</param>
+    /// <param name="errorOf">Extracts from a response the error code that may be NOT_CONTROLLER.</param>
+    /// <param name="timeout">Longest wait for the response, including retries.</param>
+    /// <param name="token">Cancels the call.</param>
+    /// <exception cref="TimeoutException">The controller could not be reached or did not respond in time.</exception>
     public async Task<TResponse> CallAsync<TRequest, TResponse>(
         Func<TRequest> request, Func<Task<TResponse>>? here, Func<TResponse, ErrorCode> errorOf, TimeSpan timeout, CancellationToken token)
         where TRequest : IRequest<TRequest>
@@ -71,8 +71,8 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
     private async Task<bool> IsDownAsync(int id) => id != nodeId && endpoints.Find(id) is { } voter
         && await Knocking.AllRefuseAsync(await Knocking.PortsAsync(voter.Host, voter.Port).ConfigureAwait(false)).ConfigureAwait(false);
 
-    // A controller that is cut off would keep the caller for the whole time, while another already answers. One that is only out of
-    // sight is waited for: it may have carried the request out, and would refuse the repetition.
+    // Waits for the response until another node is known to lead: a partitioned controller would otherwise block the caller for the whole
+    // timeout. While no leader is known the wait goes on, because the controller may have executed the request and would reject a retry.
     private async Task<T> UnlessDeposedAsync<T>(Task<T> answer, DnsEndPoint asked, Task change, CancellationToken token)
     {
         while (await Task.WhenAny(answer, change).WaitAsync(token).ConfigureAwait(false) != answer)

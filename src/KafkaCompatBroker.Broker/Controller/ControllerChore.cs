@@ -7,12 +7,12 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>Something that the active controller does again and again: it writes what is due now, until nothing is.</summary>
+/// <summary>A periodic task of the active controller: it writes the records that are due until there are none.</summary>
 /// <param name="controller">The controller.</param>
-/// <param name="timers">Calls it.</param>
-/// <param name="intervalMs">Pause between two looks.</param>
-/// <param name="due">The records that are due; none when nothing is. They may be written in several batches.</param>
-/// <param name="logger">Hears of leadership lost meanwhile.</param>
+/// <param name="timers">Schedules the task.</param>
+/// <param name="intervalMs">Pause between two runs.</param>
+/// <param name="due">Returns the records that are due, if any. They may be written in several batches.</param>
+/// <param name="logger">Logs failed runs, such as those that lose leadership.</param>
 internal sealed class ControllerChore(
     ControllerShell controller, TimerQueue timers, long intervalMs, Func<MetadataController, long, IReadOnlyList<IMessage>> due,
     ILogger logger)
@@ -22,7 +22,7 @@ internal sealed class ControllerChore(
 
     private volatile bool _isStopped;
 
-    /// <summary>Whether one look is enough, because what is due is never due twice in a row.</summary>
+    /// <summary>Whether a run needs only one round, because records are never due twice in a row.</summary>
     public bool IsOnce { get; init; }
 
     public void Start() => timers.Add(this, intervalMs);
@@ -39,7 +39,7 @@ internal sealed class ControllerChore(
     {
         try
         {
-            // What is due again and again although it was written waits for the next time.
+            // The rounds are limited: work that is still due after them waits for the next run.
             int rounds = IsOnce ? 1 : RoundsMax;
             while (!_isStopped && controller.IsActive && rounds-- > 0 && await WriteAsync().ConfigureAwait(false))
             {
@@ -47,7 +47,7 @@ internal sealed class ControllerChore(
         }
         catch (Exception cause) when (cause is not OutOfMemoryException)
         {
-            // Leadership was lost, or something that nobody foresaw: it is due again later.
+            // Leadership was lost, or the error is unexpected. The next run retries.
             BrokerLog.ChoreFailed(logger, cause.Message);
         }
 

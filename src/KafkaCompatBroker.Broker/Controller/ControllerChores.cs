@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>What the active controller does by the clock, listed once.</summary>
+/// <summary>The list of the active controller's periodic tasks.</summary>
 internal sealed class ControllerChores
 {
     private const int ChecksInSession = 8;
@@ -17,12 +17,12 @@ internal sealed class ControllerChores
 
     public ControllerChores(ControllerShell controller, TimerQueue timers, ConfigValues values, ILogger logger)
     {
-        // Brokers that are not heard any more are fenced, one at a time.
+        // Brokers whose session has expired are fenced, one at a time.
         Add(Math.Max(1, values.Int("broker.session.timeout.ms") / ChecksInSession),
             static (active, nowMs) => active.FenceSilentBroker(nowMs));
         if (values.Int("metadata.max.idle.interval.ms") is > 0 and var idleMs)
         {
-            // Followers and tools see by it that the quorum works although nothing changes (KIP-835).
+            // A NoOpRecord shows followers and tools that an idle quorum still works (KIP-835).
             long lastOffset = -1;
             Add(idleMs, (active, _) =>
             {

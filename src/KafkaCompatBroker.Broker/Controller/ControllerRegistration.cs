@@ -17,8 +17,8 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
     private readonly CancellationTokenSource _stopping = new();
     private readonly RetryPause _pause = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
 
-    /// <summary>Registers in the background, as soon as a controller is active that takes it.</summary>
-    /// <param name="incarnationId">A random id of this start.</param>
+    /// <summary>Registers in the background and retries until an active controller accepts the registration.</summary>
+    /// <param name="incarnationId">A random id of this process start.</param>
     /// <param name="endpoints">Advertised listeners.</param>
     public void Start(Uuid incarnationId, IReadOnlyList<NodeEndpoint> endpoints) =>
         _ = RegisterAsync(Describe(incarnationId, endpoints), _stopping.Token);
@@ -54,18 +54,18 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 
-    /// <summary>Null when it is registered, else how long to wait before it is tried again.</summary>
+    /// <summary>Returns null on success, otherwise the backoff before the next attempt.</summary>
     private async Task<TimeSpan?> TryAsync(ControllerRegistrationRequest request, CancellationToken token)
     {
         try
         {
             ControllerRegistrationResponse answer = await controller.RegisterControllerAsync(request, token).ConfigureAwait(false);
             if (answer.ErrorCode == ErrorCode.None) return null;
-            // Metadata versions before 3.7 keep no controllers; after an upgrade they do.
+            // Metadata versions before 3.7 have no controller registrations; a retry succeeds after an upgrade.
             if (answer.ErrorCode == ErrorCode.UnsupportedVersion) return UpgradePause;
             BrokerLog.ControllerRegistrationFailed(logger, cluster.NodeId, answer.ErrorCode.ToString());
         }

@@ -10,14 +10,14 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>
-/// Runs the controller. On every controller node it applies what is committed; on the one that leads it is active: one command at a time
-/// is decided, appended and answered when its records are committed and in the image that handlers read. Commands come from any thread;
-/// committed records and leadership from the quorum's. A crash loses at most commands that nobody was told the outcome of.
+/// Runs the controller. Every controller node applies committed records; the quorum leader is also active. It decides and appends one
+/// command at a time, and responds when the records are committed and in the image that handlers read. Commands may come from any thread;
+/// committed records and leadership changes come from the quorum's thread. A crash loses only commands that have had no response.
 /// </summary>
 public sealed class ControllerShell(MetadataController controller, IMetadataLog log, MetadataPublisher publisher, TimeProvider time)
     : IDisposable
 {
-    /// <summary>Most records that are written as one; Kafka's limit.</summary>
+    /// <summary>The most records in one atomic batch; the same limit as Kafka's.</summary>
     internal const int AtomicRecordsMax = 10_000;
 
     private const int NotActive = -1;
@@ -28,16 +28,16 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     private int _leadingEpoch = NotActive;
     private volatile int _activeEpoch = NotActive;
 
-    /// <summary>Whether this node is the active controller and has written what it must write first.</summary>
+    /// <summary>Whether this node is the active controller and has committed its activation records.</summary>
     public bool IsActive => _activeEpoch != NotActive;
 
     internal CommandTimes Times { get; } = new();
 
-    /// <summary>Decides a command and carries it out.</summary>
-    /// <param name="command">Called once, with the time in milliseconds on a clock that never jumps.</param>
-    /// <param name="token">Gives up waiting for its turn; a command that has begun is finished.</param>
-    /// <exception cref="NotLeaderException">This node is not active, or ceased to be, and the outcome is not known.</exception>
-    /// <exception cref="CommandTooLargeException">What must be written as one is too much; nothing was written.</exception>
+    /// <summary>Decides a command and commits its records.</summary>
+    /// <param name="command">Called once, with the monotonic time in milliseconds.</param>
+    /// <param name="token">Cancels the wait in the queue; a command that has started runs to completion.</param>
+    /// <exception cref="NotLeaderException">This node is not active, or lost leadership; the outcome is unknown.</exception>
+    /// <exception cref="CommandTooLargeException">The command has too many records for one atomic batch; nothing was written.</exception>
     public async Task<TResponse> ExecuteAsync<TResponse>(
         Func<MetadataController, long, Decision<TResponse>> command, CancellationToken token)
     {
@@ -71,24 +71,21 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
             _turn.Release();
         }
 
-        // Outside of its turn: the cluster does not wait while the broker of this node makes logs.
+        // Waits outside the queue, so that other commands do not wait while this node's broker creates logs.
         if (decision.Records.Count > 0) await publisher.AppliedAsync().ConfigureAwait(false);
         return decision.Response;
     }
 
-    /// <summary>
-    /// Notes at once that a broker is alive, while what it asks for waits behind the writes of others. Any thread.
-    /// </summary>
+    /// <summary>Renews a broker's session at once, even if its heartbeat is queued behind other writes. Thread-safe.</summary>
     public void Hear(int brokerId, long brokerEpoch)
     {
         lock (_gate) controller.Hear(brokerId, brokerEpoch, _clock.NowMs);
     }
 
     /// <summary>
-    /// This node leads, and has applied everything that was committed before: writes what a controller that has just become active must
-    /// write, then takes commands.
+    /// Called when this node leads and has applied all earlier committed records. Writes the activation records, then accepts commands.
     /// </summary>
-    /// <param name="epoch">The epoch of its leadership.</param>
+    /// <param name="epoch">The leader epoch.</param>
     /// <param name="bootstrap">Records for a cluster that has none yet.</param>
     /// <exception cref="NotLeaderException">Leadership was lost meanwhile.</exception>
     public async Task ActivateAsync(int epoch, IReadOnlyList<IMessage> bootstrap)
@@ -117,13 +114,13 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
         }
     }
 
-    /// <summary>This node does not lead, or not in the epoch before.</summary>
+    /// <summary>Called when this node's leader epoch has ended, or another node leads.</summary>
     public void Deactivate()
     {
         lock (_gate) _leadingEpoch = _activeEpoch = NotActive;
     }
 
-    /// <summary>Takes the image of what is committed, before anybody else sees it; called by the quorum in order.</summary>
+    /// <summary>Gives the committed image to the controller, then to the publisher. The quorum calls this in log order.</summary>
     public void Publish(MetadataImage image, MetadataChanges changes)
     {
         lock (_gate) controller.Show(image, changes);

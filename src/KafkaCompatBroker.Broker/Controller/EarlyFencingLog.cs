@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>What the controller logs about a broker that refuses connections and is not fenced for it.</summary>
+/// <summary>Log messages about a broker that refuses connections but is not fenced early.</summary>
 internal static partial class EarlyFencingLog
 {
     [LoggerMessage(191, LogLevel.Warning,

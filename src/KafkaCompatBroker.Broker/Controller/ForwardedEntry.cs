@@ -5,14 +5,14 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>
-/// An API that only the active controller can serve: the request travels to it as it came, in an Envelope (KIP-590), or is handed to the
-/// controller of this node when that is active.
+/// An API that only the active controller can serve. The request is forwarded unchanged in an Envelope (KIP-590), or handed to this node's
+/// controller if that is active.
 /// </summary>
 internal sealed class ForwardedEntry<TResponse>(ApiKey key, ControllerChannel controller, HandlerEntry? here, TimeSpan timeout)
     : HandlerEntry(key, ApiVersionRange.Stable(key), mayOverlap: false, isAdvertised: true)
     where TResponse : class, IMessage<TResponse>
 {
-    /// <summary>Answers what only this node can judge; null when there is nothing against a request.</summary>
+    /// <summary>Runs the checks that only this node can make. Returns an error response, or null to forward the request.</summary>
     public Func<RequestContext, TResponse?>? Refuse { get; init; }
 
     public override void Start(RequestExchange exchange, ReadOnlyMemory<byte> body) =>
@@ -40,7 +40,7 @@ internal sealed class ForwardedEntry<TResponse>(ApiKey key, ControllerChannel co
             }
             catch (WireFormatException malformed)
             {
-                // The client's fault: to try again would read the same bytes.
+                // The client's request is malformed, so a retry would fail again.
                 throw new CloseConnectionException(malformed.Message);
             }
         }

@@ -4,16 +4,17 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>What a broker passes on to the active controller.</summary>
+/// <summary>Forwards requests from a broker to the active controller.</summary>
 public static class Forwarding
 {
-    /// <summary>Passes an API on to the active controller.</summary>
-    /// <param name="table">The handlers of clients' listeners.</param>
-    /// <param name="controller">The way to a controller in another process.</param>
+    /// <summary>Registers an API as forwarded to the active controller.</summary>
+    /// <param name="table">The handlers of the broker's listeners.</param>
+    /// <param name="controller">The connection to a remote controller.</param>
     /// <param name="here">The handlers of this node's own controller, null when it has none.</param>
-    /// <param name="timeout">Longest wait for an answer.</param>
-    /// <param name="refuse">Answers in place of the controller what only this node can judge; null when there is nothing against
-    /// it.</param>
+    /// <param name="timeout">Longest wait for a response.</param>
+    /// <param name="refuse">
+    /// Runs the checks that only this node can make. Returns an error response, or null to forward the request.
+    /// </param>
     public static HandlerTable Forward<TRequest, TResponse>(
         this HandlerTable table, ControllerChannel controller, HandlerTable? here, TimeSpan timeout,
         Func<RequestContext, TResponse?>? refuse = null)
@@ -21,9 +22,11 @@ public static class Forwarding
         where TResponse : class, IMessage<TResponse> =>
         table.Add(new ForwardedEntry<TResponse>(TRequest.ApiKey, controller, here?.Find(TRequest.ApiKey), timeout) { Refuse = refuse });
 
-    /// <summary>Has the active controller answer a client's request in his name: this node's own, or another by an Envelope.</summary>
-    /// <exception cref="TimeoutException">None has answered in time.</exception>
-    /// <exception cref="CloseConnectionException">It does not open the envelope.</exception>
+    /// <summary>
+    /// Forwards a client's request under the client's principal: to this node's controller, or in an Envelope to a remote one.
+    /// </summary>
+    /// <exception cref="TimeoutException">No controller responded in time.</exception>
+    /// <exception cref="CloseConnectionException">The controller rejected the Envelope.</exception>
     internal static async Task<IMessage> PassOnAsync<TResponse>(
         this ControllerChannel controller, RequestContext client, ReadOnlyMemory<byte> body, Func<Task<IMessage?>>? here, TimeSpan timeout)
         where TResponse : IMessage<TResponse>

@@ -2,7 +2,9 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>The active controller, in this process or another; <see cref="ControllerCalls"/> has what nodes ask it. Any thread.</summary>
+/// <summary>
+/// The active controller, in this process or another. <see cref="ControllerCalls"/> lists the requests that nodes send to it. Thread-safe.
+/// </summary>
 public interface IActiveController
 {
     Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)

@@ -3,20 +3,20 @@ using System.Net.Sockets;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>What a host says to a new connection.</summary>
+/// <summary>The result of a TCP probe.</summary>
 internal enum KnockAnswer
 {
     /// <summary>A process listens there, even if it is too busy to accept.</summary>
     Open,
 
-    /// <summary>The host is there and nobody listens.</summary>
+    /// <summary>The host is reachable and no process listens on the port.</summary>
     Refused,
 
-    /// <summary>Nothing can be told: the way may be cut.</summary>
+    /// <summary>Inconclusive: the network may be partitioned.</summary>
     Silent,
 }
 
-/// <summary>Asks hosts whether a process listens: connects, and closes without a byte.</summary>
+/// <summary>Probes whether a process listens on a port: connects, then closes without sending anything.</summary>
 internal static class Knocking
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
@@ -36,12 +36,12 @@ internal static class Knocking
         }
     }
 
-    /// <summary>Whether there are ports, and nobody listens at any of them.</summary>
+    /// <summary>Whether there is at least one port and all of them refuse connections.</summary>
     public static async Task<bool> AllRefuseAsync(IEnumerable<IPEndPoint> ports) =>
         await Task.WhenAll(ports.Select(AtAsync)).ConfigureAwait(false) is { Length: > 0 } answers
         && answers.All(static answer => answer == KnockAnswer.Refused);
 
-    /// <summary>A port at each address of a host; none when the name is not known.</summary>
+    /// <summary>Resolves a host to one endpoint per address; empty if the name cannot be resolved.</summary>
     public static async Task<IPEndPoint[]> PortsAsync(string host, int port)
     {
         try

@@ -2,7 +2,9 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>This node's controller, for whoever asks it directly: he is refused, not sent on, while it is not active.</summary>
+/// <summary>
+/// This node's controller, for clients that connect to it directly. While it is not active, requests are rejected, not forwarded.
+/// </summary>
 public sealed class LocalController(ControllerShell controller) : IActiveController
 {
     public Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)

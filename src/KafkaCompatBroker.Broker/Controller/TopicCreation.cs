@@ -10,15 +10,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>Creates topics that clients use before anybody created them, internal ones with the properties that Kafka gives them.</summary>
+/// <summary>Auto-creates topics on first use. Internal topics get the same configuration as in Kafka.</summary>
 public sealed class TopicCreation(IActiveController controller, ClusterView cluster, TimeProvider time)
 {
     private const short ControllerDefault = -1;
 
-    // Behind a client's question wait the others of its connection; without a controller they must not wait as long as it is without one.
+    // Later requests of the connection queue behind this one; they must not wait for as long as there is no controller.
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(1);
 
-    // Clients can make up names without end.
+    // A limit is needed because clients can send any number of names.
     private const int RefusalsMax = 1_000;
 
     private readonly Lock _gate = new();
@@ -26,17 +26,17 @@ public sealed class TopicCreation(IActiveController controller, ClusterView clus
     private readonly Dictionary<string, string> _refusals = new(StringComparer.Ordinal);
     private readonly RepeatedFailures _failures = new(time);
 
-    /// <summary>Where it is said why a topic cannot be created: those who need it only see that it is not there.</summary>
+    /// <summary>Logs why a topic cannot be created; clients only see that it does not exist.</summary>
     public ILogger Logger { private get; set; } = NullLogger.Instance;
 
-    /// <summary>The broker's handlers: a client with quotas or rights creates topics as if it had asked itself (KIP-599).</summary>
+    /// <summary>
+    /// The broker's handlers. With quotas or an authorizer, auto-creation runs as a CreateTopics request of the client (KIP-599).
+    /// </summary>
     public HandlerTable? Handlers { private get; set; }
 
-    /// <summary>
-    /// Begins to create topics that nobody is creating already, and waits until they are there, but not long: clients ask again.
-    /// </summary>
+    /// <summary>Starts creating the topics that are not already being created, and waits briefly for them; clients retry.</summary>
     /// <param name="names">The topics.</param>
-    /// <param name="token">Gives up waiting.</param>
+    /// <param name="token">Cancels the wait.</param>
     /// <param name="client">The request of the client that uses them; null for topics that the broker needs itself.</param>
     public async Task CreateAsync(IReadOnlyCollection<string> names, CancellationToken token, RequestContext? client = null)
     {
@@ -48,14 +48,14 @@ public sealed class TopicCreation(IActiveController controller, ClusterView clus
         }
         catch (TimeoutException)
         {
-            // It goes on without the client.
+            // Creation continues in the background.
         }
     }
 
-    /// <summary>Begins to create topics as somebody describes them, those that nobody is creating already.</summary>
+    /// <summary>Starts creating topics with the given settings, except those that are already being created.</summary>
     /// <param name="topics">The topics.</param>
     /// <param name="client">The request of the client that needs them.</param>
-    /// <returns>What goes on until they are there, or refused.</returns>
+    /// <returns>Tasks that complete when the topics are created or rejected.</returns>
     public Task[] Begin(IReadOnlyCollection<CreateTopicsRequest.CreatableTopic> topics, RequestContext? client)
     {
         lock (_gate)
@@ -71,7 +71,7 @@ public sealed class TopicCreation(IActiveController controller, ClusterView clus
         }
     }
 
-    /// <summary>Why a topic could not be created the last time; null when that is not known.</summary>
+    /// <summary>The error of the last attempt to create a topic; null if none is recorded.</summary>
     public string? RefusalOf(string topic)
     {
         lock (_gate) return _refusals.GetValueOrDefault(topic);
@@ -79,7 +79,7 @@ public sealed class TopicCreation(IActiveController controller, ClusterView clus
 
     private async Task RequestAsync(CreateTopicsRequest.CreatableTopic[] topics, RequestContext? client)
     {
-        // The controller may be in this process and answer at once.
+        // The controller may be in this process and complete synchronously.
         await Task.Yield();
         try
         {
@@ -96,7 +96,7 @@ public sealed class TopicCreation(IActiveController controller, ClusterView clus
         }
         catch (CloseConnectionException cause)
         {
-            // No controller has answered; whoever needs the topics asks again.
+            // No controller responded. The next request that needs the topics retries.
             foreach (CreateTopicsRequest.CreatableTopic topic in topics) Report(topic.Name, cause.Message);
         }
         finally

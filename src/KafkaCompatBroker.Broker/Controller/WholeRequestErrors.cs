@@ -2,7 +2,9 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
-/// <summary>What a controller answers that refuses a request as a whole: the error where the API has its errors.</summary>
+/// <summary>
+/// Builds the response for a request that a controller rejects as a whole, with the error in the fields that the API has for it.
+/// </summary>
 internal static class WholeRequestErrors
 {
     public static CreateTopicsResponse To(CreateTopicsRequest request, ErrorCode code, string text) => new()

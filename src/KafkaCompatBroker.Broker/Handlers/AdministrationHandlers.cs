@@ -11,7 +11,7 @@ using KafkaCompatBroker.Security.OAuth;
 
 namespace KafkaCompatBroker.Broker.Handlers;
 
-/// <summary>The handlers of metadata and administration that every node has, listed once for each kind of listener.</summary>
+/// <summary>Registers the metadata and administration handlers of a node, for each kind of listener.</summary>
 public sealed class AdministrationHandlers(
     ClusterView cluster, IActiveController controller, LoggerConfigs loggers, IClientMetricsReceiver clientMetrics, TimeProvider time)
 {
@@ -19,10 +19,10 @@ public sealed class AdministrationHandlers(
 
     internal RecentlyFenced RecentlyFenced { get; } = new(time);
 
-    /// <summary>Creates topics for those who use them before anybody created them.</summary>
+    /// <summary>Auto-creates topics on first use.</summary>
     public TopicCreation Creation { get; } = new(controller, cluster, time);
 
-    /// <summary>Registers what clients of brokers may ask.</summary>
+    /// <summary>Registers the APIs of a broker listener.</summary>
     public HandlerTable AddToBroker(HandlerTable table)
     {
         Creation.Handlers = table;
@@ -40,9 +40,9 @@ public sealed class AdministrationHandlers(
             .AddHidden(new PushTelemetryHandler(Telemetry));
     }
 
-    /// <summary>Registers what administrators may ask a controller (KIP-919).</summary>
+    /// <summary>Registers the admin APIs of a controller listener (KIP-919).</summary>
     /// <param name="table">The controller's handlers.</param>
-    /// <param name="here">The controller of this node: whoever asks a controller directly is not sent on.</param>
+    /// <param name="here">This node's controller; requests sent directly to a controller are not forwarded.</param>
     public HandlerTable AddToController(HandlerTable table, IActiveController here) => AddCommon(table)
         .AddActive(new AlterConfigsHandler(here, cluster), WholeRequestErrors.To)
         .AddActive(new IncrementalAlterConfigsHandler(here, loggers, cluster), WholeRequestErrors.To);

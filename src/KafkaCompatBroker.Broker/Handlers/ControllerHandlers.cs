@@ -11,11 +11,11 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers;
 
 /// <summary>
-/// The handlers of administration that only controllers have, listed once; brokers forward these APIs to the active one (KIP-590).
+/// Registers the admin handlers that only controllers have. Brokers forward these APIs to the active controller (KIP-590).
 /// </summary>
 public sealed class ControllerHandlers(ControllerShell controller, ClusterView cluster, IQuorumView quorum)
 {
-    /// <summary>Registers what administrators may ask a controller; those that change something only the active one answers.</summary>
+    /// <summary>Registers the admin APIs of a controller. Only the active controller serves those that change metadata.</summary>
     public HandlerTable AddTo(HandlerTable table) => table
         .AddActive(new CreateTopicsHandler(controller), WholeRequestErrors.To)
         .AddActive(new DeleteTopicsHandler(controller, cluster), WholeRequestErrors.To)
@@ -35,11 +35,11 @@ public sealed class ControllerHandlers(ControllerShell controller, ClusterView c
         .Add(new DescribeQuorumHandler(quorum, cluster))
         .Add(new ListPartitionReassignmentsHandler(cluster));
 
-    /// <summary>Registers the same APIs for clients of a broker, whose node passes them on to whichever controller is active.</summary>
+    /// <summary>Registers the same APIs on a broker, which forwards them to the active controller.</summary>
     /// <param name="table">The broker's handlers.</param>
-    /// <param name="controller">The way to a controller in another process.</param>
+    /// <param name="controller">The connection to a remote controller.</param>
     /// <param name="here">The handlers of this node's own controller, null when it has none.</param>
-    /// <param name="timeout">Longest wait for an answer.</param>
+    /// <param name="timeout">Longest wait for a response.</param>
     public static HandlerTable Forward(HandlerTable table, ControllerChannel controller, HandlerTable? here, TimeSpan timeout) =>
         table
             .Forward<CreateTopicsRequest, CreateTopicsResponse>(controller, here, timeout)

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Coordination.Image;
 
 namespace KafkaCompatBroker.Broker.Image;
 
-/// <summary>What handlers know of the cluster: who this node is, and the newest image. Any thread.</summary>
+/// <summary>The handlers' view of the cluster: this node's identity and the newest metadata image. Thread-safe.</summary>
 public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver configs, MetadataPublisher publisher, IQuorumView quorum)
     : IFeatureSource
 {
@@ -27,12 +27,12 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
         _correction is { } correction && ReferenceEquals(correction.Published, publisher.Image) ? correction.Image : publisher.Image;
 
     /// <summary>
-    /// Not completed for a moment after the connection to a leader broke, until that is fenced. Its clients ask just then where to go, and
-    /// who is sent to a dead broker again backs off for longer than the failover takes.
+    /// Incomplete for a short time after the connection to a leader breaks, until that broker is fenced. Its clients refresh their metadata
+    /// just then, and a client that is sent to the dead broker again backs off for longer than the failover takes.
     /// </summary>
     public Task Failover => _failover;
 
-    /// <summary>The connection to a broker that leads partitions has broken.</summary>
+    /// <summary>Called when the connection to a broker that leads partitions breaks.</summary>
     public void LostTouchWith(int brokerId, TimeProvider time) => _failover = UntilFencedAsync(brokerId, Task.Delay(FailoverTime, time));
 
     /// <summary>Changes what handlers see until the next image is published: for a node whose metadata log cannot be written.</summary>
@@ -43,7 +43,7 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
         _correction = new Correction(published, change(known));
     }
 
-    /// <summary>The broker's values now, dynamic ones included.</summary>
+    /// <summary>The broker's current configuration, including dynamic properties.</summary>
     public ConfigValues BrokerValues()
     {
         MetadataImage image = Image;
@@ -57,8 +57,8 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
     public int ActiveControllerId => quorum.Leadership.LeaderId;
 
     /// <summary>
-    /// A live broker to name as the controller, each in its turn so that clients spread over them: KRaft brokers forward what is for the
-    /// controller (KIP-590). -1 when there is none.
+    /// A live broker to report as the controller, chosen round-robin to spread clients; KRaft brokers forward controller requests
+    /// (KIP-590). -1 if there is none.
     /// </summary>
     public int AnyLiveBroker()
     {
@@ -89,7 +89,8 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
             await Task.WhenAny(publisher.AppliedAsync(image.Offset + 1), givenUp).ConfigureAwait(false);
     }
 
-    // Such a broker is not fenced before the end of its session: the failover is complete when its other partitions have moved.
+    // Whether the broker only leads partitions in which it is the whole ISR. It is not fenced until its session expires, so the failover is
+    // complete once its other partitions have moved.
     private static bool LeadsOnlyAlone(MetadataImage image, int brokerId) =>
         image.TopicsById.Values.SelectMany(static topic => topic.Partitions).Where(partition => partition.Leader == brokerId)
             .Max(static partition => (int?)partition.Isr.Length) == 1;

@@ -7,14 +7,14 @@ public readonly record struct SupportedFeature(string Name, short Lowest, short 
 public readonly record struct FinalizedFeature(string Name, short Level);
 
 /// <summary>The cluster's features at one moment.</summary>
-/// <param name="Epoch">Offset of the metadata that it is taken from; -1 when there is none yet.</param>
+/// <param name="Epoch">The metadata offset of this state; -1 if there is none yet.</param>
 /// <param name="Features">Level 0 is left out.</param>
 public sealed record FinalizedFeatures(long Epoch, IReadOnlyList<FinalizedFeature> Features)
 {
     public static FinalizedFeatures None { get; } = new(-1, []);
 }
 
-/// <summary>What ApiVersions says of features; fed by the metadata image.</summary>
+/// <summary>The features that ApiVersions reports, taken from the metadata image.</summary>
 public interface IFeatureSource
 {
     IReadOnlyList<SupportedFeature> Supported { get; }

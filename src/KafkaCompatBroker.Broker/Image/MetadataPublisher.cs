@@ -7,34 +7,34 @@ namespace KafkaCompatBroker.Broker.Image;
 public delegate void MetadataListener(MetadataImage before, MetadataImage after, MetadataChanges changes);
 
 /// <summary>
-/// Hands the newest image to everybody. Readers take <see cref="Image"/> from any thread without a lock; one thread publishes.
-/// Listeners have acted on an image before <see cref="AppliedAsync"/> completes for it, so that whoever created a topic finds
-/// its partitions. Nothing here survives a crash: the log does.
+/// Publishes the newest metadata image. Readers take <see cref="Image"/> from any thread without a lock; one thread publishes. Listeners
+/// have processed an image before <see cref="AppliedAsync"/> completes for it, so a client that created a topic finds its partitions.
+/// Nothing here is durable; the metadata log is.
 /// </summary>
 public sealed class MetadataPublisher
 {
     private readonly Lock _gate = new();
 
-    // Held while listeners act on an image, so that a new one can begin between two images.
+    // Held while listeners process an image, so that a new listener starts between two images.
     private readonly Lock _publishing = new();
     private readonly SortedDictionary<long, TaskCompletionSource> _waiting = [];
     private MetadataListener[] _listeners = [];
     private volatile MetadataImage _image = MetadataImage.Empty;
     private long _givenOffset = -1;
 
-    /// <summary>Where listeners act; null for the thread that publishes.</summary>
+    /// <summary>The thread that runs the listeners; null to run them on the publishing thread.</summary>
     internal PublishingLane? Lane { get; set; }
 
     /// <summary>The newest image.</summary>
     public MetadataImage Image => _image;
 
-    /// <summary>Adds a listener; it is not told of images before.</summary>
+    /// <summary>Adds a listener; it is not called for earlier images.</summary>
     public void Subscribe(MetadataListener listener)
     {
         lock (_gate) _listeners = [.. _listeners, listener];
     }
 
-    /// <summary>Adds a listener that first acts on the newest image; no image falls between that and its first change.</summary>
+    /// <summary>Adds a listener that first processes the newest image; no image is missed between that and its first change.</summary>
     public void Follow(Action<MetadataImage> begin, MetadataListener listener)
     {
         lock (_publishing)
@@ -56,7 +56,7 @@ public sealed class MetadataPublisher
         }
     }
 
-    /// <summary>The same for all that was published so far.</summary>
+    /// <summary>Completes when every listener has seen all images published so far.</summary>
     public Task AppliedAsync() => AppliedAsync(Volatile.Read(ref _givenOffset));
 
     /// <summary>Makes an image the newest one.</summary>

@@ -5,9 +5,9 @@ using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Image;
 
-/// <summary>Builds a node's image from the quorum's log, on brokers and controllers alike. On the log's thread.</summary>
-/// <param name="publish">Takes every new image.</param>
-/// <param name="leadershipChanged">Hears who leads the quorum.</param>
+/// <summary>Builds a node's image from the metadata log, on brokers and controllers alike. Runs on the log's thread.</summary>
+/// <param name="publish">Receives every new image.</param>
+/// <param name="leadershipChanged">Called when the quorum's leader changes.</param>
 /// <param name="allowsUnstable">unstable.feature.versions.enable</param>
 internal sealed class MetadataStateMachine(
     Action<MetadataImage, MetadataChanges> publish, Action<Leadership> leadershipChanged, bool allowsUnstable) : IMetadataStateMachine

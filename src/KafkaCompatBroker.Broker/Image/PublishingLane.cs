@@ -3,18 +3,18 @@ using System.Collections.Concurrent;
 namespace KafkaCompatBroker.Broker.Image;
 
 /// <summary>
-/// The thread on which listeners act on images. Making thousands of logs takes seconds, in which the quorum's thread must go on answering:
-/// the others would elect another controller.
+/// The thread on which listeners process images. Creating thousands of logs takes seconds, and the quorum's thread must keep responding
+/// meanwhile, or the other voters would elect a new controller.
 /// </summary>
 internal sealed class PublishingLane : IDisposable
 {
-    // Bounds the images that are kept while a long log is read at a start.
+    // Limits the queued images while a long log is replayed at startup.
     private const int WaitingMax = 1_000;
 
     private readonly BlockingCollection<Action> _waiting = new(WaitingMax);
     private readonly Thread _thread;
 
-    /// <param name="failed">Ends the node: an image was acted on in part.</param>
+    /// <param name="failed">Shuts the node down, because an image was only partly applied.</param>
     public PublishingLane(Action<Exception> failed)
     {
         _thread = new Thread(() => Run(failed)) { IsBackground = true, Name = "metadata-images" };

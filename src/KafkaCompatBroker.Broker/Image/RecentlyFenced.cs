@@ -3,15 +3,18 @@ using KafkaCompatBroker.Coordination.Image;
 
 namespace KafkaCompatBroker.Broker.Image;
 
-/// <summary>The brokers that were fenced a moment ago. Any thread.</summary>
+/// <summary>The brokers that were fenced recently. Thread-safe.</summary>
 internal sealed class RecentlyFenced(TimeProvider time)
 {
-    // As long as Apache Kafka goes on naming a killed broker, with its default session.
+    // How long Apache Kafka keeps listing a killed broker with the default session timeout.
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(9);
 
     private readonly ConcurrentDictionary<int, long> _fencedAt = [];
 
-    /// <summary>For a node that has caught up. When the others were fenced it does not know: perhaps just now, together with it.</summary>
+    /// <summary>
+    /// Call this once the node has caught up. Brokers that are already fenced count as just fenced: they may have been fenced together with
+    /// this node.
+    /// </summary>
     public void Follow(MetadataPublisher publisher) => publisher.Follow(Begin, Note);
 
     public bool Contains(int brokerId) => _fencedAt.TryGetValue(brokerId, out long at) && time.GetElapsedTime(at) < Moment;

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace KafkaCompatBroker.Broker.Logging;
 
 /// <summary>
-/// How many lines each event of a logger may write: thousands at once, as when many partitions change, but few a second for long. A fault
-/// that repeats itself fills neither the log nor the disk. Any thread.
+/// A token bucket per log event: it allows a burst of thousands of lines, as when many partitions change, but only a few per second after
+/// that. A repeating fault therefore cannot fill the log or the disk. Thread-safe.
 /// </summary>
 internal sealed class EventBudget(TimeProvider time)
 {
@@ -14,8 +14,8 @@ internal sealed class EventBudget(TimeProvider time)
     private readonly ConcurrentDictionary<int, Purse> _purses = new();
 
     /// <summary>Whether a line may be written.</summary>
-    /// <param name="eventId">Its event.</param>
-    /// <param name="leftOut">How many lines of the event were refused since the last one that was not.</param>
+    /// <param name="eventId">The line's event id.</param>
+    /// <param name="leftOut">How many lines of the event were suppressed since the last one written.</param>
     public bool TryTake(int eventId, out long leftOut)
     {
         Purse purse = _purses.GetOrAdd(eventId, static (_, now) => new Purse { FilledTicks = now }, time.GetTimestamp());

@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace KafkaCompatBroker.Broker.Logging;
 
 /// <summary>
-/// Names of Kafka's loggers (those a running Kafka 4.4 lists, and those its stock configuration names), which operators and their scripts
-/// know. The events of this broker's own categories are told under the names of the parts of Kafka that they correspond to.
+/// The names of Kafka's loggers that operators and scripts know: those that a running Kafka 4.4 lists and those in its default
+/// configuration. This broker's categories are mapped to the names of the corresponding parts of Kafka.
 /// </summary>
 public static class KafkaLoggers
 {

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Logging;
 
 /// <summary>
-/// Loggers of another factory that hold back what is below the level of their Kafka name, and what repeats itself without end. Disposing it
-/// leaves that factory alone.
+/// Wraps another factory's loggers: drops events below the level set for the logger's Kafka name, and rate-limits repeated events.
+/// Disposing it does not dispose the inner factory.
 /// </summary>
 internal sealed class LeveledLoggers(ILoggerFactory inner, LoggerLevels levels, TimeProvider time) : ILoggerFactory
 {
@@ -14,7 +14,7 @@ internal sealed class LeveledLoggers(ILoggerFactory inner, LoggerLevels levels, 
     public ILogger CreateLogger(string categoryName) => _loggers.GetOrAdd(
         categoryName, name => new LeveledLogger(inner.CreateLogger(name), KafkaLoggers.NameOf(name), levels, new EventBudget(time)));
 
-    /// <summary>How much each logger has had to say, lines that were left out included.</summary>
+    /// <summary>The warning and error counts of each logger, including suppressed lines.</summary>
     public IEnumerable<(string Logger, long Warnings, long Errors)> CountEvents() => _loggers.Values.Select(static one => one.Counts);
 
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
@@ -25,7 +25,7 @@ internal sealed class LeveledLoggers(ILoggerFactory inner, LoggerLevels levels, 
 
     private sealed class LeveledLogger(ILogger inner, string name, LoggerLevels levels, EventBudget budget) : ILogger
     {
-        // The version in the upper half, the level in the lower: one value, so that both are always of one moment.
+        // The version in the upper 32 bits and the level in the lower, so that both are read atomically.
         private long _known = Pack(-1, LogLevel.None);
         private long _warnings;
         private long _errors;
@@ -41,7 +41,7 @@ internal sealed class LeveledLoggers(ILoggerFactory inner, LoggerLevels levels, 
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             if (logLevel >= LogLevel.Warning) Interlocked.Increment(ref logLevel == LogLevel.Warning ? ref _warnings : ref _errors);
-            // Who asks for details wants all of them.
+            // Debug and trace events are not rate-limited: an operator who enables them wants all of them.
             long leftOut = 0;
             if (!IsEnabled(logLevel) || (logLevel >= LogLevel.Information && !budget.TryTake(eventId.Id, out leftOut))) return;
             if (leftOut > 0) BrokerLog.LinesLeftOut(inner, leftOut);

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Logging;
 
 /// <summary>
-/// The levels of this node's loggers, changed while it runs (KIP-412) and gone with the process. A logger without a level of its own has
-/// that of its nearest ancestor by name, at last the root's. Any thread.
+/// The levels of this node's loggers. They can be changed at run time (KIP-412) and are not persisted. A logger without its own level
+/// inherits that of its nearest ancestor by name, up to the root. Thread-safe.
 /// </summary>
 public sealed class LoggerLevels
 {
@@ -15,10 +15,10 @@ public sealed class LoggerLevels
     private string[] _named = [KafkaLoggers.Root];
     private int _version;
 
-    /// <summary>Grows with every change, so that loggers may keep what they looked up.</summary>
+    /// <summary>Incremented on every change, so that loggers can cache their level.</summary>
     public int Version => Volatile.Read(ref _version);
 
-    /// <summary>Every logger with the level that holds for it, by name.</summary>
+    /// <summary>Every logger with its effective level, sorted by name.</summary>
     public IEnumerable<(string Name, LogLevel Level)> All
     {
         get
@@ -40,7 +40,7 @@ public sealed class LoggerLevels
         Interlocked.Increment(ref _version);
     }
 
-    /// <summary>Gives a logger the level of its ancestors again; the root keeps its own.</summary>
+    /// <summary>Makes a logger inherit its level again; the root keeps its own.</summary>
     public void Unset(string name)
     {
         if (name == KafkaLoggers.Root) return;

@@ -1,12 +1,11 @@
 namespace KafkaCompatBroker.Broker.Logging;
 
 /// <summary>
-/// Which failures of what is tried again and again belong into the log: those with a new reason at once, the others once a minute. Any
-/// thread.
+/// Decides which failures of a retried operation are logged: a new reason at once, a repeated one once a minute. Thread-safe.
 /// </summary>
 public sealed class RepeatedFailures(TimeProvider time)
 {
-    // Clients can make up subjects without end.
+    // A limit is needed because clients can cause any number of subjects.
     private const int SubjectsMax = 1000;
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 

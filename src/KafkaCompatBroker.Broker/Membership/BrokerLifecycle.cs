@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Membership;
 
 /// <summary>
-/// Takes this broker through its life in the cluster: registered and fenced at its start, unfenced when its logs are ready, kept alive by
-/// heartbeats, in controlled shutdown before it stops.
+/// Drives this broker's lifecycle: it registers as fenced at startup, is unfenced when its logs are ready, keeps its session with
+/// heartbeats, and does a controlled shutdown before it stops.
 /// </summary>
 public sealed class BrokerLifecycle(IActiveController controller, ClusterView cluster, TimeProvider time, ILogger logger) : IDisposable
 {
@@ -24,22 +24,22 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
     private long _epoch = -1;
     private BrokerRegistrationRequest? _registration;
 
-    /// <summary>The epoch of this start; -1 before it is registered.</summary>
+    /// <summary>The broker epoch; -1 before registration.</summary>
     public long BrokerEpoch => Interlocked.Read(ref _epoch);
 
-    /// <summary>The directories that take no new replicas now (KIP-1066).</summary>
+    /// <summary>The cordoned directories, which accept no new replicas (KIP-1066).</summary>
     public Func<IReadOnlyList<Uuid>> CordonedDirectories { get; init; } = static () => [];
 
     /// <summary>Whether it is known that no controller can be active.</summary>
     public Func<Task<bool>> IsQuorumGone { get; init; } = static () => Task.FromResult(false);
 
-    /// <summary>Directories that failed; null for a broker whose directories nobody watches.</summary>
+    /// <summary>Tracks failed log directories; null if they are not monitored.</summary>
     public DirectoryFailures? Failures { get; init; }
 
     /// <summary>
-    /// Registers the broker, fenced. Tried again until the time is over: an earlier start of it may have to run out first.
+    /// Registers the broker as fenced. Retries until the timeout, because the session of a previous incarnation may have to expire first.
     /// </summary>
-    /// <exception cref="BrokerStartException">The cluster refuses this broker, or no controller answers.</exception>
+    /// <exception cref="BrokerStartException">The cluster rejects this broker, or no controller responds.</exception>
     public async Task RegisterAsync(BrokerRegistrationRequest request, TimeSpan timeout, CancellationToken token)
     {
         long startedTicks = time.GetTimestamp();
@@ -72,12 +72,12 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
         }
     }
 
-    /// <summary>The request that registers a broker.</summary>
-    /// <param name="incarnationId">A random id of this start.</param>
+    /// <summary>Builds the registration request.</summary>
+    /// <param name="incarnationId">A random id of this process start.</param>
     /// <param name="rack">broker.rack, or null.</param>
     /// <param name="endpoints">Advertised listeners.</param>
     /// <param name="logDirs">Directory ids from meta.properties.</param>
-    /// <param name="previousEpoch">Epoch of the last start if it ended cleanly, else -1.</param>
+    /// <param name="previousEpoch">The previous broker epoch if that run shut down cleanly, otherwise -1.</param>
     public BrokerRegistrationRequest Describe(
         Uuid incarnationId, string? rack, IReadOnlyList<NodeEndpoint> endpoints, IReadOnlyList<Uuid> logDirs, long previousEpoch) => new()
         {
@@ -99,8 +99,10 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
             PreviousBrokerEpoch = previousEpoch,
         };
 
-    /// <summary>Lets the broker lead its partitions; completes when the controller has unfenced it.</summary>
-    /// <exception cref="BrokerStartException">It never will: a twin, or a late request of an earlier start, has the id now.</exception>
+    /// <summary>Sends heartbeats until the controller has unfenced the broker, which may then lead partitions.</summary>
+    /// <exception cref="BrokerStartException">
+    /// The broker id was taken over, by another process or by a delayed request of a previous incarnation.
+    /// </exception>
     public async Task UnfenceAsync(CancellationToken token)
     {
         while (true)
@@ -125,8 +127,8 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
     public void KeepAlive(TimeSpan interval) => _heartbeats = KeepAliveAsync(interval, _stopping.Token);
 
     /// <summary>
-    /// Sends heartbeats ahead of their time: to a new controller, which watches over those that it has heard, and while another broker
-    /// may not stop before this one has said that it knows, and when its cordoned directories may have changed.
+    /// Sends a heartbeat early in three cases: a new controller is active (it only watches brokers it has heard from), another broker's
+    /// controlled shutdown waits for this broker to report its metadata offset, or the cordoned directories may have changed.
     /// </summary>
     public void Follow(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
     {
@@ -137,7 +139,7 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
         }
     });
 
-    /// <summary>Gives up leadership before the broker stops; completes when the controller lets it go, or cannot be asked.</summary>
+    /// <summary>Performs a controlled shutdown; completes when the controller allows the broker to stop, or cannot be reached.</summary>
     public async Task ShutDownAsync(CancellationToken token)
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
@@ -145,7 +147,7 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
         using CancellationTokenSource givenUp = CancellationTokenSource.CreateLinkedTokenSource(token);
         Task leaving = LeaveAsync(givenUp.Token);
 
-        // When a whole cluster is stopped, the last nodes have nobody to hand anything to.
+        // When the whole cluster is stopped, the last nodes have no quorum that could move their leaderships.
         while (await Task.WhenAny(leaving, Task.Delay(RetryPause, time, token)).ConfigureAwait(false) != leaving)
         {
             Task<bool> isGone = IsQuorumGone();
@@ -176,7 +178,7 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
         }
         catch (TimeoutException cause)
         {
-            // Without a controller nobody can take over; the session runs out when there is one again.
+            // Without a controller no leadership can move. The session expires when a controller is active again.
             BrokerLog.HeartbeatFailed(logger, cluster.NodeId, cause.Message);
         }
     }
@@ -209,12 +211,13 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
         }
     }
 
-    // The cluster keeps log directories now (KIP-858) and did not when this broker registered; tried with each heartbeat.
+    // Whether the metadata version supports log directories now (KIP-858) but did not at registration. Checked before each heartbeat.
     private bool MustTellDirectories() => _registration is { LogDirs.Length: > 0 }
         && RecordVersions.KeepsDirectories(cluster.Image.MetadataVersion)
         && cluster.Image.Brokers.GetValueOrDefault(cluster.NodeId) is { LogDirs.IsEmpty: true };
 
-    // Said until the controller has it; nothing when there is nothing to say, so that brokers without cordons write no record about them.
+    // The cordoned directories for a heartbeat. Null if neither this broker nor its registration has any, so that brokers without cordons
+    // cause no record about them.
     private Uuid[]? NewCordons()
     {
         IReadOnlyList<Uuid> cordoned = CordonedDirectories();
@@ -223,7 +226,7 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
         return hasNone || !RecordVersions.KeepsCordons(cluster.Image.MetadataVersion) ? null : [.. cordoned];
     }
 
-    // A directory that fails is told at once.
+    // A directory failure ends the pause, so that it is reported at once.
     private async Task PauseAsync(TimeSpan interval, CancellationToken token)
     {
         Task early = _early.Task;

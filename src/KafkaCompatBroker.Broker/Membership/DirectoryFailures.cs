@@ -4,9 +4,9 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Membership;
 
 /// <summary>
-/// Log directories that failed, on their way to the controller (KIP-858): heartbeats name them until the node stops. A controller that
-/// cannot be told within log.dir.failure.timeout.ms would let clients wait for replicas that nobody can read, and a broker without a
-/// directory is none: the node ends then.
+/// Tracks failed log directories for the controller (KIP-858); heartbeats report them until the node stops. The node shuts down if no
+/// directory is left, or if a failure cannot be reported within log.dir.failure.timeout.ms, since clients would keep waiting for unreadable
+/// replicas.
 /// </summary>
 public sealed class DirectoryFailures
 {
@@ -21,10 +21,10 @@ public sealed class DirectoryFailures
     private TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <param name="logs">The directories.</param>
-    /// <param name="dataDirectories">Those of log.dirs; the metadata log may have one of its own beside them.</param>
+    /// <param name="dataDirectories">The directories of log.dirs; the metadata log may have a separate one.</param>
     /// <param name="timeout">log.dir.failure.timeout.ms.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="giveUp">Ends the node; may be called more than once.</param>
+    /// <param name="giveUp">Shuts the node down; may be called more than once.</param>
     public DirectoryFailures(
         LogStore logs, IReadOnlyList<string> dataDirectories, TimeSpan timeout, TimeProvider time, Action<Exception> giveUp)
     {
@@ -46,7 +46,7 @@ public sealed class DirectoryFailures
         [.. _logs.Directories.Where(static directory => directory.IsOffline && directory.Id != Uuid.Zero)
             .Select(static directory => directory.Id)];
 
-    /// <summary>Says what the controller knows now, null when it could not be told anything.</summary>
+    /// <summary>Records the failed directories that the controller has acknowledged; null if the heartbeat failed.</summary>
     public void Told(IReadOnlyList<Uuid>? ids)
     {
         lock (_lock)

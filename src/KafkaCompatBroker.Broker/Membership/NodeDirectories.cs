@@ -8,19 +8,19 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Membership;
 
-/// <summary>The locked log directories of a node, known to belong to it and to one cluster.</summary>
+/// <summary>The locked log directories of a node, verified to belong to this node and to one cluster.</summary>
 /// <param name="Logs">The logs in them.</param>
-/// <param name="Data">Those of log.dirs; the metadata log may have one of its own beside them.</param>
+/// <param name="Data">The directories of log.dirs; the metadata log may have a separate one.</param>
 /// <param name="Metadata">The directory of the metadata log.</param>
-/// <param name="ClusterId">The cluster, as meta.properties has it.</param>
-/// <param name="Tiered">What they showed of tiered storage before they were opened.</param>
+/// <param name="ClusterId">The cluster id from meta.properties.</param>
+/// <param name="Tiered">The signs of tiered storage that were read before the directories were opened.</param>
 internal sealed record NodeDirectories(
     LogStore Logs, IReadOnlyList<LogDirectory> Data, LogDirectory Metadata, string ClusterId, TieredLogs Tiered)
 {
-    /// <summary>Ids of the directories that work.</summary>
+    /// <summary>Ids of the online directories.</summary>
     public IReadOnlyList<Uuid> Ids => [.. Logs.Directories.Where(directory => !directory.IsOffline).Select(directory => directory.Id)];
 
-    /// <summary>Ids of the directories with some paths; <c>*</c> is all of them.</summary>
+    /// <summary>Ids of the online directories with the given paths; <c>*</c> matches all.</summary>
     public IReadOnlyList<Uuid> IdsOf(IReadOnlyList<string> paths) =>
     [
         .. Logs.Directories.Where(directory =>
@@ -29,8 +29,8 @@ internal sealed record NodeDirectories(
     ];
 
     /// <summary>
-    /// The broker's epoch in its last run if every directory still has everything that was written in it, else -1 (KIP-966). Known once the
-    /// logs are loaded.
+    /// The previous broker epoch if no directory has lost anything written in that epoch, otherwise -1 (KIP-966). Valid once the logs are
+    /// loaded.
     /// </summary>
     public long PreviousEpoch =>
         Data.Select(static directory => directory.IsOffline ? -1 : directory.PreviousBrokerEpoch).Distinct().ToArray() is [long epoch]

@@ -4,10 +4,11 @@ using KafkaCompatBroker.Coordination.Image;
 
 namespace KafkaCompatBroker.Broker.Membership;
 
-/// <summary>Finds the listeners of this broker that are advertised at the very address to which they are bound.</summary>
+/// <summary>Finds the listeners of this broker whose advertised address is the address they are bound to.</summary>
 internal static class OwnSockets
 {
-    // A host's own name is in its hosts file or near by; a start does not wait for a name server that is silent about another.
+    // A host's own name resolves quickly, from its hosts file or nearby. Startup must not wait for a DNS server that does not respond about
+    // another name.
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The names of those listeners; see <see cref="DirectListeners"/>.</summary>
@@ -35,7 +36,8 @@ internal static class OwnSockets
         }
     }
 
-    // The system reaches an address of its own from that address; nothing is sent. Binding proves less: hosts of proxies often allow any.
+    // The kernel uses a local address as the source for connections to itself; no packet is sent. A bind would prove less, because proxy
+    // hosts often allow binding to any address.
     private static bool IsLocal(IPEndPoint endpoint)
     {
         if (IPAddress.IsLoopback(endpoint.Address)) return true;

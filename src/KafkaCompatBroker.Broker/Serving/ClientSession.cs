@@ -8,7 +8,7 @@ using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Serving;
 
-/// <summary>What the broker knows of the client at the other end of a connection. Touched by one request at a time.</summary>
+/// <summary>The broker's state for the client of one connection. Accessed by one request at a time.</summary>
 public sealed class ClientSession(CancellationToken closed)
 {
     private byte[] _clientIdBytes = [];
@@ -22,16 +22,16 @@ public sealed class ClientSession(CancellationToken closed)
 
     public string SoftwareVersion { get; private set; } = "unknown";
 
-    /// <summary>That of the last request that had one.</summary>
+    /// <summary>The client id of the last request that had one.</summary>
     internal string? LastClientId => _clientId;
 
-    /// <summary>The client has told its software.</summary>
+    /// <summary>Whether the client has sent its software name and version.</summary>
     internal bool HasSoftware { get; private set; }
 
-    /// <summary>The client's certificate was looked at.</summary>
+    /// <summary>Whether the client's certificate has been checked.</summary>
     internal bool IsIdentified { get; set; }
 
-    /// <summary>Exists where clients have to log in.</summary>
+    /// <summary>Set on listeners that require SASL.</summary>
     internal SaslLogIn? LogIn { get; init; }
 
     /// <summary>Cancelled when the connection ends.</summary>
@@ -40,19 +40,19 @@ public sealed class ClientSession(CancellationToken closed)
     /// <summary>Completes when the last Produce that had to wait, for a coordinator or a slow disk, has appended its records.</summary>
     public Task LastAppend { get; set; } = Task.CompletedTask;
 
-    /// <summary>Exists once a batch of an idempotent producer got a retriable error.</summary>
+    /// <summary>Created when a batch of an idempotent producer first gets a retriable error.</summary>
     internal RefusedBatches? RefusedBatches { get; set; }
 
-    /// <summary>The API of the requests in service, when there are any: only requests of one API overlap.</summary>
+    /// <summary>The API of the requests in flight, if any; only requests of the same API overlap.</summary>
     internal ApiKey InService { get; set; }
 
-    /// <summary>The quotas that apply to this client, as they were looked up last.</summary>
+    /// <summary>The cached quotas of this client.</summary>
     internal ClientLimits? Limits { get; set; }
 
-    /// <summary>Exists once the client of the connection is limited.</summary>
+    /// <summary>Created when a quota first applies to this connection's client.</summary>
     internal ConnectionThrottle? Throttle { get; set; }
 
-    /// <summary>Where the visitor is to whom a node has handed the connection over; null for all other connections.</summary>
+    /// <summary>The address of the console user to whom a node has handed this connection over; null for all other connections.</summary>
     internal IPEndPoint? VisitorAddress { get; private set; }
 
     internal void HandOver(Principal visitor, IPEndPoint address) =>
@@ -60,11 +60,11 @@ public sealed class ClientSession(CancellationToken closed)
 
     public void SetSoftware(string name, string version) => (SoftwareName, SoftwareVersion, HasSoftware) = (name, version, true);
 
-    /// <summary>The client's address as authorization and DescribeGroups show it; made once.</summary>
+    /// <summary>The client's address as authorization and DescribeGroups show it; cached.</summary>
     internal ClientAddress Address(EndPoint remote) => _address ??= remote is IPEndPoint { Address: var address }
         ? ClientAddress.Of(address) : ClientAddress.Of(remote.ToString() ?? "");
 
-    /// <summary>The client id as a string, made once for the many requests that repeat it.</summary>
+    /// <summary>Decodes the client id, and caches the string for later requests that repeat it.</summary>
     internal string ClientId(ReadOnlySpan<byte> bytes)
     {
         if (_clientId is { } known && bytes.SequenceEqual(_clientIdBytes)) return known;

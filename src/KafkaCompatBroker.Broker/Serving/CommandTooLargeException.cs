@@ -1,6 +1,4 @@
 namespace KafkaCompatBroker.Broker.Serving;
 
-/// <summary>
-/// A command would have to write more at once than one batch holds, and must not be written in parts: POLICY_VIOLATION to clients.
-/// </summary>
+/// <summary>A command must be written atomically but has more records than one batch holds. Clients get POLICY_VIOLATION.</summary>
 public sealed class CommandTooLargeException(string message) : Exception(message);

@@ -5,13 +5,15 @@ using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Serving;
 
-/// <summary>What is inside an Envelope (KIP-590): a request with its header, for whom it is made, and the answer with its header.</summary>
+/// <summary>
+/// Encodes and decodes the contents of an Envelope (KIP-590): the request with its header, the principal, and the response with its header.
+/// </summary>
 internal static class ForwardedRequest
 {
     private const int CorrelationIdBytes = 4;
     private const short PrincipalVersion = 0;
 
-    /// <summary>Puts a client's request into an envelope.</summary>
+    /// <summary>Wraps a client's request in an Envelope.</summary>
     public static EnvelopeRequest Seal(RequestContext context, ReadOnlyMemory<byte> body)
     {
         var header = new RequestHeader
@@ -41,8 +43,8 @@ internal static class ForwardedRequest
         return buffer.ToArray();
     }
 
-    /// <summary>For whom a request in an envelope is made.</summary>
-    /// <exception cref="WireFormatException">The bytes are no principal.</exception>
+    /// <summary>Decodes the principal of an Envelope.</summary>
+    /// <exception cref="WireFormatException">The bytes are not a valid principal.</exception>
     public static Principal PrincipalOf(ReadOnlyMemory<byte> bytes)
     {
         var reader = new WireReader(bytes);
@@ -51,11 +53,11 @@ internal static class ForwardedRequest
         return new Principal(data.Type, data.Name) { IsByToken = data.TokenAuthenticated };
     }
 
-    /// <summary>Encodes the answer to a request that came in an envelope.</summary>
+    /// <summary>Encodes the response to a request that came in an Envelope.</summary>
     public static byte[] Encode(IMessage response, RequestContext context) =>
         Encode(response, context.ApiKey, context.ApiVersion, context.CorrelationId);
 
-    /// <summary>Encodes an answer with its header.</summary>
+    /// <summary>Encodes a response with its header.</summary>
     public static byte[] Encode(IMessage response, ApiKey key, short version, int correlationId)
     {
         using var buffer = new WireBuffer();
@@ -65,8 +67,8 @@ internal static class ForwardedRequest
         return buffer.ToArray();
     }
 
-    /// <summary>Decodes an answer that came in an envelope: the node that passes it on may add to its throttle time.</summary>
-    /// <exception cref="WireFormatException">The bytes are no such answer.</exception>
+    /// <summary>Decodes a response from an Envelope, so that the forwarding node can raise its throttle time.</summary>
+    /// <exception cref="WireFormatException">The bytes are not a valid response of this type.</exception>
     public static TResponse Decode<TResponse>(ReadOnlyMemory<byte> response, RequestContext context)
         where TResponse : IMessage<TResponse>
     {

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Serving;
 
-/// <summary>A registered handler with its types forgotten, so that the dispatcher can keep all of them in one table.</summary>
+/// <summary>A registered handler with its types erased, so that the dispatcher can keep all handlers in one table.</summary>
 internal abstract class HandlerEntry(ApiKey key, ApiVersionRange versions, bool mayOverlap, bool isAdvertised)
 {
     public ApiKey Key { get; } = key;
@@ -16,7 +16,7 @@ internal abstract class HandlerEntry(ApiKey key, ApiVersionRange versions, bool 
 
     public bool IsAdvertised { get; } = isAdvertised;
 
-    /// <summary>Nodes of the cluster ask it of each other; quotas of clients do not apply.</summary>
+    /// <summary>Whether this API is sent between nodes of the cluster; client quotas do not apply to it.</summary>
     public bool IsClusterAction { get; } = key is ApiKey.WriteTxnMarkers
         or ApiKey.Vote or ApiKey.BeginQuorumEpoch or ApiKey.EndQuorumEpoch or ApiKey.FetchSnapshot or ApiKey.UpdateRaftVoter
         or ApiKey.AlterPartition or ApiKey.AllocateProducerIds or ApiKey.AssignReplicasToDirs or ApiKey.Envelope
@@ -29,10 +29,10 @@ internal abstract class HandlerEntry(ApiKey key, ApiVersionRange versions, bool 
     /// <summary>Decodes the body and runs the handler; ends in <see cref="RequestExchange.Answer"/> now or later.</summary>
     public abstract void Start(RequestExchange exchange, ReadOnlyMemory<byte> body);
 
-    /// <summary>Decodes the body and gives the handler's answer: for a request that came inside another.</summary>
+    /// <summary>Decodes the body and returns the handler's response; used for a request that came inside another.</summary>
     public abstract ValueTask<IMessage?> CallAsync(RequestContext context, ReadOnlyMemory<byte> body);
 
-    /// <summary>The second half of the dispatcher's shell loop, for requests that could not be answered at once.</summary>
+    /// <summary>Completes a request whose handler did not finish synchronously. Like the dispatcher, it catches every exception.</summary>
     protected static async void AnswerLater<TAnswer>(RequestExchange exchange, ValueTask<TAnswer> answer)
         where TAnswer : class?, IMessage?
     {
@@ -64,7 +64,7 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
         else AnswerLater(exchange, answer);
     }
 
-    // Whoever passes a request on looks for another controller when this one does not lead.
+    // NotLeaderException propagates, so that the forwarding caller can look for another controller.
     public override async ValueTask<IMessage?> CallAsync(RequestContext context, ReadOnlyMemory<byte> body) => refusal is null
         ? await ServeAsync(context, Read(context, body)).ConfigureAwait(false)
         : await HandleBoundedAsync(context, Read(context, body), refusal).ConfigureAwait(false);
@@ -113,7 +113,7 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
 
     private static TRequest Read(RequestContext context, ReadOnlyMemory<byte> body)
     {
-        // Bytes behind the body are ignored, as in Kafka.
+        // Trailing bytes after the body are ignored, as in Kafka.
         var reader = new WireReader(body);
         return TRequest.Read(ref reader, context.ApiVersion);
     }

@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Serving;
 
 /// <summary>
-/// The handlers of one kind of listener, registered one by one when the broker is composed. ApiVersions is computed from it: what is not
-/// here is neither offered nor served.
+/// The handlers of one kind of listener, registered when the broker is composed. ApiVersions is computed from this table: an API that is
+/// not in it is neither advertised nor served.
 /// </summary>
 public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
 {
@@ -16,17 +16,19 @@ public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
 
     public Authorizer Authorizer { get; } = authorizer;
 
-    /// <summary>Whether ApiVersions offers the hidden APIs now.</summary>
+    /// <summary>Whether ApiVersions currently advertises the hidden APIs.</summary>
     public Func<bool> OffersHidden { get; set; } = static () => false;
 
-    /// <summary>Every API with a handler, offered or not.</summary>
+    /// <summary>Every API with a handler, advertised or not.</summary>
     public IEnumerable<ApiKey> Registered => _byKey.OfType<HandlerEntry>().Select(entry => entry.Key);
 
-    /// <summary>What ApiVersions offers, by key.</summary>
+    /// <summary>The APIs that ApiVersions advertises, ordered by key.</summary>
     public IEnumerable<(ApiKey Key, ApiVersionRange Versions)> Advertised(bool withHidden) =>
         _byKey.OfType<HandlerEntry>().Where(entry => entry.IsAdvertised || withHidden).Select(entry => (entry.Key, entry.Versions));
 
-    /// <exception cref="ArgumentException">The API has a handler, does not belong on such a listener, or lacks a version.</exception>
+    /// <exception cref="ArgumentException">
+    /// The API already has a handler, does not belong on this kind of listener, or lacks one of the handler's versions.
+    /// </exception>
     public HandlerTable Add<TRequest, TResponse>(IRequestHandler<TRequest, TResponse> handler)
         where TRequest : class, IRequest<TRequest>
         where TResponse : class?, IMessage? =>
@@ -40,15 +42,15 @@ public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
 
     /// <summary>Serves an API as long as this node is the active controller.</summary>
     /// <param name="handler">Throws <see cref="Quorum.NotLeaderException"/> when it is not.</param>
-    /// <param name="refusal">Makes the answer that says NOT_CONTROLLER.</param>
+    /// <param name="refusal">Builds the NOT_CONTROLLER response.</param>
     public HandlerTable AddActive<TRequest, TResponse>(
         IRequestHandler<TRequest, TResponse> handler, Func<TRequest, ErrorCode, string, TResponse> refusal)
         where TRequest : class, IRequest<TRequest>
         where TResponse : class?, IMessage? =>
         Add(new HandlerEntry<TRequest, TResponse>(handler, true, refusal));
 
-    /// <summary>Serves what a client's request leads to as if the client had asked for it.</summary>
-    /// <exception cref="CloseConnectionException">There is no answer.</exception>
+    /// <summary>Handles a request that the broker makes on a client's behalf, as if the client had sent it.</summary>
+    /// <exception cref="CloseConnectionException">There is no response.</exception>
     internal async Task<IMessage?> CallForAsync<TRequest>(RequestContext client, TRequest request)
         where TRequest : class, IRequest<TRequest>
     {

@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Serving;
 
 /// <summary>
-/// Serves one API. Called on the connection's socket callback: what runs before the first incomplete await must not block. A response
-/// type declared nullable (<c>ProduceResponse?</c>) may be null, which means that this request has no answer.
+/// Handles one API. It is called on the connection's socket callback, so code before the first incomplete await must not block. If the
+/// response type is nullable (<c>ProduceResponse?</c>), null means that no response is sent.
 /// </summary>
 /// <remarks>
 /// Memory of the request (bytes, records) is a slice of the frame, valid until the returned task completes. Memory that the response
@@ -17,14 +17,14 @@ public interface IRequestHandler<TRequest, TResponse>
     where TResponse : class?, IMessage?
 {
     /// <summary>
-    /// What ApiVersions offers and the dispatcher lets through: what the specification calls stable, unless the handler says otherwise.
+    /// The versions that ApiVersions advertises and the dispatcher accepts; by default the stable versions of the specification.
     /// </summary>
     ApiVersionRange Versions => ApiVersionRange.Stable(TRequest.ApiKey);
 
     /// <summary>
-    /// True: the next request of the connection may start while this one waits, provided that it is of the same API. The handler then has
-    /// done everything that order matters for (appended the records) before its first incomplete await. False is Kafka's own
-    /// behaviour: one request of a connection at a time.
+    /// If true, the connection's next request of the same API may start while this one waits. The handler must then finish all
+    /// order-dependent work (such as appending records) before its first incomplete await. False is Kafka's behaviour: one request per
+    /// connection at a time.
     /// </summary>
     bool MayOverlap => false;
 
@@ -34,7 +34,7 @@ public interface IRequestHandler<TRequest, TResponse>
     /// </summary>
     AuthorizationResult<TResponse> Authorize(RequestContext context, TRequest request);
 
-    /// <param name="context">Who asks, in which version, when.</param>
+    /// <param name="context">The client, the API version and the time of arrival.</param>
     /// <param name="request">The decoded request.</param>
     /// <param name="token">Cancelled when the connection ends.</param>
     ValueTask<TResponse> HandleAsync(RequestContext context, TRequest request, CancellationToken token);

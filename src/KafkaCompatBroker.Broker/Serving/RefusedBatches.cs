@@ -19,7 +19,7 @@ internal sealed class RefusedBatches
 
     private readonly Dictionary<ProducedPartition, (BatchIdentity Batch, bool IsOvertaker)> _refused = [];
 
-    /// <summary>Notes a retriable error; the first one of a partition counts.</summary>
+    /// <summary>Records a retriable error; only the first one of a partition is kept.</summary>
     public void Add(in ProducedPartition partition, in BatchIdentity batch)
     {
         lock (_refused)
@@ -32,12 +32,12 @@ internal sealed class RefusedBatches
     }
 
     /// <summary>
-    /// Whether a batch has to wait for the retry of an earlier one. Clients retry in order: when the first batch that had to wait comes
-    /// again, the client is done with the earlier one. So no producer waits for ever.
+    /// Whether a batch must wait for the retry of an earlier one. Clients retry in order: when the first batch that had to wait is resent,
+    /// the client is done with the earlier one. So no producer waits forever.
     /// </summary>
-    /// <param name="partition">Where it goes.</param>
+    /// <param name="partition">The target partition.</param>
     /// <param name="batch">The batch.</param>
-    /// <param name="producers">Those of the log, which checks the sequences of the producers it knows.</param>
+    /// <param name="producers">The log's producer state, which checks the sequences of known producers.</param>
     public bool WouldOvertake(in ProducedPartition partition, in BatchIdentity batch, LogProducers producers)
     {
         lock (_refused)

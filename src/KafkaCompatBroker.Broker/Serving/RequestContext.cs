@@ -8,7 +8,7 @@ using KafkaCompatBroker.Security.Listeners;
 
 namespace KafkaCompatBroker.Broker.Serving;
 
-/// <summary>Everything about a request but its body: values, and the leases that its response needs until it is sent.</summary>
+/// <summary>Everything about a request except its body, including the leases that its response needs until it is sent.</summary>
 public sealed class RequestContext
 {
     private List<IDisposable>? _leases;
@@ -35,16 +35,16 @@ public sealed class RequestContext
     /// <summary>When the request arrived, in milliseconds since 1970.</summary>
     public required long NowMs { get; init; }
 
-    /// <summary>What the client may use; null when it is not limited.</summary>
+    /// <summary>The client's quotas; null if none apply.</summary>
     public RequestQuota? Quota { get; init; }
 
-    /// <summary>Another broker asks, to copy a partition; its fetches are counted apart.</summary>
+    /// <summary>Whether this is a follower's fetch; those are counted separately.</summary>
     internal bool IsOfFollower { get; set; }
 
-    /// <summary>It came in an Envelope, from a broker that has seen it first.</summary>
+    /// <summary>Whether a broker forwarded the request in an Envelope.</summary>
     internal bool IsForwarded { get; init; }
 
-    /// <summary>Says what the client may do.</summary>
+    /// <summary>Authorizes the client's operations.</summary>
     public Authorizer Authorizer { get; init; } = Authorizer.Off;
 
     public Principal Principal => Session.Principal;
@@ -59,7 +59,7 @@ public sealed class RequestContext
     /// <summary>Keeps memory that the response refers to; disposed after the send, or when the request ends without one.</summary>
     public void AddLease(IDisposable lease) => (_leases ??= []).Add(lease);
 
-    /// <summary>For a request that this node makes because of this one, on behalf of the same client; it outlives the connection.</summary>
+    /// <summary>Creates the context for a request that this node makes on the same client's behalf; it outlives the connection.</summary>
     internal RequestContext For(ApiKey key, short version) => new()
     {
         ApiKey = key,

@@ -10,10 +10,10 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Serving;
 
 /// <summary>
-/// Turns the frames of one listener into calls of handlers. Runs on the socket callback; a request that completes there is answered
-/// there. Order of one connection: a request starts when all earlier ones are answered, except that produce requests start at once behind
-/// produce requests, and fetches behind fetches. So appends keep their order without waiting for replicas, and otherwise every request
-/// sees exactly what it sees with Kafka, which serves one at a time.
+/// Dispatches the frames of one listener to handlers. It runs on the socket callback, and sends the response from there if the handler
+/// completes synchronously. A request starts when all earlier requests of its connection have their responses, except that a produce may
+/// start behind other produces, and a fetch behind other fetches. So appends keep their order without waiting for replicas, and otherwise a
+/// request sees the same state as with Kafka, which serves one request at a time.
 /// </summary>
 public sealed class RequestDispatcher(
     HandlerTable table,
@@ -54,7 +54,8 @@ public sealed class RequestDispatcher(
     }
 
     /// <summary>
-    /// Who the client is by its certificate, where it does not log in as well. After the handshake, so with the first frame.
+    /// Sets the principal from the client's certificate on a TLS listener without SASL. This needs the handshake, so it runs on the first
+    /// frame.
     /// </summary>
     private bool Identify(Connection connection, ClientSession session)
     {
@@ -107,12 +108,12 @@ public sealed class RequestDispatcher(
         }
         catch (Exception exception)
         {
-            // Shell loop: a handler's failure ends its connection, never the broker.
+            // A handler's failure closes its connection and never stops the broker.
             exchange.Fail(exception);
         }
     }
 
-    /// <summary>KIP-511: only ApiVersions answers a version that the broker lacks, in version 0, so that any client can read it.</summary>
+    /// <summary>KIP-511: only ApiVersions responds to an unsupported version, with a v0 response that any client can read.</summary>
     private static bool Refuse(Connection connection, RequestHead head, HandlerEntry? entry)
     {
         if (head.Key != ApiKey.ApiVersions || entry is null)
@@ -134,7 +135,7 @@ public sealed class RequestDispatcher(
         return true;
     }
 
-    /// <summary>Earlier answers still leave, in their turn.</summary>
+    /// <summary>Earlier responses are still sent, in order.</summary>
     private static void CloseFor(Connection connection, string detail) =>
         connection.OpenSlot().CompleteAndClose(null, CloseReason.ProtocolViolation, detail);
 }

@@ -8,17 +8,17 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Serving;
 
-/// <summary>One request from its header to its answer. Ends exactly once, on whichever thread completes the handler.</summary>
+/// <summary>One request from its header to its response. It ends exactly once, on whichever thread completes the handler.</summary>
 internal sealed class RequestExchange(HandlerEntry entry, RequestContext context, ResponseSlot slot, RequestMetrics metrics, ILogger logger)
 {
     private bool _isEnded;
 
     public RequestContext Context { get; } = context;
 
-    /// <summary>Measures this request; null when another stands for it.</summary>
+    /// <summary>Times this request; null if it is not sampled.</summary>
     public RequestTiming? Timing { get; init; }
 
-    /// <summary>Encodes and hands over the answer; null means that there is none.</summary>
+    /// <summary>Encodes the response and hands it to the connection; null sends none.</summary>
     public void Answer(IMessage? response)
     {
         RequestQuota? quota = Context.Quota;
@@ -34,12 +34,12 @@ internal sealed class RequestExchange(HandlerEntry entry, RequestContext context
         quota?.Sent();
     }
 
-    /// <summary>Closes the connection: a malformed or unwanted request, or a failure that nobody foresaw.</summary>
+    /// <summary>Closes the connection after a malformed or rejected request, or an unexpected error.</summary>
     public void Fail(Exception exception)
     {
         if (_isEnded)
         {
-            // The answer was handed over; what failed came after it and belongs to the connection.
+            // The response was already handed over, so the failure belongs to the connection.
             BrokerLog.RequestFailed(logger, exception, Context.ApiKey, Context.ApiVersion, Context.ConnectionId);
             return;
         }

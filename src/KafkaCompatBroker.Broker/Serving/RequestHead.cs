@@ -5,7 +5,7 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Serving;
 
 /// <summary>
-/// The fixed start of every request. Read without any allocation, because it decides whether the rest of the frame is looked at.
+/// The fixed-size start of a request header. It is read without allocating, because it decides whether the rest of the frame is parsed.
 /// </summary>
 internal readonly ref struct RequestHead
 {

@@ -6,16 +6,16 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Serving;
 
 /// <summary>
-/// Counts requests and measures how long they take. All are counted; of an API that is asked often the times of one request stand for
-/// several, so that clocks cost nothing that can be seen. The broker's meter shows the same counts.
+/// Counts and times requests. Every request is counted; for a frequent API the times are sampled, so that reading the clock has no
+/// measurable cost. The broker's meter exposes the same counts.
 /// </summary>
 public sealed class RequestMetrics
 {
-    // A prime: clients repeat themselves in round numbers.
+    // A prime, so that sampling does not align with the request patterns of clients.
     private const int RequestsPerTiming = 7;
     private const int TimedAlwaysInSpan = 1_000;
 
-    // Fetches of followers have a line of their own, behind those of all APIs.
+    // Follower fetches have their own row, after those of all APIs.
     private static readonly int FollowerRow = ApiTable.All.Max(static api => (int)api.Key) + 1;
 
     private readonly ApiMeasures?[] _rows = new ApiMeasures?[FollowerRow + 1];
@@ -27,13 +27,13 @@ public sealed class RequestMetrics
     {
         _failures = meter.CreateCounter<long>("broker.request.failures");
         meter.CreateObservableCounter("broker.requests", CountRequests);
-        // Dashboards ask for these even where nobody has.
+        // Dashboards query these even before the first such request.
         foreach (int row in (int[])[(int)ApiKey.Produce, (int)ApiKey.Fetch, (int)ApiKey.Metadata, (int)ApiKey.OffsetCommit, FollowerRow])
             Row(row);
     }
 
     /// <summary>
-    /// The requests so far, by the names that Apache Kafka has for them. Fetches of consumers and of followers come apart and together.
+    /// The metrics by Apache Kafka's request names. Consumer and follower fetches are listed both separately and combined.
     /// </summary>
     internal IEnumerable<(string Name, IReadOnlyList<ApiMeasures> Rows)> Measured
     {
@@ -47,20 +47,20 @@ public sealed class RequestMetrics
         }
     }
 
-    /// <summary>Tells of single requests; null where nobody can ask for that.</summary>
+    /// <summary>Traces individual requests; null if tracing is not available.</summary>
     internal RequestTrace? Trace { get; init; }
 
     internal static KeyValuePair<string, object?> Tag(ApiKey key) => new("api", key.ToString());
 
-    /// <summary>Begins to measure a request, unless another stands for it.</summary>
+    /// <summary>Starts timing a request; returns null if it is not sampled.</summary>
     /// <param name="key">Its API.</param>
-    /// <param name="arrivedTicks">Since when its bytes were there; 0 when that is not known.</param>
+    /// <param name="arrivedTicks">When its bytes arrived; 0 if unknown.</param>
     internal RequestTiming? Begin(ApiKey key, long arrivedTicks)
     {
         if (Trace is { IsOn: true })
             return new(arrivedTicks, 1, Trace);
 
-        // Threads may take the same number: it need not be exact.
+        // Threads may race and get the same number; sampling need not be exact.
         int number = ++_timed[(int)key];
         if (number <= TimedAlwaysInSpan)
             return new(arrivedTicks, 1, null);
@@ -76,8 +76,8 @@ public sealed class RequestMetrics
         return new(arrivedTicks, RequestsPerTiming, null);
     }
 
-    /// <summary>Counts an answer, or that a request needs none.</summary>
-    /// <returns>The line that the request belongs to.</returns>
+    /// <summary>Counts a completed request, with or without a response.</summary>
+    /// <returns>The metrics row of the request.</returns>
     internal ApiMeasures Count(RequestContext context, IMessage? response)
     {
         ApiMeasures row = Row(context.IsOfFollower ? FollowerRow : (int)context.ApiKey);

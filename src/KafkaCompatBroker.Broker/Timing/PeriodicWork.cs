@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Timing;
 
 /// <summary>
-/// Work that is done again and again: on a pool thread, since it may block, and never twice at a time. A run that fails is told and costs
-/// only itself; while runs fail, the pauses grow.
+/// A periodic task. It runs on a pool thread, since it may block, and runs never overlap. A failed run is logged and does not stop the
+/// task; repeated failures back off.
 /// </summary>
 internal abstract class PeriodicWork(TimerQueue timers, TimeProvider time, ILogger logger) : TimerEntry
 {
@@ -13,12 +13,12 @@ internal abstract class PeriodicWork(TimerQueue timers, TimeProvider time, ILogg
     private readonly Lock _lock = new();
     private bool _isStopped;
 
-    /// <summary>Milliseconds from the end of one run to the next; asked each time.</summary>
+    /// <summary>Milliseconds from the end of one run to the next; read after every run.</summary>
     protected abstract long IntervalMs { get; }
 
     public void Start() => timers.Add(this, IntervalMs);
 
-    /// <summary>Waits for work that is under way; none begins afterwards.</summary>
+    /// <summary>Waits for a run in progress; none starts afterwards.</summary>
     public void Stop()
     {
         timers.Cancel(this);
@@ -42,7 +42,7 @@ internal abstract class PeriodicWork(TimerQueue timers, TimeProvider time, ILogg
         }
     }
 
-    // How long to wait at least, in milliseconds.
+    // Runs once and returns the backoff in milliseconds, 0 after success.
     private long TryRun()
     {
         try
@@ -53,7 +53,7 @@ internal abstract class PeriodicWork(TimerQueue timers, TimeProvider time, ILogg
         }
         catch (Exception cause)
         {
-            // Checkpoints, retention and the look for laggards must outlive whatever one round of them met.
+            // Checkpoints, retention and ISR shrinking must continue after any failure of one run.
             BrokerLog.PeriodicWorkFailed(logger, cause, GetType().Name);
             return (long)_pause.Next().TotalMilliseconds;
         }

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Broker.Timing;
 
-/// <summary>How long to wait before something is tried again: twice as long each time it achieved nothing. One caller at a time.</summary>
+/// <summary>Exponential backoff: the pause doubles after each failed attempt, up to a maximum. Not thread-safe.</summary>
 internal sealed class RetryPause(TimeSpan first, TimeSpan longest)
 {
     private TimeSpan _last;
@@ -11,6 +11,6 @@ internal sealed class RetryPause(TimeSpan first, TimeSpan longest)
         return _last = next < longest ? next : longest;
     }
 
-    /// <summary>It achieved something.</summary>
+    /// <summary>Resets the backoff after progress.</summary>
     public void Reset() => _last = TimeSpan.Zero;
 }

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Broker.Timing;
 
 /// <summary>
-/// All deadlines of a broker on one thread: no timer object a request, a member or a connection. A binary heap whose entries know
-/// their place, so that the usual case, a deadline that is cancelled long before it is due, leaves nothing behind.
+/// Runs all deadlines of a broker on one thread, so that requests, members and connections need no timer objects. It is a binary heap whose
+/// entries know their position, so the usual case, a deadline cancelled long before it is due, leaves nothing behind.
 /// </summary>
 public sealed class TimerQueue : IDisposable
 {
@@ -23,13 +23,15 @@ public sealed class TimerQueue : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Without a thread: <paramref name="wakeIn"/> is told in how many milliseconds to call <see cref="RunDue"/>.</summary>
+    /// <summary>
+    /// Creates a queue without a thread: <paramref name="wakeIn"/> receives the milliseconds after which to call <see cref="RunDue"/>.
+    /// </summary>
     internal TimerQueue(TimeProvider time, Action<long> wakeIn) => (_time, _wakeIn) = (time, wakeIn);
 
     /// <summary>Monotonic time in milliseconds; deadlines are given in it.</summary>
     public long NowMs => _time.GetTimestamp() / (_time.TimestampFrequency / 1000);
 
-    /// <summary>Number of deadlines that wait.</summary>
+    /// <summary>Number of pending deadlines.</summary>
     public int Count
     {
         get
@@ -39,7 +41,7 @@ public sealed class TimerQueue : IDisposable
         }
     }
 
-    /// <summary>Number of deadlines of one kind; looks at all of them, so that nobody has to count while they come and go.</summary>
+    /// <summary>Number of pending deadlines of one type. It scans the heap, so that adding and removing need no counters.</summary>
     internal int CountOf<TEntry>()
     {
         lock (_lock)
@@ -74,7 +76,7 @@ public sealed class TimerQueue : IDisposable
             _wakeIn(delayMs);
     }
 
-    /// <summary>Takes a deadline out. False when it was not queued: it has run, is running, or was never added.</summary>
+    /// <summary>Removes a deadline. Returns false if it was not queued: it has run, is running, or was never added.</summary>
     public bool Cancel(TimerEntry entry)
     {
         lock (_lock)
@@ -87,7 +89,7 @@ public sealed class TimerQueue : IDisposable
         }
     }
 
-    /// <summary>Stops the thread; deadlines that still wait never run.</summary>
+    /// <summary>Stops the thread; pending deadlines never run.</summary>
     public void Dispose()
     {
         if (_isStopped)
@@ -100,7 +102,9 @@ public sealed class TimerQueue : IDisposable
         _earlier.Dispose();
     }
 
-    /// <summary>Runs what is due; gives the milliseconds until the next deadline, <see cref="Timeout.Infinite"/> without one.</summary>
+    /// <summary>
+    /// Runs the entries that are due. Returns the milliseconds until the next deadline, or <see cref="Timeout.Infinite"/> if there is none.
+    /// </summary>
     internal int RunDue()
     {
         int waitMs = 0;

@@ -11,8 +11,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
 /// AddRaftVoter (80): makes a controller that has caught up a voter (KIP-853). INCONSISTENT_CLUSTER_ID for another cluster,
-/// UNSUPPORTED_VERSION while the voters are configuration, DUPLICATE_VOTER for an id that votes, REQUEST_TIMED_OUT when it lags or another
-/// change is under way, NOT_LEADER_OR_FOLLOWER elsewhere than at the leader. v1+: may be answered before the commit (KIP-1186).
+/// UNSUPPORTED_VERSION with a static quorum, DUPLICATE_VOTER if the id is already a voter, REQUEST_TIMED_OUT if it lags or another change
+/// is in progress, NOT_LEADER_OR_FOLLOWER if this node is not the leader. v1+: the response may precede the commit (KIP-1186).
 /// </summary>
 public sealed class AddRaftVoterHandler(MetadataLog log, ClusterView cluster) : IRequestHandler<AddRaftVoterRequest, AddRaftVoterResponse>
 {

@@ -7,8 +7,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
-/// AlterPartitionReassignments (45): moves partitions to other brokers, or with null replicas goes back (KIP-455).
-/// NO_REASSIGNMENT_IN_PROGRESS when there is nothing to cancel. v1: may refuse a change of the replication factor (KIP-860).
+/// AlterPartitionReassignments (45): moves partitions to other brokers; null replicas cancel a reassignment (KIP-455).
+/// NO_REASSIGNMENT_IN_PROGRESS when there is nothing to cancel. v1: may reject a change of the replication factor (KIP-860).
 /// </summary>
 public sealed class AlterPartitionReassignmentsHandler(ControllerShell controller)
     : IRequestHandler<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>

@@ -6,11 +6,10 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
-/// ApiVersions (18): what this listener serves, computed from its handlers, and the cluster's features (KIP-584).
-/// Any version that the broker lacks is answered in version 0 with UNSUPPORTED_VERSION and the range of this API (KIP-511).
-/// v3+: client software name and version, INVALID_REQUEST when malformed; v0-3 leave out features whose lowest level is 0, which their
-/// clients cannot parse (KIP-1022); v5+: cluster and node that the client believes to talk to, REBOOTSTRAP_REQUIRED when it is not this
-/// one (KIP-1242).
+/// ApiVersions (18): the APIs of this listener, computed from its handlers, and the cluster's features (KIP-584). An unsupported version
+/// gets a v0 response with UNSUPPORTED_VERSION and the range of this API (KIP-511). v3+: client software name and version, INVALID_REQUEST
+/// when malformed; v0-3 leave out features whose lowest level is 0, which their clients cannot parse (KIP-1022); v5+: the cluster id and
+/// node id that the client expects, REBOOTSTRAP_REQUIRED if they do not match (KIP-1242).
 /// </summary>
 public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource features, string clusterId, int nodeId)
     : IRequestHandler<ApiVersionsRequest, ApiVersionsResponse>

@@ -10,16 +10,16 @@ using static KafkaCompatBroker.Protocol.Messages.DescribeClusterResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
-/// DescribeCluster (60): brokers of the cluster, or its controllers on a controller's listener (KIP-700, KIP-919). v1+: the kind
-/// that the client wants; MISMATCHED_ENDPOINT_TYPE on the other kind of listener, UNSUPPORTED_ENDPOINT_TYPE for an unknown one.
-/// v2+: fenced brokers when asked for (KIP-1073). UNSUPPORTED_VERSION from a controller before metadata.version 3.7-IV0.
+/// DescribeCluster (60): the cluster's brokers, or its controllers on a controller listener (KIP-700, KIP-919). v1+: endpoint type;
+/// MISMATCHED_ENDPOINT_TYPE on the other kind of listener, UNSUPPORTED_ENDPOINT_TYPE for an unknown one. v2+: fenced brokers on request
+/// (KIP-1073). UNSUPPORTED_VERSION from a controller before metadata.version 3.7-IV0.
 /// </summary>
 public sealed class DescribeClusterHandler(ClusterView cluster) : IRequestHandler<DescribeClusterRequest, DescribeClusterResponse>
 {
     private const sbyte Brokers = 1;
     private const sbyte Controllers = 2;
 
-    /// <summary>A controller describes itself to administrators only.</summary>
+    /// <summary>On a controller listener the request needs ALTER on the cluster.</summary>
     public AuthorizationResult<DescribeClusterResponse> Authorize(RequestContext context, DescribeClusterRequest request)
     {
         if (context.Listener.Kind == ApiListeners.Controller && !context.MayCluster(AclOperation.Alter))
@@ -47,7 +47,7 @@ public sealed class DescribeClusterHandler(ClusterView cluster) : IRequestHandle
         }
 
         MetadataImage image = cluster.Image;
-        // Controllers do not register then, and a client that gets an empty list retries until its timeout.
+        // Controllers do not register in these metadata versions, and a client that gets an empty list retries until its timeout.
         if (here == Controllers && image.MetadataVersion > 0 && !RecordVersions.KeepsControllers(image.MetadataVersion))
         {
             return ValueTask.FromResult(Refuse(

@@ -72,7 +72,7 @@ public sealed class DescribeQuorumHandler(IQuorumView quorum, ClusterView cluste
             Observers = [.. described.Observers.Select(observer => Replica(observer, observer.Key, described.LeaderId, context))],
         };
 
-    // Voters that are configuration have no directory.
+    // Voters of a static quorum have no directory id.
     private static ReplicaKey KeyOf(ReplicaProgress voter, VoterSet voters) => voters.TryGet(voter.Key.Id, out Voter? known)
         ? known.Key : voter.Key;
 

@@ -8,8 +8,9 @@ using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
-/// ElectLeaders (43): preferred or, from v1, unclean elections (KIP-460). No partitions named means all, of which only those
-/// where something happened are reported. ELECTION_NOT_NEEDED where the leader is right; a request without time is REQUEST_TIMED_OUT.
+/// ElectLeaders (43): preferred or, from v1, unclean elections (KIP-460). A request that names no partitions covers all, and the response
+/// leaves out those that needed no election. ELECTION_NOT_NEEDED if a partition already has the right leader; REQUEST_TIMED_OUT if the
+/// timeout is not positive.
 /// </summary>
 public sealed class ElectLeadersHandler(ControllerShell controller) : IRequestHandler<ElectLeadersRequest, ElectLeadersResponse>
 {
@@ -17,7 +18,7 @@ public sealed class ElectLeadersHandler(ControllerShell controller) : IRequestHa
     {
         if (context.MayCluster(AclOperation.Alter)) return default;
         ElectLeadersResponse refusal = WholeRequestErrors.To(request, ErrorCode.ClusterAuthorizationFailed, RefusalText);
-        // The first version has errors of partitions only.
+        // v0 has only per-partition errors.
         if (context.ApiVersion == 0) refusal.ErrorCode = ErrorCode.None;
         return refusal;
     }
@@ -28,7 +29,7 @@ public sealed class ElectLeadersHandler(ControllerShell controller) : IRequestHa
             ? TimedOut(request, context.ApiVersion)
             : await controller.ExecuteAsync((active, _) => active.ElectLeaders(request), token).ConfigureAwait(false);
 
-    // v0 has no error of its own: each partition carries it.
+    // v0 has no top-level error, so each partition carries it.
     private static ElectLeadersResponse TimedOut(ElectLeadersRequest request, short version) => version > 0
         ? new ElectLeadersResponse { ErrorCode = ErrorCode.RequestTimedOut }
         : new ElectLeadersResponse

@@ -12,9 +12,9 @@ using static KafkaCompatBroker.Protocol.Messages.FindCoordinatorResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
-/// FindCoordinator (10), v0-v6: the broker that leads the partition of the internal topic to which a group, a transactional id (v1+) or a
-/// partition of a share group (v6, KIP-932) belongs. Up to v3 one key, from v4 many (KIP-699). Before the topic exists it is created, and
-/// the answer is COORDINATOR_NOT_AVAILABLE, as while there is no leader; clients ask again. An unknown kind of key is INVALID_REQUEST.
+/// FindCoordinator (10), v0-v6: the leader of the internal topic's partition that owns a group, a transactional id (v1+) or a share
+/// partition (v6, KIP-932). One key up to v3, many from v4 (KIP-699). A missing internal topic is created. Until it exists and has a leader
+/// the error is COORDINATOR_NOT_AVAILABLE, and clients retry. An unknown key type is INVALID_REQUEST.
 /// </summary>
 public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation creation)
     : IRequestHandler<FindCoordinatorRequest, FindCoordinatorResponse>
@@ -92,7 +92,7 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
             : Refuse(key, ErrorCode.CoordinatorNotAvailable);
     }
 
-    // A group id, which may hold colons itself, a topic id and a partition.
+    // Whether the key is group:topicId:partition. The group id may itself contain colons.
     private static bool IsSharePartition(string key)
     {
         string[] parts = key.Split(':');

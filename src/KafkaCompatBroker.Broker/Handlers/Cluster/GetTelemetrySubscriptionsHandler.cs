@@ -8,9 +8,9 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
-/// GetTelemetrySubscriptions (71), v0: which metrics a client is to push, how often, and the id under which it does (KIP-714). A client
-/// without an id is given one; who asks again before its interval is over gets THROTTLING_QUOTA_EXCEEDED. Offered in ApiVersions while a
-/// subscription exists, and always answered.
+/// GetTelemetrySubscriptions (71), v0: which metrics a client should push, how often, and under which id (KIP-714). A client without an id
+/// is assigned one. A repeated request within the push interval gets THROTTLING_QUOTA_EXCEEDED. ApiVersions advertises the API only while a
+/// subscription exists, but it is always served.
 /// </summary>
 public sealed class GetTelemetrySubscriptionsHandler(TelemetryReception reception)
     : IRequestHandler<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse>

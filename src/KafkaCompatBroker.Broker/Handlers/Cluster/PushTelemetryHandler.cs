@@ -5,8 +5,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
-/// PushTelemetry (72), v0: metrics of a client (KIP-714). Checked like Apache Kafka does (UNKNOWN_SUBSCRIPTION_ID, TELEMETRY_TOO_LARGE and
-/// so on); what passes is shown with the metrics of the node. Offered in ApiVersions while a subscription exists.
+/// PushTelemetry (72), v0: a client's metrics (KIP-714). They are validated as in Apache Kafka (UNKNOWN_SUBSCRIPTION_ID,
+/// TELEMETRY_TOO_LARGE and so on), and valid ones are exported with the node's metrics. ApiVersions advertises the API while a subscription
+/// exists.
 /// </summary>
 public sealed class PushTelemetryHandler(TelemetryReception reception) : IRequestHandler<PushTelemetryRequest, PushTelemetryResponse>
 {

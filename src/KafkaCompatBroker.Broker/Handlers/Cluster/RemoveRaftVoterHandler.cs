@@ -10,9 +10,9 @@ using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
-/// RemoveRaftVoter (81): takes a voter out of the quorum (KIP-853). INCONSISTENT_CLUSTER_ID for another cluster, UNSUPPORTED_VERSION while
-/// the voters are configuration, VOTER_NOT_FOUND for another replica and for the last one, REQUEST_TIMED_OUT while another change is under
-/// way, NOT_LEADER_OR_FOLLOWER elsewhere than at the leader. All versions alike.
+/// RemoveRaftVoter (81): removes a voter from the quorum (KIP-853). INCONSISTENT_CLUSTER_ID for another cluster, UNSUPPORTED_VERSION with a
+/// static quorum, VOTER_NOT_FOUND for a replica that is not a voter and for the last voter, REQUEST_TIMED_OUT while another change is in
+/// progress, NOT_LEADER_OR_FOLLOWER if this node is not the leader. All versions behave the same.
 /// </summary>
 public sealed class RemoveRaftVoterHandler(MetadataLog log, ClusterView cluster)
     : IRequestHandler<RemoveRaftVoterRequest, RemoveRaftVoterResponse>

@@ -6,7 +6,9 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
-/// <summary>UnregisterBroker (64): forgets a broker that will not come back; BROKER_ID_NOT_REGISTERED for an unknown id.</summary>
+/// <summary>
+/// UnregisterBroker (64): removes the registration of a decommissioned broker; BROKER_ID_NOT_REGISTERED for an unknown id.
+/// </summary>
 public sealed class UnregisterBrokerHandler(ControllerShell controller) : IRequestHandler<UnregisterBrokerRequest, UnregisterBrokerResponse>
 {
     public AuthorizationResult<UnregisterBrokerResponse> Authorize(RequestContext context, UnregisterBrokerRequest request) =>

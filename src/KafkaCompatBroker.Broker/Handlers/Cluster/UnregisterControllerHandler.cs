@@ -7,8 +7,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
-/// UnregisterController (94): forgets a controller that will not come back (KIP-1312). CONTROLLER_ID_NOT_REGISTERED for an unknown id,
-/// INVALID_REQUEST for the active one itself, UNSUPPORTED_VERSION before metadata.version 4.4-IV2.
+/// UnregisterController (94): removes the registration of a decommissioned controller (KIP-1312). CONTROLLER_ID_NOT_REGISTERED for an
+/// unknown id, INVALID_REQUEST for the active controller, UNSUPPORTED_VERSION before metadata.version 4.4-IV2.
 /// </summary>
 public sealed class UnregisterControllerHandler(ControllerShell controller)
     : IRequestHandler<UnregisterControllerRequest, UnregisterControllerResponse>

@@ -10,9 +10,9 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
-/// UpdateFeatures (57): changes finalized feature levels, all or none (KIP-584). A bad one fails the request with INVALID_UPDATE_VERSION.
-/// kraft.version is the quorum's own and goes there (KIP-853). v0: a downgrade flag in place of a type; v1: validate only; v2: no list of
-/// features in the answer.
+/// UpdateFeatures (57): changes finalized feature levels atomically (KIP-584). One invalid update fails the request with
+/// INVALID_UPDATE_VERSION. Updates of kraft.version go to the Raft layer (KIP-853). v0: a downgrade flag in place of a type; v1: validate
+/// only; v2: no list of features in the response.
 /// </summary>
 public sealed class UpdateFeaturesHandler(ControllerShell controller, IQuorumView quorum)
     : IRequestHandler<UpdateFeaturesRequest, UpdateFeaturesResponse>

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
 /// <summary>
-/// What adding and removing a voter have in common (KIP-853): only for the named cluster, and only at the active controller.
+/// The common part of adding and removing a voter (KIP-853): the cluster id must match, and only the active controller makes the change.
 /// </summary>
 internal static class VoterChange
 {

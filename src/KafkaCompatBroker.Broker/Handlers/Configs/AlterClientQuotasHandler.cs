@@ -9,8 +9,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
 
 /// <summary>
-/// AlterClientQuotas (49): sets and removes quotas of users, client ids and addresses in the metadata log (KIP-546), each entity on its
-/// own; INVALID_REQUEST for an entity, key or value that cannot be, a host that nobody knows included. All versions alike.
+/// AlterClientQuotas (49): sets and removes quotas of users, client ids and IP addresses in the metadata log (KIP-546), each entity
+/// independently. INVALID_REQUEST for an invalid entity, key or value, including a host name that does not resolve. All versions behave the
+/// same.
 /// </summary>
 public sealed class AlterClientQuotasHandler(ControllerShell controller)
     : IRequestHandler<AlterClientQuotasRequest, AlterClientQuotasResponse>

@@ -63,7 +63,7 @@ public sealed class AlterConfigsHandler(IActiveController controller, ClusterVie
     private ValueTask<string?> FindProblemAsync(RequestContext context, AlterConfigsRequest.AlterConfigsResource resource)
     {
         const sbyte Delete = 1;
-        // A default of all brokers was validated by the broker that forwarded it.
+        // A cluster-wide default was validated by the broker that forwarded it.
         if (resource.ResourceType != (sbyte)ConfigResourceType.Broker || (context.IsForwarded && resource.ResourceName.Length == 0))
         {
             return default;

@@ -10,9 +10,9 @@ using static KafkaCompatBroker.Protocol.Messages.DescribeClientQuotasResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
 
 /// <summary>
-/// DescribeClientQuotas (48): the quotas that the metadata log holds (KIP-546); they are not enforced by this broker. A component matches
-/// an exact name (0), the default (1) or any (2); strict leaves out entities with other parts. UNSUPPORTED_VERSION for an unknown kind of
-/// entity, INVALID_REQUEST for filters that contradict themselves.
+/// DescribeClientQuotas (48): the quotas in the metadata log (KIP-546). A component matches an exact name (0), the default (1) or any name
+/// (2); strict leaves out entities with other components. UNSUPPORTED_VERSION for an unknown entity type, INVALID_REQUEST for a
+/// contradictory filter.
 /// </summary>
 public sealed class DescribeClientQuotasHandler(ClusterView cluster)
     : IRequestHandler<DescribeClientQuotasRequest, DescribeClientQuotasResponse>

@@ -13,10 +13,9 @@ using static KafkaCompatBroker.Protocol.Messages.DescribeConfigsResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
 
 /// <summary>
-/// DescribeConfigs (32): properties of topics, brokers, the default of all brokers (empty name), groups, client metrics
-/// subscriptions and loggers, each with its source. No keys named means all. v1+: synonyms when asked for (KIP-226);
-/// v3+: types, and documentation when asked for (KIP-569). Sensitive values are never shown. Groups and subscriptions that do
-/// not exist answer their defaults.
+/// DescribeConfigs (32): properties of topics, brokers, the cluster-wide default (empty name), groups, client metrics subscriptions and
+/// loggers, each with its source. A request without keys returns all. v1+: synonyms on request (KIP-226); v3+: types, and documentation on
+/// request (KIP-569). Sensitive values are never returned. Groups and subscriptions that do not exist return their defaults.
 /// </summary>
 public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs loggers)
     : IRequestHandler<DescribeConfigsRequest, DescribeConfigsResponse>
@@ -27,7 +26,7 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
 
     public AuthorizationResult<DescribeConfigsResponse> Authorize(RequestContext context, DescribeConfigsRequest request)
     {
-        // One unknown type spoils the whole request.
+        // One unknown resource type fails the whole request.
         bool isSpoilt = request.Resources.Any(static resource => !ConfigAuthorization.IsKnown(resource.ResourceType));
         (request.Resources, DescribeConfigsRequest.DescribeConfigsResource[] refused) = Split(request.Resources, resource =>
             !isSpoilt && ConfigAuthorization.May(context, AclOperation.DescribeConfigs, resource.ResourceType, resource.ResourceName));

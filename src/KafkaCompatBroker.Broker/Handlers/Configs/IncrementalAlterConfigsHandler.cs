@@ -12,8 +12,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Configs;
 
 /// <summary>
 /// IncrementalAlterConfigs (44): sets, deletes, appends to or subtracts from properties of topics, brokers, groups and client metrics
-/// subscriptions (KIP-339), each resource on its own; they take effect without a restart. Loggers are this node's own affair and
-/// never reach the metadata log. All versions alike.
+/// subscriptions (KIP-339), each resource independently. Changes take effect without a restart. Logger levels are local to this node and
+/// never reach the metadata log. All versions behave the same.
 /// </summary>
 public sealed class IncrementalAlterConfigsHandler(IActiveController controller, LoggerConfigs loggers, ClusterView cluster)
     : IRequestHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>
@@ -53,14 +53,14 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
         return response;
     }
 
-    /// <summary>Null for what the controller decides.</summary>
+    /// <summary>Returns null if the resource must be forwarded to the controller.</summary>
     private async ValueTask<AlterConfigsResourceResponse?> AnswerHereAsync(
         RequestContext context, AlterConfigsResource resource, bool validateOnly)
     {
         if (IsLogger(resource))
             return AlterLogger(resource, validateOnly);
 
-        // A default of all brokers was judged by the broker that passed it on.
+        // A cluster-wide default was validated by the broker that forwarded it.
         if (context.IsForwarded && resource.ResourceName.Length == 0)
             return null;
         if (context is { IsForwarded: false, Listener.Kind: ApiListeners.Controller } && OwnConfigRules.AddsCordons(cluster, resource))

@@ -18,7 +18,7 @@ public sealed class LoggerConfigs(int nodeId, LoggerLevels levels)
     /// <summary>Every logger and its level, by name.</summary>
     public IEnumerable<(string Name, string Level)> All => levels.All.Select(static one => (one.Name, LevelNames.Of(one.Level)));
 
-    /// <summary>Makes all changes of the resource, or none and says why.</summary>
+    /// <summary>Applies all changes of the resource, or none and returns the error.</summary>
     public (ErrorCode Code, string? Message) Alter(IncrementalAlterConfigsRequest.AlterConfigsResource resource, bool validateOnly)
     {
         if (!int.TryParse(resource.ResourceName, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int id))

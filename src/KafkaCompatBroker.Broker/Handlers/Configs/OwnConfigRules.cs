@@ -11,7 +11,7 @@ using KafkaCompatBroker.Security.Listeners;
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
 
 /// <summary>
-/// What only a broker itself can judge of changes to its dynamic properties: whether it could run with them beside those of its file.
+/// Validation of dynamic properties that only the broker itself can do: whether it could run with them and its static configuration.
 /// </summary>
 internal static class OwnConfigRules
 {
@@ -19,7 +19,7 @@ internal static class OwnConfigRules
     private const sbyte Delete = 1;
     private const sbyte Append = 2;
 
-    /// <summary>Null when the change is good, is not for this broker, or is refused by the controller anyway.</summary>
+    /// <summary>Returns null if the change is valid, is not for this broker, or will be rejected by the controller anyway.</summary>
     public static async ValueTask<string?> FindProblemAsync(
         ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, ListenerIdentity asked)
     {
@@ -37,7 +37,10 @@ internal static class OwnConfigRules
         return good is null ? null : await Task.Run(() => asked.FindProtectionProblem?.Invoke(good, names)).ConfigureAwait(false);
     }
 
-    /// <summary>A controller knows no broker's directories: asked directly it only lifts cordons, as of a broker that is down.</summary>
+    /// <summary>
+    /// A controller does not know a broker's directories, so a request sent directly to it may only uncordon them, for example for a broker
+    /// that is down.
+    /// </summary>
     public static bool AddsCordons(ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource)
     {
         const string Cordons = "cordoned.log.dirs";
@@ -73,7 +76,7 @@ internal static class OwnConfigRules
         if (problem is not null || now is null)
             return problem == known ? null : problem;
 
-        // A port that another listener has now may be free when it is needed.
+        // A port that another listener uses now may be free by the time it is needed.
         opened = then!.Listeners.Where(one => !now.Listeners.Any(other => other.Port == one.Port));
         good = after;
         return FindChangedProtocol(now, then!);

@@ -8,11 +8,11 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
-/// AlterReplicaLogDirs (key 34), v1-v2: moves replicas between the log directories of this broker (KIP-113). A path that is no log
-/// directory of this broker is LOG_DIR_NOT_FOUND, an offline one KAFKA_STORAGE_ERROR, a cordoned one INVALID_REPLICA_ASSIGNMENT; a replica
-/// that is there already stays, and a move of it elsewhere is given up. One that is not here yet will be made there: REPLICA_NOT_AVAILABLE.
-/// A topic name that leaves no room for the name of a copy is INVALID_TOPIC_EXCEPTION. The answer comes when a move begins; DescribeLogDirs
-/// shows how far it is.
+/// AlterReplicaLogDirs (key 34), v1-v2: moves replicas between this broker's log directories (KIP-113). An unknown directory is
+/// LOG_DIR_NOT_FOUND, an offline one KAFKA_STORAGE_ERROR, a cordoned one INVALID_REPLICA_ASSIGNMENT. A replica that is already in the
+/// directory stays, and any move of it is cancelled. A replica that is not on this broker yet gets REPLICA_NOT_AVAILABLE and will be
+/// created there. A topic name too long for the future replica's directory is INVALID_TOPIC_EXCEPTION. The response is sent when the move
+/// starts; DescribeLogDirs shows its progress.
 /// </summary>
 public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs)
     : IRequestHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>
@@ -20,7 +20,7 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
     public AuthorizationResult<AlterReplicaLogDirsResponse> Authorize(RequestContext context, AlterReplicaLogDirsRequest request) =>
         context.RequireOnCluster(AclOperation.Alter, request, Refuse);
 
-    // On the pool: it creates and deletes directories, and waits for the moves that are in progress.
+    // Runs on the thread pool, because it creates and deletes directories and waits for moves in progress.
     public ValueTask<AlterReplicaLogDirsResponse> HandleAsync(
         RequestContext context, AlterReplicaLogDirsRequest request, CancellationToken token) => new(Task.Run(() => Alter(request), token));
 

@@ -11,9 +11,9 @@ using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
-/// DeleteRecords (key 21), v0-v2: moves the log start offset (KIP-107). -1 means the high watermark, an offset above it or below zero
-/// is OFFSET_OUT_OF_RANGE. Internal topics are refused with INVALID_TOPIC_EXCEPTION, topics that are only compacted with
-/// POLICY_VIOLATION. Answers when every live replica has done it, or with REQUEST_TIMED_OUT.
+/// DeleteRecords (key 21), v0-v2: advances the log start offset (KIP-107). -1 means the high watermark; a higher or another negative offset
+/// is OFFSET_OUT_OF_RANGE. Internal topics are rejected with INVALID_TOPIC_EXCEPTION, compact-only topics with POLICY_VIOLATION. Responds
+/// when every live replica has advanced, or with REQUEST_TIMED_OUT.
 /// </summary>
 public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
     : IRequestHandler<DeleteRecordsRequest, DeleteRecordsResponse>

@@ -7,9 +7,9 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
-/// DescribeLogDirs (key 35), v1-v5: the log directories of this broker with the sizes of their partitions (KIP-113). v3 an error for the
-/// whole, v4 size and room of the volume (KIP-827), v5 cordoned directories (KIP-1066). A replica that moves is there twice, its copy
-/// with isFutureKey and how many offsets it lacks. Null topics mean all; unknown ones are left out.
+/// DescribeLogDirs (key 35), v1-v5: this broker's log directories with the sizes of their partitions (KIP-113). v3 top-level error, v4
+/// total and usable bytes of the volume (KIP-827), v5 cordoned directories (KIP-1066). A moving replica is listed twice; the future replica
+/// has isFutureKey and its offset lag. Null topics mean all; unknown ones are left out.
 /// </summary>
 public sealed class DescribeLogDirsHandler(LogStore logs, IReadOnlyList<string> dataDirectories, Predicate<LogDirectory> isCordoned)
     : IRequestHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>
@@ -64,7 +64,7 @@ public sealed class DescribeLogDirsHandler(LogStore logs, IReadOnlyList<string> 
             }),
         ];
 
-        // A network file system that hangs would not tell its size either.
+        // On a stalled network file system the size query would hang too.
         if (directory.Disk.IsStalled) return result;
         DriveInfo volume = new(directory.Path);
         result.TotalBytes = volume.TotalSize;

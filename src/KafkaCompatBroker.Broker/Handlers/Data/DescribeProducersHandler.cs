@@ -10,8 +10,8 @@ using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
-/// DescribeProducers (key 61), v0: the producers that a partition remembers, with their last sequence and open transaction (KIP-664).
-/// Every replica answers, also a follower: tools that look for hanging transactions compare them.
+/// DescribeProducers (key 61), v0: a partition's producer state, with each producer's last sequence and open transaction (KIP-664).
+/// Followers respond too, because tools that look for hanging transactions compare replicas.
 /// </summary>
 public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandler<DescribeProducersRequest, DescribeProducersResponse>
 {
@@ -65,7 +65,7 @@ public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandl
             answer.ErrorCode = partition.View(-1, mustLead: false, ReadLimit.LogEnd).Error;
         if (partition is null || answer.ErrorCode != ErrorCode.None)
         {
-            // Kafka explains an unknown topic, not an unknown partition of a known one.
+            // Kafka sends an error message for an unknown topic, but not for an unknown partition of a known topic.
             answer.ErrorMessage = host.Image.Topic(topic) is null ? answer.ErrorCode.Text() : null;
             return answer;
         }

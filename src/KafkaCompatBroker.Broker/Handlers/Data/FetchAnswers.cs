@@ -5,12 +5,14 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
-/// <summary>Turns readings into the body of a Fetch answer.</summary>
+/// <summary>Builds the body of a Fetch response from the read results.</summary>
 internal static class FetchAnswers
 {
     private const short CurrentLeaderVersion = 16;
 
-    /// <summary>Groups the named partitions by topic as they follow each other, and collects the leaders that are told (KIP-951).</summary>
+    /// <summary>
+    /// Groups consecutive included partitions by topic, and collects the new leaders that the response reports (KIP-951).
+    /// </summary>
     public static FetchResponse.FetchableTopicResponse[] Group(
         FetchRead[] reads, ReadOnlySpan<bool> isNamed, short version, ref HashSet<int>? leaders)
     {
@@ -53,7 +55,7 @@ internal static class FetchAnswers
             HighWatermark = read.HighWatermark,
             LastStableOffset = read.LastStableOffset,
             LogStartOffset = read.LogStartOffset,
-            // Kafka's clients never look; an unknown partition has an empty list, a known one none.
+            // Kafka's clients ignore this difference: an unknown partition has an empty list, a known one null.
             AbortedTransactions = read.Partition is null && read.Elsewhere is null ? [] : read.AbortedTransactions,
             Records = read.Records,
         };

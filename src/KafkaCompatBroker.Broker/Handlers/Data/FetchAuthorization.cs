@@ -9,11 +9,11 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
-/// The rights of one fetch: followers need CLUSTER_ACTION, consumers READ on each topic. Asked again for each request, since a session
-/// lives longer than a right. A broker repairs its replica as a debugging consumer, for which CLUSTER_ACTION is enough: with that it could
-/// read the same records as a follower.
+/// Authorizes one fetch: followers need CLUSTER_ACTION, consumers READ on each topic. Every request is checked, since ACLs can change
+/// during a fetch session. A broker repairs its replica as a debugging consumer; CLUSTER_ACTION is enough for that, because it already
+/// allows reading the same records as a follower.
 /// </summary>
-/// <param name="nameOf">Names topics that are asked for by id; null when they come by name.</param>
+/// <param name="nameOf">Resolves topic ids to names; null if the request uses names.</param>
 internal sealed class FetchAuthorization(
     RequestContext context, int replicaId, FetchedPartition[] partitions, Func<Uuid, string?>? nameOf)
 {

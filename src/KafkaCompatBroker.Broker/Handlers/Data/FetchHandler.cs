@@ -9,11 +9,11 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
-/// Fetch (key 1), v4-v18. Answers once min bytes are there, an error is found, or max wait is over; whole batches are slices of the
-/// log. v4 isolation level and aborted transactions (KIP-98), v7 sessions (KIP-227), v9 current leader epoch (KIP-320), v11 any
-/// replica may serve consumers (KIP-392), v12 diverging epochs (KIP-595), v13 topic ids (KIP-516), v15 replica state (KIP-903), v16
-/// current leader and node endpoints (KIP-951), v17 directory ids (KIP-853), v18 high watermark of followers (KIP-1166).
-/// A consumer over its quota gets an empty answer (KIP-219).
+/// Fetch (key 1), v4-v18. Responds when min bytes are available, an error occurs, or max wait expires; whole batches are slices of the log.
+/// v4 isolation level and aborted transactions (KIP-98), v7 sessions (KIP-227), v9 current leader epoch (KIP-320), v11 any replica may
+/// serve consumers (KIP-392), v12 diverging epochs (KIP-595), v13 topic ids (KIP-516), v15 replica state (KIP-903), v16 current leader and
+/// node endpoints (KIP-951), v17 directory ids (KIP-853), v18 high watermark of followers (KIP-1166). A consumer over its quota gets an
+/// empty response (KIP-219).
 /// </summary>
 public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, WaitingFetches delayed, int bytesMax)
     : IRequestHandler<FetchRequest, FetchResponse>
@@ -70,7 +70,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         return follower;
     }
 
-    /// <summary>Whether sizes are sizes and the isolation level is one that is known.</summary>
+    /// <summary>Whether no size is negative and the isolation level is known.</summary>
     private static bool IsMeaningful(FetchRequest request)
     {
         if (request.MaxBytes < 0 || request.MinBytes < 0 || request.IsolationLevel is < 0 or > ReadCommitted)
@@ -153,7 +153,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
             && Respond(context, plan, operation.Reads, isTrial: true) is { ErrorCode: ErrorCode.None } trial
             && quota.IsFetchThrottled(SizePrefixBytes + trial.Size(context.ApiVersion)))
         {
-            // The client asks again for what it does not get now, so nothing of it may be remembered.
+            // The client will fetch the withheld data again, so the session must not record it as sent.
             sessions.Abandon(plan);
             return new FetchResponse { SessionId = plan.IsIncremental ? trial.SessionId : 0 };
         }

@@ -16,7 +16,7 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 public sealed class OffsetForLeaderEpochHandler(PartitionHost host)
     : IRequestHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>
 {
-    /// <summary>Followers ask with CLUSTER_ACTION, clients need DESCRIBE.</summary>
+    /// <summary>Followers are authorized by CLUSTER_ACTION; clients need DESCRIBE.</summary>
     public AuthorizationResult<OffsetForLeaderEpochResponse> Authorize(RequestContext context, OffsetForLeaderEpochRequest request)
     {
         if (context.MayQuietly(AclOperation.ClusterAction, AclResourceType.Cluster)) return default;

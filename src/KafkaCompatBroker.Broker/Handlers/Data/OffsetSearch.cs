@@ -3,13 +3,13 @@ using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
-/// <summary>An offset that was looked for; all -1 when there is none.</summary>
+/// <summary>The result of an offset lookup; all fields are -1 if nothing was found.</summary>
 internal readonly record struct FoundOffset(long TimestampMs, long Offset, int LeaderEpoch)
 {
     public static FoundOffset None => new(-1, -1, -1);
 }
 
-/// <summary>Finds the offset that a timestamp of ListOffsets asks for; negative ones have meanings of their own.</summary>
+/// <summary>Finds the offset for a ListOffsets timestamp; negative timestamps have special meanings.</summary>
 internal static class OffsetSearch
 {
     private const long Latest = -1;
@@ -19,7 +19,7 @@ internal static class OffsetSearch
     private const long LatestTiered = -5;
     private const long EarliestPendingUpload = -6;
 
-    /// <summary>Whether a version of the request knows the timestamp.</summary>
+    /// <summary>Whether the request version supports the timestamp.</summary>
     public static bool IsKnown(long timestamp, short version) => timestamp switch
     {
         >= 0 or Latest or Earliest => true,
@@ -30,7 +30,7 @@ internal static class OffsetSearch
         _ => false,
     };
 
-    /// <summary>Whether the answer needs to know what is committed.</summary>
+    /// <summary>Whether the result depends on the high watermark.</summary>
     public static bool DependsOnEnd(long timestamp) => timestamp >= 0 || timestamp == Latest;
 
     /// <summary>Whether <see cref="Find"/> reads the log, and so may wait for the disk.</summary>

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
-/// <summary>What of a Produce request Apache Kafka checks before it touches a log.</summary>
+/// <summary>The checks of a Produce request that Apache Kafka makes before it touches a log.</summary>
 internal static class ProduceChecks
 {
     /// <summary>
@@ -32,14 +32,14 @@ internal static class ProduceChecks
 
     /// <summary>
     /// INVALID_RECORD unless there is exactly one batch of magic 2 (KIP-98), UNSUPPORTED_COMPRESSION_TYPE for zstd before v7 (KIP-110). The
-    /// log finds the same; but these errors go before its others, and are answered without a log start offset.
+    /// log makes the same checks, but these errors take precedence over its others and are returned without a log start offset.
     /// </summary>
     public static ErrorCode OfRecords(ReadOnlySpan<byte> records, bool allowsZstd)
     {
         ErrorCode error = RecordBatchValidator.FindOnlyBatch(records, allowsZstd, out _)?.Error ?? ErrorCode.None;
         if (error != ErrorCode.CorruptMessage) return error;
 
-        // What is wrong with a first batch is left for the log to say; whatever follows a good one is a batch too many.
+        // The log reports a corrupt first batch. Any bytes after a valid one count as a second batch.
         return RecordBatchView.TryRead(records, out _) == RecordBatchStatus.Corrupt ? ErrorCode.None : ErrorCode.InvalidRecord;
     }
 

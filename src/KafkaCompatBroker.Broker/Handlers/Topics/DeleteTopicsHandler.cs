@@ -19,7 +19,9 @@ public sealed class DeleteTopicsHandler(ControllerShell controller, ClusterView 
     private const short FirstVersionWithDeletionDisabled = 3;
     private const short FirstVersionWithStrictQuota = 5;
 
-    /// <summary>DELETE on the cluster, else on each topic. What exists, and what an id is called, is told with DESCRIBE only.</summary>
+    /// <summary>
+    /// Requires DELETE on the cluster or on each topic. Whether a topic exists, and the name for an id, are revealed only with DESCRIBE.
+    /// </summary>
     public AuthorizationResult<DeleteTopicsResponse> Authorize(RequestContext context, DeleteTopicsRequest request)
     {
         if (context.MayQuietly(AclOperation.Delete, AclResourceType.Cluster)) return default;
@@ -30,7 +32,7 @@ public sealed class DeleteTopicsHandler(ControllerShell controller, ClusterView 
             [.. refused.CountBy(static one => one).Select(one => RefuseDeletion(context, one.Key.Name, one.Key.Id, one.Value > 1))];
         return new Action<DeleteTopicsResponse>(response => response.Responses = [.. response.Responses, .. refusals]);
 
-        // Not even a missing topic passes without the right: it may be there when the controller comes to it.
+        // A missing topic needs the permission too: it may exist by the time the controller runs the command.
         bool Keep(string? asked, Uuid id)
         {
             bool isAllowed = (id == default ? asked : cluster.Image.Topic(id)?.Name) is { } name

@@ -10,10 +10,10 @@ using static KafkaCompatBroker.Protocol.Messages.DescribeTopicPartitionsResponse
 namespace KafkaCompatBroker.Broker.Handlers.Topics;
 
 /// <summary>
-/// DescribeTopicPartitions (75): topics with eligible leader replicas, in pages (KIP-966). Topics come in order of names; at most
-/// the client's limit of partitions and max.request.partition.size.limit, at least one. The cursor names the first partition that
-/// was left out. A cursor below 0, or on a topic that was not asked for, is INVALID_REQUEST for every topic. Topics without DESCRIBE
-/// are refused behind the others, or left out where all are asked for.
+/// DescribeTopicPartitions (75): topics with eligible leader replicas, paginated (KIP-966). Topics are sorted by name. A page holds at
+/// least one partition, and at most the smaller of the client's limit and max.request.partition.size.limit. The cursor names the first
+/// partition left out. A negative cursor, or one on a topic that was not requested, is INVALID_REQUEST for every topic. Topics without
+/// DESCRIBE get an error after the others, or are left out if all topics are requested.
 /// </summary>
 public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
     : IRequestHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>

@@ -12,11 +12,11 @@ using static KafkaCompatBroker.Protocol.Messages.MetadataResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Topics;
 
 /// <summary>
-/// Metadata (3): brokers and topics. v0: an empty list means every topic, later null does and empty means none. Up to v3 unknown topics are
-/// always created, from v4 when the client allows it and auto.create.topics.enable is set; such a topic is there when its answer comes,
-/// which is UNKNOWN_TOPIC_OR_PARTITION as from Kafka: clients ask again. v8+: authorized operations when asked for, those of the cluster up
-/// to v10 (KIP-430, KIP-700). v10+: topic ids; v12+: topics by id, UNKNOWN_TOPIC_ID (KIP-516); v10 and v11 refuse ids with INVALID_REQUEST.
-/// The controller that is named is a live broker (KIP-590).
+/// Metadata (3): brokers and topics. v0: an empty list means all topics; later null means all and empty means none. Unknown topics are
+/// auto-created if auto.create.topics.enable is set and, from v4, the client allows it. The response waits for the creation but still has
+/// UNKNOWN_TOPIC_OR_PARTITION, as in Kafka, and clients retry. v8+: authorized operations on request, those of the cluster up to v10
+/// (KIP-430, KIP-700). v10+: topic ids; v12+: topics by id, UNKNOWN_TOPIC_ID (KIP-516); v10 and v11 reject ids with INVALID_REQUEST. The
+/// controller id in the response is that of a live broker (KIP-590).
 /// </summary>
 public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation) : IRequestHandler<MetadataRequest, MetadataResponse>
 {
@@ -28,7 +28,9 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation)
 
     internal RecentlyFenced? RecentlyFenced { get; init; }
 
-    /// <summary>Topics without DESCRIBE are refused, or left out where all are asked for. Creation needs CREATE as well.</summary>
+    /// <summary>
+    /// Topics without DESCRIBE get an error, or are left out if all topics are requested. Auto-creation also needs CREATE.
+    /// </summary>
     public AuthorizationResult<MetadataResponse> Authorize(RequestContext context, MetadataRequest request)
     {
         if (request.Topics is null || (context.ApiVersion < FirstVersionWithNoneAsEmpty && request.Topics.Length == 0))
@@ -49,7 +51,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation)
             TellOperations(context, response);
             response.Topics =
             [
-                // The first version takes an empty list for everything.
+                // In v0 an empty list means all topics.
                 .. isNothingLeft ? [] : response.Topics,
                 .. refused.DistinctBy(static topic => (topic.Name, topic.TopicId)).Select(static topic => new MetadataResponseTopic
                 {
@@ -187,9 +189,9 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation)
                 ? AuthorizedOperations.EveryClusterOperation : AuthorizedOperations.Omitted,
         };
 
-    // From 2.10 on, which brought v13, librdkafka ends the thread of a broker that is no longer named. A transaction that has it as its
-    // group's coordinator then waits for ever, and partitions forget the new leader of the same answer for up to a second. Its producers
-    // and consumers, which name their topics, find their way by themselves while they know the broker as one that is down.
+    // From 2.10, which added v13, librdkafka stops the thread of a broker that Metadata no longer lists. A transaction whose group
+    // coordinator is that broker then waits forever, and partitions lose the new leader from the same response for up to a second. Its
+    // producers and consumers, which request topics by name, recover on their own as long as the broker is listed and down.
     private static bool NeedsTimeToLeave(RequestContext context, MetadataRequest request) =>
         context.ApiVersion >= FirstVersionWithRebootstrap && request.Topics is { Length: > 0 } && context.Session.SoftwareName is var name
         && (name.Contains("rdkafka", StringComparison.Ordinal) || name.StartsWith("confluent-kafka", StringComparison.Ordinal));

@@ -8,8 +8,8 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Handlers.Topics;
 
 /// <summary>
-/// What creating and deleting topics and partitions have in common (KIP-599): the client's quota decides with the controller, and its
-/// throttle is told.
+/// The common part of creating and deleting topics and partitions (KIP-599): the controller applies the client's mutation quota, and the
+/// response carries the throttle time.
 /// </summary>
 internal static class TopicChange
 {

@@ -10,8 +10,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
 /// <summary>
-/// AddOffsetsToTxn (key 25), v0-v4: adds the partition that keeps the offsets of a group to the transaction of a producer (KIP-98). v2
-/// knows PRODUCER_FENCED. Clients of transactions v2 leave it out: TxnOffsetCommit v5 does the same (KIP-890).
+/// AddOffsetsToTxn (key 25), v0-v4: adds a group's offsets partition to a producer's transaction (KIP-98). v2 adds PRODUCER_FENCED. Clients
+/// of transactions v2 skip this request, because TxnOffsetCommit v5 adds the partition (KIP-890).
 /// </summary>
 public sealed class AddOffsetsToTxnHandler(TransactionCoordinator coordinator, ClusterView cluster)
     : IRequestHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>

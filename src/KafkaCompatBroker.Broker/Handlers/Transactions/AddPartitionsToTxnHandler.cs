@@ -12,9 +12,9 @@ using static KafkaCompatBroker.Protocol.Messages.AddPartitionsToTxnResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
 /// <summary>
-/// AddPartitionsToTxn (key 24), v0-v5: adds partitions to the transaction of a producer, all or none: beside an unknown one the others get
-/// OPERATION_NOT_ATTEMPTED. v2 knows PRODUCER_FENCED. v4 is for brokers (KIP-890): many transactions at once, and verification only, where
-/// a partition that does not take part is TRANSACTION_ABORTABLE.
+/// AddPartitionsToTxn (key 24), v0-v5: adds partitions to a producer's transaction atomically; if one is unknown, the others get
+/// OPERATION_NOT_ATTEMPTED. v2 adds PRODUCER_FENCED. v4 is for brokers (KIP-890): batched transactions, and a verify-only mode in which a
+/// partition outside the transaction is TRANSACTION_ABORTABLE.
 /// </summary>
 public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator, ClusterView cluster)
     : IRequestHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>
@@ -23,7 +23,7 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
     private const short FencedVersion = 2;
     private const short BatchedVersion = 4;
 
-    /// <summary>Nothing is added when one topic may not be written. Later versions are for brokers.</summary>
+    /// <summary>Nothing is added if WRITE is denied on any topic. v4+ is for brokers and needs CLUSTER_ACTION.</summary>
     public AuthorizationResult<AddPartitionsToTxnResponse> Authorize(RequestContext context, AddPartitionsToTxnRequest request)
     {
         if (context.ApiVersion >= BetweenBrokersVersion)

@@ -8,9 +8,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
 /// <summary>
-/// EndTxn (key 26), v0-v5: commits or aborts the transaction of a producer; answered when the outcome is decided for good, its markers
-/// follow. v2 knows PRODUCER_FENCED. v5 gives the producer its next epoch, or a new id when the epochs are used up, and tells a retry from
-/// the next transaction by the epoch (KIP-890).
+/// EndTxn (key 26), v0-v5: commits or aborts a producer's transaction. The response is sent once the outcome is final; the markers are
+/// written afterwards. v2 adds PRODUCER_FENCED. v5 bumps the producer epoch, or assigns a new id when the epochs are exhausted, and uses
+/// the epoch to distinguish a retry from the next transaction (KIP-890).
 /// </summary>
 public sealed class EndTxnHandler(TransactionCoordinator coordinator) : IRequestHandler<EndTxnRequest, EndTxnResponse>
 {

@@ -8,12 +8,11 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
 /// <summary>
-/// InitProducerId (key 22), v0-v5: without a transactional id a new producer id at epoch 0 (KIP-98), from blocks that the controller gives
-/// out (KIP-730); with one the next epoch of its producer, after an open transaction was aborted. v3 takes the producer's own id and epoch
-/// (KIP-360), of which only half is INVALID_REQUEST. v4 knows PRODUCER_FENCED, before it was INVALID_PRODUCER_EPOCH (KIP-588). v6 is not
-/// stable and served only with unstable.api.versions.enable: two-phase commit (KIP-939) needs transaction.two.phase.commit.enable,
-/// otherwise it is refused with TRANSACTIONAL_ID_AUTHORIZATION_FAILED; to keep a prepared transaction is UNSUPPORTED_VERSION, as in Kafka
-/// 4.4.
+/// InitProducerId (key 22), v0-v5. Without a transactional id it returns a new producer id at epoch 0 (KIP-98), from blocks that the
+/// controller allocates (KIP-730). With one it aborts any open transaction and bumps the epoch. v3 takes the producer's current id and
+/// epoch (KIP-360); sending only one of them is INVALID_REQUEST. v4 adds PRODUCER_FENCED in place of INVALID_PRODUCER_EPOCH (KIP-588). v6
+/// is unstable and served only with unstable.api.versions.enable: two-phase commit (KIP-939) needs transaction.two.phase.commit.enable,
+/// otherwise it gets TRANSACTIONAL_ID_AUTHORIZATION_FAILED; keeping a prepared transaction is UNSUPPORTED_VERSION, as in Kafka 4.4.
 /// </summary>
 public sealed class InitProducerIdHandler(TransactionCoordinator coordinator, bool withUnstable)
     : IRequestHandler<InitProducerIdRequest, InitProducerIdResponse>

@@ -8,9 +8,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
 /// <summary>
-/// ListTransactions (key 66), v0-v2: transactions whose coordinator is here, by state and producer id (KIP-664), v1 by how long they last
-/// (KIP-994), v2 by a pattern of ids (KIP-1152), which is INVALID_REGULAR_EXPRESSION when it is none. A state that nobody knows is named in
-/// the answer.
+/// ListTransactions (key 66), v0-v2: the transactions that this broker coordinates, filtered by state and producer id (KIP-664), v1 by
+/// duration (KIP-994), v2 by a transactional id pattern (KIP-1152). An invalid pattern is INVALID_REGULAR_EXPRESSION. Unknown state filters
+/// are listed in the response.
 /// </summary>
 public sealed class ListTransactionsHandler(TransactionCoordinator coordinator)
     : IRequestHandler<ListTransactionsRequest, ListTransactionsResponse>

@@ -8,11 +8,11 @@ using KafkaCompatBroker.Coordination.Groups;
 
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
-/// <summary>The handlers of transactions, listed once.</summary>
+/// <summary>Registers the transaction handlers.</summary>
 public sealed class TransactionHandlers(
     TransactionServices transactions, CoordinatorRuntime<GroupShard> groups, PartitionHost partitions, ClusterView cluster)
 {
-    /// <summary>Registers what producers, brokers and operators may ask.</summary>
+    /// <summary>Registers the transaction APIs for producers, brokers and operators.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
         .Add(new InitProducerIdHandler(transactions.Coordinator, cluster.BrokerValues().Boolean("unstable.api.versions.enable")))
         .Add(new AddPartitionsToTxnHandler(transactions.Coordinator, cluster))

@@ -18,10 +18,10 @@ using static KafkaCompatBroker.Protocol.Messages.TxnOffsetCommitResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
 /// <summary>
-/// TxnOffsetCommit (key 28), v0-v6: keeps offsets of a group that count when the transaction commits. The first of a transaction waits
-/// until its coordinator confirms the offsets partition, from v5 on adds it (KIP-890). v3 fences by member and generation (KIP-447), v4
-/// knows TRANSACTION_ABORTABLE, v6 has topic ids. Partitions that do not exist are UNKNOWN_TOPIC_OR_PARTITION or UNKNOWN_TOPIC_ID and do
-/// not come before the group.
+/// TxnOffsetCommit (key 28), v0-v6: stores group offsets that take effect when the transaction commits. The first commit of a transaction
+/// waits until the transaction coordinator verifies the offsets partition or, from v5, adds it (KIP-890). v3 fences by member and
+/// generation (KIP-447), v4 adds TRANSACTION_ABORTABLE, v6 topic ids. Unknown partitions get UNKNOWN_TOPIC_OR_PARTITION or UNKNOWN_TOPIC_ID
+/// and never reach the group coordinator.
 /// </summary>
 public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, PartitionHost host, TransactionVerifier verifier)
     : IRequestHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse>
@@ -32,7 +32,7 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
     private const short TopicIdVersion = 6;
     private const int NoSequence = -1;
 
-    /// <summary>WRITE on the transactional id, then as without a transaction.</summary>
+    /// <summary>Requires WRITE on the transactional id, and the same ACLs as OffsetCommit.</summary>
     public AuthorizationResult<TxnOffsetCommitResponse> Authorize(RequestContext context, TxnOffsetCommitRequest request)
     {
         ErrorCode whole = !context.MayTransact(AclOperation.Write, request.TransactionalId) ? ErrorCode.TransactionalIdAuthorizationFailed
@@ -88,7 +88,7 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
         };
     }
 
-    /// <summary>The topic with what exists of it, its name filled in; errors for the rest.</summary>
+    /// <summary>Returns the topic with its name filled in and only its existing partitions, and records errors for the others.</summary>
     private TxnOffsetCommitRequestTopic Existing(
         TxnOffsetCommitRequestTopic topic, bool isById, Dictionary<(TxnOffsetCommitRequestTopic Topic, int Partition), ErrorCode> answers)
     {
@@ -144,7 +144,8 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
         ShardAnswer<TxnOffsetCommitResponse> answer = await groups.AskAsync<TxnOffsetCommitResponse>(
             request.GroupId, (shard, step, reply) =>
         {
-            // Inside the mailbox, where markers are written too: between this look and the append the transaction cannot end.
+            // This runs in the shard's mailbox, where markers are written too, so the transaction cannot end between this check and the
+            // append.
             isVerified = partition.Log.Producers.IsVerified(request.ProducerId, request.ProducerEpoch, guard);
             if (isVerified)
                 shard.TxnOffsetCommit(step, client, request, reply);

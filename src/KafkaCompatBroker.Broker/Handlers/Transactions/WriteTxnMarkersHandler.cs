@@ -11,8 +11,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
 /// <summary>
 /// WriteTxnMarkers (key 27), v1-v2: a coordinator, or an operator (KIP-664), ends transactions in partitions that this broker leads.
-/// Answered when the markers are committed. TRANSACTION_COORDINATOR_FENCED for an older coordinator, INVALID_PRODUCER_EPOCH for an older
-/// producer. v2 says in which version of transactions the producer lives, where an epoch ends only transactions of lower ones (KIP-1228).
+/// Responds when the markers are committed. TRANSACTION_COORDINATOR_FENCED for an older coordinator epoch, INVALID_PRODUCER_EPOCH for an
+/// older producer epoch. v2 carries the transaction version; with transactions v2 a marker ends only transactions of lower epochs
+/// (KIP-1228).
 /// </summary>
 public sealed class WriteTxnMarkersHandler(MarkerWriter writer) : IRequestHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>
 {

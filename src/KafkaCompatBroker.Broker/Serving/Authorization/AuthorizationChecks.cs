@@ -18,8 +18,8 @@ internal static class AuthorizationChecks
         context.Authorizer.Allows(context, operation, AclResourceType.Topic, name, references);
 
     /// <summary>
-    /// Why a topic that may have been asked for by its id is refused, or None. An id without a name is no secret, but must not pass: a new
-    /// topic has its partitions before it is in the image, and the handler looks later than the guard.
+    /// The authorization error for a topic that may have been requested by id, or None. An id that cannot be resolved must be rejected
+    /// here: a new topic's partitions exist before it is in the image, and the handler looks it up later than this check.
     /// </summary>
     public static ErrorCode TopicRefusal(this RequestContext context, AclOperation operation, string? name, int references = 1) =>
         name is null ? ErrorCode.UnknownTopicId
@@ -29,11 +29,11 @@ internal static class AuthorizationChecks
     public static string? TopicName(this RequestContext context, bool isById, Uuid id, string name) =>
         isById ? context.Authorizer.TopicName(id) : name;
 
-    /// <summary>READ on a topic by its id. An unknown id passes, so that the handler reports it.</summary>
+    /// <summary>Checks READ on a topic by id. An unknown id is let through, so that the handler reports it.</summary>
     public static bool MayRead(this RequestContext context, Uuid topic) =>
         context.Authorizer.TopicName(topic) is not { } name || context.MayTopic(AclOperation.Read, name);
 
-    /// <summary>The client needs one operation on the cluster; otherwise the whole request is refused.</summary>
+    /// <summary>Requires one operation on the cluster; otherwise the whole request is rejected.</summary>
     public static AuthorizationResult<TResponse> RequireOnCluster<TRequest, TResponse>(
         this RequestContext context, AclOperation operation, TRequest request, Func<TRequest, ErrorCode, string, TResponse> refuse)
         where TResponse : class =>
@@ -52,20 +52,22 @@ internal static class AuthorizationChecks
     public static bool MayDescribeAll(this RequestContext context, IEnumerable<string> topics) =>
         topics.Distinct(StringComparer.Ordinal).All(topic => context.MayTopic(AclOperation.Describe, topic));
 
-    /// <summary>As the others, where a refusal only means that there may be another way, or that something is left out.</summary>
+    /// <summary>
+    /// A check whose denial is logged only at TRACE, because another ACL may still allow the request or the resource is only filtered out.
+    /// </summary>
     public static bool MayQuietly(
         this RequestContext context, AclOperation operation, AclResourceType type, string name = AclNames.Cluster) =>
         context.Authorizer.Allows(context, operation, type, name, isQuiet: true);
 
-    /// <summary>The bits of what a client may do to a topic (KIP-430).</summary>
+    /// <summary>The client's authorized operations on a topic, as a bit set (KIP-430).</summary>
     public static int OperationsOnTopic(this RequestContext context, string name) =>
         Bits(context, AclResourceType.Topic, name, TopicOperations);
 
-    /// <summary>The bits of what a client may do to a group.</summary>
+    /// <summary>The client's authorized operations on a group, as a bit set.</summary>
     public static int OperationsOnGroup(this RequestContext context, string name) =>
         Bits(context, AclResourceType.Group, name, GroupOperations);
 
-    /// <summary>The bits of what a client may do to the cluster; none for who may not describe it.</summary>
+    /// <summary>The client's authorized operations on the cluster, as a bit set; empty without DESCRIBE on the cluster.</summary>
     public static int OperationsOnCluster(this RequestContext context) =>
         context.MayQuietly(AclOperation.Describe, AclResourceType.Cluster)
             ? Bits(context, AclResourceType.Cluster, AclNames.Cluster, ClusterOperations) : 0;
@@ -78,7 +80,7 @@ internal static class AuthorizationChecks
             : ([.. all.Where((_, at) => passes[at])], [.. all.Where((_, at) => !passes[at])]);
     }
 
-    /// <summary>The same where there are several reasons; gives the answers to what may not pass.</summary>
+    /// <summary>Splits items that can fail with different errors, and builds the error result for each rejected item.</summary>
     public static (T[] Allowed, TAnswer[] Refusals) Split<T, TAnswer>(T[] all, Func<T, ErrorCode> judge, Func<T, ErrorCode, TAnswer> refuse)
     {
         ErrorCode[] codes = [.. all.Select(judge)];
@@ -88,8 +90,8 @@ internal static class AuthorizationChecks
     }
 
     /// <summary>
-    /// What a request names more than once. Kafka refuses that before it asks for rights; here it is the reason that a guard gives, and
-    /// never one to let something pass unasked.
+    /// The items that a request names more than once. Kafka rejects duplicates before it authorizes. Here a duplicate only changes the
+    /// error of a denied item and never skips a check.
     /// </summary>
     public static HashSet<T> Duplicates<T>(IEnumerable<T> named)
         where T : notnull => [.. named.CountBy(static one => one).Where(static one => one.Value > 1).Select(static one => one.Key)];

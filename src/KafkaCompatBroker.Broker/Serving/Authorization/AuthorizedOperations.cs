@@ -3,7 +3,7 @@ namespace KafkaCompatBroker.Broker.Serving.Authorization;
 /// <summary>Bit sets of operations as Metadata and DescribeCluster show them (KIP-430): bit n is operation n.</summary>
 public static class AuthorizedOperations
 {
-    /// <summary>Not asked for.</summary>
+    /// <summary>The request did not ask for authorized operations.</summary>
     public const int Omitted = int.MinValue;
 
     /// <summary>Read, write, create, delete, alter, describe, describe configs, alter configs.</summary>

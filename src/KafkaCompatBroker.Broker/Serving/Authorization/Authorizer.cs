@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Serving.Authorization;
 
 /// <summary>
-/// Answers who may do what on this node, by the ACLs of the newest image, and writes each answer to the audit log. Any thread.
+/// Authorizes requests on this node against the ACLs of the newest image, and writes each decision to the audit log. Thread-safe.
 /// </summary>
 public sealed class Authorizer
 {
@@ -35,7 +35,7 @@ public sealed class Authorizer
     /// <summary>Whether a property that Kafka does not define is one that its authorizer reads.</summary>
     public static bool Owns(string property) => property is SuperUsers or AllowIfNone;
 
-    /// <summary>Everybody may do everything.</summary>
+    /// <summary>Allows everything.</summary>
     public static Authorizer Off { get; } = new(null, null, null, null);
 
     public bool IsOn => _rules is not null;
@@ -43,20 +43,20 @@ public sealed class Authorizer
     /// <summary>ACLs name topics, not their ids. Null for an id that the metadata image does not have.</summary>
     internal string? TopicName(Uuid id) => _publisher?.Image.Topic(id)?.Name;
 
-    /// <summary>For questions about somebody who has sent no request; null when it is off.</summary>
+    /// <summary>The rules, for checks outside a request; null when authorization is off.</summary>
     internal AclAuthorizer? Rules => _rules;
 
     /// <summary>Reads authorizer.class.name, super.users and allow.everyone.if.no.acl.found.</summary>
     /// <param name="properties">The properties of the node.</param>
-    /// <param name="publisher">Has the ACLs.</param>
+    /// <param name="publisher">The source of the ACLs.</param>
     /// <param name="initialHighWatermark">How much of the metadata log was committed at this node's start; null while unknown.</param>
     /// <param name="loggers">For the audit log.</param>
-    /// <exception cref="BrokerConfigException">A super user cannot be read.</exception>
+    /// <exception cref="BrokerConfigException">An entry of super.users is malformed.</exception>
     public static Authorizer From(
         ConfigResolver properties, MetadataPublisher publisher, Func<long?> initialHighWatermark, ILoggerFactory loggers)
     {
         IReadOnlyDictionary<string, string> given = properties.StaticConfigs;
-        // Which class it is was checked with the other properties: there is one set of rules.
+        // The class name was validated with the other properties; all accepted names use the same rules.
         if (given.GetValueOrDefault(ClassProperty, "").Trim().Length == 0) return Off;
         HashSet<string> superUsers = new(
             given.GetValueOrDefault(SuperUsers, "").Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
@@ -73,13 +73,15 @@ public sealed class Authorizer
             new AclAuthorizer(superUsers, allowsUnprotected), publisher, initialHighWatermark, loggers.CreateLogger(AuditLogger));
     }
 
-    /// <summary>Decides one question and writes it down.</summary>
-    /// <param name="context">Who asks, from where, by which request.</param>
-    /// <param name="operation">What he wants to do.</param>
-    /// <param name="type">To what kind of resource.</param>
-    /// <param name="name">To which.</param>
+    /// <summary>Authorizes one operation and logs the decision.</summary>
+    /// <param name="context">The request, with its principal and host.</param>
+    /// <param name="operation">The operation to authorize.</param>
+    /// <param name="type">The resource type.</param>
+    /// <param name="name">The resource name.</param>
     /// <param name="references">How many elements of the request name the resource.</param>
-    /// <param name="isQuiet">A refusal means nothing yet: there are other ways, or something is left out.</param>
+    /// <param name="isQuiet">
+    /// Logs a denial only at TRACE: another ACL may still allow the request, or the resource is only filtered out.
+    /// </param>
     public bool Allows(
         RequestContext context, AclOperation operation, AclResourceType type, string name, int references = 1, bool isQuiet = false)
     {
@@ -90,7 +92,7 @@ public sealed class Authorizer
         return verdict.IsAllowed;
     }
 
-    /// <summary>Decides whether somebody may do this to at least one resource of a type.</summary>
+    /// <summary>Whether the client may perform the operation on at least one resource of the type.</summary>
     public bool AllowsSomewhere(RequestContext context, AclOperation operation, AclResourceType type)
     {
         if (_rules is null) return true;
@@ -101,7 +103,7 @@ public sealed class Authorizer
         return isAllowed;
     }
 
-    /// <summary>Decides without a line at the usual levels, for the bits of authorized operations.</summary>
+    /// <summary>Authorizes and logs only at TRACE; used to compute authorized operations.</summary>
     public bool Knows(RequestContext context, AclOperation operation, AclResourceType type, string name)
     {
         if (_rules is null) return true;

@@ -6,13 +6,13 @@ namespace KafkaCompatBroker.Broker.Serving.LogIn;
 /// <summary>What the connections of a Kafka listener may use before they have authenticated.</summary>
 public static class AuthenticationLimits
 {
-    // A handshake holds memory inside the TLS library, which no budget of ours sees.
+    // A handshake holds memory inside the TLS library, which the broker's memory limits do not count.
     private const int TlsConnectionsMax = 1024;
 
-    // So many of the largest messages fit in any case.
+    // The memory limit always leaves room for this many messages of the largest size.
     private const long MessagesMin = 8;
 
-    /// <summary>Null for a listener where nobody authenticates.</summary>
+    /// <summary>Null for a listener without TLS and SASL.</summary>
     public static UnauthenticatedLimits? Of(ListenerIdentity listener)
     {
         if (listener is { Sasl: null, Tls: null }) return null;

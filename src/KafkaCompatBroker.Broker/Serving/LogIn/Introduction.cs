@@ -10,17 +10,17 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Serving.LogIn;
 
 /// <summary>
-/// A node hands one of its connections over to a visitor of its console, whose certificate or address it cannot show to brokers: it sends
-/// an Envelope with no request in it, and from then on the connection has the visitor's name and host. Only a super user may, so rights
-/// are only ever given up. Apache Kafka's brokers close the connection, as this one does for everybody else.
+/// Lets a node hand one of its connections over to a console user, whose certificate or address it cannot present to brokers. The node
+/// sends an Envelope without a request; from then on the connection has the user's principal and host. Only a super user may do this, so
+/// permissions can only shrink. Apache Kafka closes the connection on such a request, as this broker does for all other principals.
 /// </summary>
 internal static class Introduction
 {
     public static EnvelopeRequest Of(Principal visitor, IPAddress host) =>
         new() { RequestPrincipal = ForwardedRequest.Encode(visitor), ClientHostAddress = host.GetAddressBytes() };
 
-    /// <summary>Takes and answers a request that the listener does not serve, if it is an introduction by somebody who may.</summary>
-    /// <exception cref="WireFormatException">It cannot be read.</exception>
+    /// <summary>Handles a request that the listener does not otherwise serve, if it is a handover by a super user.</summary>
+    /// <exception cref="WireFormatException">The request is malformed.</exception>
     public static bool TryTake(Connection connection, RequestHead head, Authorizer? authorizer, ILogger logger)
     {
         var session = (ClientSession)connection.State!;

@@ -8,22 +8,22 @@ using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Broker.Serving.LogIn;
 
-/// <summary>What becomes of a frame on a listener with SASL.</summary>
+/// <summary>What the dispatcher does with a frame on a SASL listener.</summary>
 internal enum FrameFate
 {
-    /// <summary>It is an ordinary request of somebody who has logged in.</summary>
+    /// <summary>Dispatch it as an ordinary request.</summary>
     Serve,
 
-    /// <summary>It belonged to the log-in, and is answered.</summary>
+    /// <summary>The authenticator has consumed it.</summary>
     Taken,
 
-    /// <summary>Earlier requests must be answered first.</summary>
+    /// <summary>Earlier requests must complete first.</summary>
     Wait,
 }
 
 /// <summary>
-/// The log-in of one connection, first and repeated (KIP-43, KIP-152, KIP-368): until it is done only ApiVersions, SaslHandshake and
-/// SaslAuthenticate are served. Touched by one frame at a time.
+/// SASL authentication and re-authentication of one connection (KIP-43, KIP-152, KIP-368). Until it completes, only ApiVersions,
+/// SaslHandshake and SaslAuthenticate are served. Accessed by one frame at a time.
 /// </summary>
 internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
 {
@@ -57,8 +57,8 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
 
     private bool IsRepeated => _firstMechanism is not null;
 
-    /// <summary>Looks at a frame before anybody else does.</summary>
-    /// <exception cref="WireFormatException">It is no request.</exception>
+    /// <summary>Inspects a frame before it is dispatched.</summary>
+    /// <exception cref="WireFormatException">The frame is not a valid request.</exception>
     public FrameFate Receive(Connection connection, ClientSession session, ReadOnlyMemory<byte> frame)
     {
         // Read before the stage, which a step in the queue changes before it completes its slot.
@@ -158,7 +158,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         return FrameFate.Taken;
     }
 
-    /// <param name="head">Version and correlation id of the request that brought the token; null for a bare one.</param>
+    /// <param name="head">Version and correlation id of the request that carried the token; null for a raw token.</param>
     private void Take(
         Connection connection, ClientSession session, ReadOnlyMemory<byte> token, (short Version, int CorrelationId)? head)
     {
@@ -173,7 +173,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         slot.ReleaseFrame();
         _ = EvaluateAsync();
 
-        // No other frame is looked at while the slot is open.
+        // No other frame is processed while the slot is open.
         async Task EvaluateAsync()
         {
             SaslStep? step;
@@ -183,7 +183,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
             }
             catch (Exception cause) when (cause is not OutOfMemoryException)
             {
-                // Nobody awaits this task, so the failure of a mechanism has to end the connection here.
+                // This task is not awaited, so the failure of a mechanism must close the connection here.
                 _stage = Stage.Refused;
                 slot.CompleteAndClose(null, CloseReason.AuthenticationFailed, $"{_mechanism} failed: {cause}");
                 return;
@@ -194,7 +194,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         }
     }
 
-    /// <summary>Null when the client has left before its turn.</summary>
+    /// <summary>Returns null if the client disconnected while it was queued.</summary>
     private async Task<SaslStep?> EvaluateInQueueAsync(Connection connection, byte[] message)
     {
         AuthenticationQueue queue = connection.Authentication!.Queue;
@@ -232,12 +232,12 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         long lifetimeMs = step.Identity is null ? 0 : LogIn(session, step.Identity);
         SaslAuthenticateResponse answer = new() { ErrorMessage = null, AuthBytes = step.Answer, SessionLifetimeMs = lifetimeMs };
         if (step.Identity is not null) connection.Authentication!.Complete(lifetimeMs);
-        // Among bare tokens, the last of Kerberos has no answer, not even an empty one.
+        // With raw tokens, the last Kerberos token gets no response, not even an empty one.
         bool isSilent = step.Identity is not null && _mechanism == SaslMechanisms.Kerberos;
         slot.Complete(head is not null ? Frame(answer, head.Value) : isSilent ? null : new ResponseFrame(step.Answer));
     }
 
-    /// <summary>Gives how long it is good, 0 for as long as the connection.</summary>
+    /// <summary>Returns the session lifetime in milliseconds; 0 means that the session does not expire.</summary>
     private long LogIn(ClientSession session, SaslIdentity identity)
     {
         _firstMechanism ??= _mechanism;
@@ -252,14 +252,14 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
 
         _endsMs = lifetimeMs > 0 ? nowMs + Math.Min(lifetimeMs, long.MaxValue - 1 - nowMs) : long.MaxValue;
         Principal principal = new(Principal.UserType, identity.Name) { IsByToken = identity.IsByToken };
-        // Quotas know the same user by the same object.
+        // The quota cache compares principals by reference, so an equal one is kept.
         if (session.Principal != principal) session.Principal = principal;
-        // Last: from here on requests are served, perhaps by another thread.
+        // This comes last: from here on requests are served, perhaps on another thread.
         _stage = Stage.LoggedIn;
         return lifetimeMs;
     }
 
-    /// <summary>Whoever guesses passwords has to wait for each answer.</summary>
+    /// <summary>Delays the failure response to slow down password guessing.</summary>
     private async Task RefuseLaterAsync(ResponseSlot slot, ResponseFrame? answer, string reason)
     {
         if (listener.FailureDelay > TimeSpan.Zero) await Task.Delay(listener.FailureDelay, time).ConfigureAwait(false);

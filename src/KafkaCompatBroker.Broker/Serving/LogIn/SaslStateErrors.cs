@@ -3,16 +3,14 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Serving.LogIn;
 
-/// <summary>
-/// What clients get that ask for something else in the middle of a log-in: ILLEGAL_SASL_STATE where their API has its errors.
-/// </summary>
+/// <summary>Builds ILLEGAL_SASL_STATE responses for other requests that arrive during authentication.</summary>
 internal static class SaslStateErrors
 {
     private const ErrorCode Code = ErrorCode.IllegalSaslState;
     private const short FirstVersionWithManyKeys = 4;
 
-    /// <summary>Null for an API whose clients only see the connection end.</summary>
-    /// <exception cref="WireFormatException">The body is none of this API.</exception>
+    /// <summary>Returns null for an API whose connection is closed without a response.</summary>
+    /// <exception cref="WireFormatException">The body is not a valid request of this API.</exception>
     public static IMessage? To(ApiKey key, short version, ReadOnlyMemory<byte> body)
     {
         if (!ApiVersionRange.Stable(key).Contains(version)) return null;

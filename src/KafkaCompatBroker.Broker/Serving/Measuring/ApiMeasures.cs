@@ -5,10 +5,10 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Serving.Measuring;
 
 /// <summary>
-/// What is counted of the requests of one API: all of them by version and by error, and of some how long they took. Threads count in
-/// places of their own, so that they do not wait for each other's caches. Any thread.
+/// The metrics of one API: counts of all requests by version and by error, and the durations of sampled requests. Counters are striped by
+/// thread to avoid cache-line contention. Thread-safe.
 /// </summary>
-/// <param name="name">What Apache Kafka calls these requests.</param>
+/// <param name="name">The request name in Apache Kafka's metrics.</param>
 /// <param name="highestVersion">Highest version of the API.</param>
 internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCounts
 {
@@ -25,7 +25,7 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
 
     public string Name => name;
 
-    /// <summary>How long the requests since the start took in all.</summary>
+    /// <summary>The total times of the requests since startup.</summary>
     public DurationBuckets Totals { get; } = new();
 
     /// <summary>How many requests there were in each version.</summary>
@@ -44,7 +44,7 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
         }
     }
 
-    /// <summary>How often answers had each error; <see cref="ErrorCode.None"/> where they had none.</summary>
+    /// <summary>How often each error occurred in responses; <see cref="ErrorCode.None"/> counts successes.</summary>
     public IReadOnlyDictionary<ErrorCode, long> Errors
     {
         get
@@ -59,7 +59,7 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
 
     public RecentDurations this[RequestStage stage] => _durations[(int)stage];
 
-    /// <summary>A request has got its answer, or needs none.</summary>
+    /// <summary>Counts a completed request, with or without a response.</summary>
     public void Count(short version, IMessage? response)
     {
         int place = Environment.CurrentManagedThreadId & (Places - 1);
@@ -75,7 +75,7 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
             _errors[code] = _errors.GetValueOrDefault(code) + 1;
     }
 
-    /// <summary>Adds the times of a request, as often as it stands for others.</summary>
+    /// <summary>Records the times of a sampled request, weighted by the number of requests it represents.</summary>
     public void Add(RequestTiming timing, int weight)
     {
         long span = RecentDurations.CurrentSpan;

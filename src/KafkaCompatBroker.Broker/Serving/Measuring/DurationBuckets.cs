@@ -1,12 +1,14 @@
 namespace KafkaCompatBroker.Broker.Serving.Measuring;
 
-/// <summary>All durations since the start, in few buckets: unlike percentiles they can be added up over nodes. Any thread.</summary>
+/// <summary>
+/// A coarse histogram of all durations since startup. Unlike percentiles, its buckets can be summed across nodes. Thread-safe.
+/// </summary>
 internal sealed class DurationBuckets
 {
     private readonly long[] _counts = new long[BoundsSeconds.Length];
     private long _sumMicroseconds;
 
-    /// <summary>The longest duration of each bucket.</summary>
+    /// <summary>The upper bound of each bucket.</summary>
     public static ReadOnlySpan<double> BoundsSeconds =>
         [0.0001, 0.00025, 0.001, 0.0025, 0.01, 0.025, 0.1, 0.25, 1, 2.5, 10, double.PositiveInfinity];
 

@@ -2,9 +2,7 @@ using System.Numerics;
 
 namespace KafkaCompatBroker.Broker.Serving.Measuring;
 
-/// <summary>
-/// Durations by size: four buckets for each doubling, so a percentile is at most an eighth off. Any thread may add.
-/// </summary>
+/// <summary>A histogram with four buckets per power of two, so a percentile is off by at most an eighth. Any thread may add.</summary>
 internal sealed class DurationHistogram
 {
     private const int BucketsPerDoublingLog2 = 2;
@@ -14,12 +12,12 @@ internal sealed class DurationHistogram
 
     private readonly int[] _counts = new int[BucketCount];
 
-    /// <summary>Adds a duration as often as it stands for others.</summary>
+    /// <summary>Records a sampled duration with its weight.</summary>
     public void Add(long microseconds, int weight) => Interlocked.Add(ref _counts[BucketOf(microseconds)], weight);
 
-    /// <summary>The durations in milliseconds below which given shares of all lie; zeros when there is none.</summary>
-    /// <param name="histograms">Taken together.</param>
-    /// <param name="shares">Ascending, 0 to 1.</param>
+    /// <summary>The percentiles in milliseconds; zeros if there are no samples.</summary>
+    /// <param name="histograms">The histograms to merge.</param>
+    /// <param name="shares">The quantiles, ascending from 0 to 1.</param>
     public static double[] Percentiles(IReadOnlyList<DurationHistogram> histograms, ReadOnlySpan<double> shares)
     {
         Span<long> counts = stackalloc long[BucketCount];

@@ -2,17 +2,19 @@ using System.Diagnostics;
 
 namespace KafkaCompatBroker.Broker.Serving.Measuring;
 
-/// <summary>Durations of the last five to ten minutes: the newest span of time fills, the one before is read with it. Any thread.</summary>
+/// <summary>
+/// Durations of the last five to ten minutes: samples go to the current window, and reads include the previous one. Thread-safe.
+/// </summary>
 internal sealed class RecentDurations
 {
     private const int SpanSeconds = 5 * 60;
 
     private volatile Spans _spans = new(-1, null, null);
 
-    /// <summary>Counts the spans of time that durations are kept for.</summary>
+    /// <summary>The number of the current time window.</summary>
     public static long CurrentSpan => Stopwatch.GetTimestamp() / Stopwatch.Frequency / SpanSeconds;
 
-    /// <summary>Durations in milliseconds below which shares of all were, in a span of time and the one before.</summary>
+    /// <summary>The percentiles in milliseconds over a time window and the previous one.</summary>
     public static double[] Percentiles(IEnumerable<RecentDurations> together, long span, ReadOnlySpan<double> shares)
     {
         List<DurationHistogram> recent = [];
@@ -27,10 +29,10 @@ internal sealed class RecentDurations
         return DurationHistogram.Percentiles(recent, shares);
     }
 
-    /// <summary>Adds a duration as often as it stands for others.</summary>
+    /// <summary>Records a sampled duration with its weight.</summary>
     public void Add(long span, TimeSpan duration, int weight = 1)
     {
-        // Of two threads that begin a span at once one may lose its duration.
+        // If two threads start a window at the same time, one of the samples may be lost.
         Spans spans = _spans;
         if (spans.Number < span)
             _spans = spans = new(span, new(), spans.Number == span - 1 ? spans.Newest : null);

@@ -1,25 +1,25 @@
 namespace KafkaCompatBroker.Broker.Serving.Measuring;
 
-/// <summary>Where the time of a request goes; the parts follow each other and add up to the total.</summary>
+/// <summary>The stages of a request's time. They are consecutive and add up to the total.</summary>
 internal enum RequestStage
 {
-    /// <summary>From the moment its bytes were there until its handler began.</summary>
+    /// <summary>From the arrival of its bytes until its handler starts.</summary>
     Queue,
 
-    /// <summary>Its handler, until it waited for something.</summary>
+    /// <summary>In the handler, until it first waits.</summary>
     Local,
 
     /// <summary>Waiting for replicas, records, another node.</summary>
     Remote,
 
-    /// <summary>Answered, while an earlier answer of the connection was due first.</summary>
+    /// <summary>The response is ready and waits behind earlier responses of the connection.</summary>
     ResponseQueue,
 
-    /// <summary>From its turn until the last byte was with the kernel.</summary>
+    /// <summary>From the start of the send until the kernel has the last byte.</summary>
     ResponseSend,
 
     Total,
 
-    /// <summary>How long the client is made to wait afterwards; not part of the total.</summary>
+    /// <summary>How long the client is throttled afterwards; not part of the total.</summary>
     Throttle,
 }

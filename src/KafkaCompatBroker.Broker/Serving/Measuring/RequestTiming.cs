@@ -5,12 +5,10 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Serving.Measuring;
 
-/// <summary>
-/// The times of one request that is measured. One thread at a time; the network tells it when the answer leaves.
-/// </summary>
-/// <param name="arrivedTicks">Since when its bytes were there, in ticks of <see cref="Stopwatch"/>; 0 when that is not known.</param>
-/// <param name="weight">How many requests it stands for.</param>
-/// <param name="trace">Who wants to know of single requests; null for nobody.</param>
+/// <summary>The times of one sampled request. Used by one thread at a time; the network layer reports when the response is sent.</summary>
+/// <param name="arrivedTicks">When its bytes arrived, in <see cref="Stopwatch"/> ticks; 0 if unknown.</param>
+/// <param name="weight">How many requests this sample represents.</param>
+/// <param name="trace">Traces individual requests; null if tracing is off.</param>
 internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace? trace) : IResponseWatch, IErrorCounts
 {
     private readonly long _startedTicks = Stopwatch.GetTimestamp();
@@ -21,14 +19,14 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
     private ApiMeasures? _measures;
     private RequestContext? _context;
 
-    /// <summary>The first error of the answer; looked for only when the request is traced.</summary>
+    /// <summary>The first error in the response; set only when the request is traced.</summary>
     public ErrorCode Error { get; private set; }
 
     private long ArrivedTicks => arrivedTicks == 0 ? _startedTicks : Math.Min(arrivedTicks, _startedTicks);
 
     private long HandledTicks => _waitingTicks == 0 ? _answeredTicks : _waitingTicks;
 
-    /// <summary>How long a stage took, once the answer is sent.</summary>
+    /// <summary>The duration of a stage; valid once the response is sent.</summary>
     public TimeSpan this[RequestStage stage] => stage switch
     {
         RequestStage.Queue => Stopwatch.GetElapsedTime(ArrivedTicks, _startedTicks),
@@ -40,10 +38,10 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
         _ => TimeSpan.FromMilliseconds(_context?.Quota?.ThrottleMs ?? 0),
     };
 
-    /// <summary>The handler waits for something.</summary>
+    /// <summary>Marks that the handler has started to wait.</summary>
     public void Waits() => _waitingTicks = Stopwatch.GetTimestamp();
 
-    /// <summary>The answer is there; the times will go to these measures.</summary>
+    /// <summary>Marks that the response is ready, and sets the metrics that will receive the times.</summary>
     public void Answered(ApiMeasures measures, RequestContext context, IMessage? response)
     {
         _answeredTicks = Stopwatch.GetTimestamp();
@@ -56,7 +54,7 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
 
     public void OnSent()
     {
-        // The connection ended first.
+        // The connection closed before the response was sent.
         if (_sendingTicks == 0)
             return;
 
@@ -65,7 +63,7 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
         trace?.Tell(_context!, this);
     }
 
-    /// <summary>The request has no answer: everything is over when it is handled.</summary>
+    /// <summary>Ends the timing of a request that has no response.</summary>
     public void EndWithoutAnswer()
     {
         _sendingTicks = _answeredTicks;

@@ -6,12 +6,11 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Serving.Measuring;
 
 /// <summary>
-/// Tells of single requests when they are over: as spans to whoever listens, and as lines of Kafka's request logger, slow ones at INFO and
-/// the others at DEBUG. Any thread.
+/// Reports each completed request as a tracing span and in Kafka's request logger: slow requests at INFO, others at DEBUG. Thread-safe.
 /// </summary>
 /// <param name="spans">The node's source of spans.</param>
-/// <param name="slow">From how long on a request is slow; null for never.</param>
-/// <param name="time">Says when a span ended.</param>
+/// <param name="slow">The threshold for a slow request; null for none.</param>
+/// <param name="time">Provides the end time of a span.</param>
 /// <param name="logger">kafka.request.logger</param>
 internal sealed class RequestTrace(ActivitySource spans, TimeSpan? slow, TimeProvider time, ILogger logger)
 {
@@ -22,14 +21,14 @@ internal sealed class RequestTrace(ActivitySource spans, TimeSpan? slow, TimePro
         (RequestStage.ResponseQueue, "kafka.response.queue_ms"), (RequestStage.ResponseSend, "kafka.response.send_ms"),
     ];
 
-    /// <summary>Whether anybody wants to know; then every request is timed.</summary>
+    /// <summary>Whether any tracing is enabled; every request is timed then.</summary>
     public bool IsOn => slow is not null || spans.HasListeners() || logger.IsEnabled(LogLevel.Debug);
 
     public void Tell(RequestContext request, RequestTiming timing)
     {
         TimeSpan total = timing[RequestStage.Total];
         using Activity? span = spans.HasListeners() ? Begin(request, timing) : null;
-        // These wait because their client has asked them to.
+        // These requests wait by design, so their remote time does not make them slow.
         bool isMeantToWait = request.ApiKey is ApiKey.Fetch or ApiKey.ShareFetch or ApiKey.JoinGroup or ApiKey.SyncGroup;
         LogLevel level = (isMeantToWait ? total - timing[RequestStage.Remote] : total) >= slow ? LogLevel.Information : LogLevel.Debug;
         if (!logger.IsEnabled(level))

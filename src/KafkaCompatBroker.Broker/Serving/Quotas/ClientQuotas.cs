@@ -9,13 +9,12 @@ using KafkaCompatBroker.Network;
 namespace KafkaCompatBroker.Broker.Serving.Quotas;
 
 /// <summary>
-/// The quotas of users and client ids (KIP-13, KIP-124, KIP-546, KIP-599) as they are now, and what was used of them. While there is none,
-/// a request costs one look at a field. Each node counts for itself, as in Kafka; what is used by partitions of topics the active
-/// controller counts.
+/// The current quotas of users and client ids (KIP-13, KIP-124, KIP-546, KIP-599) and their usage. Without quotas a request costs one field
+/// read. Each node counts its own usage, as in Kafka; the active controller counts partition mutations.
 /// </summary>
 public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimeProvider time)
 {
-    // As Kafka's sensors: who comes back later starts anew.
+    // Idle usage expires like Kafka's sensors; a client that returns later starts from zero.
     private const long ForgottenAfterMs = 3_600_000;
     private const int SweepCountMin = 1024;
 
@@ -33,11 +32,11 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
 
     internal QuotaWindows RateWindows => _windows;
 
-    /// <summary>Those who have used a quota lately.</summary>
+    /// <summary>The usages that have not expired.</summary>
     internal IEnumerable<KeyValuePair<(QuotaKind Kind, QuotaShare Share), QuotaUsage>> Usages =>
         _usages.Where(one => NowMs - one.Value.LastUsedMs is >= 0 and < ForgottenAfterMs);
 
-    /// <summary>Takes over the quotas of the newest image, and from then on of each.</summary>
+    /// <summary>Applies the quotas of the newest image and of every later one.</summary>
     public void Follow(MetadataPublisher publisher) => publisher.Follow(TakeOver, (before, after, _) =>
     {
         if (!ReferenceEquals(before.ClientQuotas, after.ClientQuotas)) TakeOver(after);
@@ -50,7 +49,7 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
         return new RequestQuota(this, limits, session.Throttle ??= new ConnectionThrottle(connection, timers), requestBytes);
     }
 
-    /// <summary>The quotas of a request that came inside another: whoever passed it on throttles its client.</summary>
+    /// <summary>The quotas of a forwarded request; the forwarding broker throttles the client.</summary>
     internal RequestQuota? OfForwarded(ClientSession session, string? clientId) =>
         _term is { } term && LimitsOf(term, session, clientId) is { IsLimited: true } limits
             ? new RequestQuota(this, limits, null, 0) : null;
@@ -77,7 +76,8 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
             kind == QuotaKind.ControllerMutation ? _mutationWindows : _windows);
     }
 
-    // A client that is forgotten while it is connected must not go on with usage that a second connection of it does not see.
+    // Removes expired usage and invalidates cached lookups, so that a connected client does not keep a usage that its other connections no
+    // longer share.
     private void Sweep()
     {
         lock (_changing)

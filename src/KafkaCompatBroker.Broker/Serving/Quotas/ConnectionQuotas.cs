@@ -7,8 +7,8 @@ using KafkaCompatBroker.Network;
 namespace KafkaCompatBroker.Broker.Serving.Quotas;
 
 /// <summary>
-/// Keeps the limits of connections as the dynamic properties of this node (KIP-226) and the quotas of addresses (KIP-612) say. Names of
-/// hosts are looked up, so changes are taken over on a pool thread: always those of the newest image.
+/// Applies connection limits from this node's dynamic properties (KIP-226) and from IP quotas (KIP-612). Host names must be resolved, so
+/// changes are applied on a pool thread, always from the newest image.
 /// </summary>
 public sealed class ConnectionQuotas(BrokerConfig config, MetadataPublisher publisher, NetworkServer network)
 {

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Network;
 namespace KafkaCompatBroker.Broker.Serving.Quotas;
 
 /// <summary>
-/// Keeps a connection mute for as long as its client was told (KIP-219); of several times that overlap the one that ends last counts.
+/// Mutes a connection for the throttle time that was sent to its client (KIP-219). If throttles overlap, the latest end applies.
 /// </summary>
 internal sealed class ConnectionThrottle(Connection connection, TimerQueue timers) : TimerEntry
 {
@@ -12,7 +12,7 @@ internal sealed class ConnectionThrottle(Connection connection, TimerQueue timer
     private long _untilMs;
     private bool _isOver;
 
-    /// <summary>Starts no further request for some milliseconds; to be called before the answer leaves.</summary>
+    /// <summary>Starts no further request during the throttle time. Call this before the response is sent.</summary>
     public void Mute(int throttleMs)
     {
         lock (_gate)
@@ -26,7 +26,7 @@ internal sealed class ConnectionThrottle(Connection connection, TimerQueue timer
         }
     }
 
-    /// <summary>The connection is closed.</summary>
+    /// <summary>Called when the connection closes.</summary>
     public void End()
     {
         lock (_gate)
@@ -40,7 +40,7 @@ internal sealed class ConnectionThrottle(Connection connection, TimerQueue timer
     {
         lock (_gate)
         {
-            // It may have been muted for longer while this was on its way.
+            // The throttle may have been extended after this timer fired.
             if (!_isOver && timers.NowMs >= _untilMs) connection.Unmute();
         }
     }

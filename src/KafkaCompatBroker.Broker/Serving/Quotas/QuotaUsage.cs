@@ -3,7 +3,7 @@ using KafkaCompatBroker.Coordination.Quotas;
 
 namespace KafkaCompatBroker.Broker.Serving.Quotas;
 
-/// <summary>What those who share a quota have used of it, counted from any thread.</summary>
+/// <summary>The usage of one quota by all clients that share it. Thread-safe.</summary>
 internal sealed class QuotaUsage(QuotaWindows windows)
 {
     private readonly Lock _gate = new();
@@ -12,7 +12,7 @@ internal sealed class QuotaUsage(QuotaWindows windows)
     private UsageRate? _throttles;
     private UsageRate? _throttledMs;
 
-    /// <summary>The tokens of a quota for mutations; only the controller touches them, one command at a time.</summary>
+    /// <summary>The token bucket of a controller mutation quota; only the controller uses it, one command at a time.</summary>
     public TokenBucket Tokens { get; } = new(windows);
 
     /// <summary>When it was used last, in milliseconds.</summary>
@@ -22,7 +22,7 @@ internal sealed class QuotaUsage(QuotaWindows windows)
         set => Volatile.Write(ref _lastUsedMs, value);
     }
 
-    /// <summary>Counts usage and says for how many milliseconds the client must be throttled.</summary>
+    /// <summary>Records usage and returns the throttle time in milliseconds.</summary>
     public int Charge(double amount, double perSecondMax, long nowMs)
     {
         LastUsedMs = nowMs;
@@ -40,7 +40,7 @@ internal sealed class QuotaUsage(QuotaWindows windows)
         }
     }
 
-    /// <summary>Usage a second, and the mean throttle, in the windows that count now.</summary>
+    /// <summary>The usage per second and the mean throttle time in the current windows.</summary>
     public (double PerSecond, double ThrottleMs) Measure(long nowMs)
     {
         lock (_gate)
@@ -51,7 +51,7 @@ internal sealed class QuotaUsage(QuotaWindows windows)
         }
     }
 
-    /// <summary>Counts usage for which nobody is throttled now; negative takes back what was counted.</summary>
+    /// <summary>Records usage without throttling; a negative amount undoes earlier usage.</summary>
     public void Note(double amount, long nowMs)
     {
         lock (_gate) _rate.Add(amount, nowMs);

@@ -5,9 +5,9 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Serving.Quotas;
 
 /// <summary>
-/// What one request uses of its client's quotas, from its arrival to its answer. Request time is the time of the thread that reads, decodes
-/// and serves the request until its handler has to wait for something; the time to encode and send the answer is counted too, but shows
-/// in the throttle of the next request only. 100 percent are one thread, of which there is one a processor.
+/// Charges one request to its client's quotas, from arrival to response. Request time is the thread time spent reading, decoding and
+/// handling the request until its handler first waits. The time to encode and send the response counts too, but only affects the next
+/// request's throttle. 100 percent is one thread, and there is one thread per processor.
 /// </summary>
 public sealed class RequestQuota
 {
@@ -32,21 +32,21 @@ public sealed class RequestQuota
         _startedTicks = quotas.Time.GetTimestamp();
     }
 
-    /// <summary>The most bytes of a fetch that are not throttled for certain.</summary>
+    /// <summary>The largest fetch size in bytes that is not certain to be throttled.</summary>
     public int FetchBytesMax =>
         _limits[QuotaKind.Fetch] is { } limit ? (int)Math.Min(int.MaxValue, _quotas.RateWindows.AtOnceMax(limit.PerSecond)) : int.MaxValue;
 
     /// <summary>How long the client is throttled, in milliseconds; final when the request is settled.</summary>
     public int ThrottleMs => _throttleMs;
 
-    /// <summary>The request is of another node of the cluster, or has no answer: its time is not limited.</summary>
+    /// <summary>Exempts the request from the request time quota: it comes from another node, or has no response.</summary>
     public void ExemptTime() => _isTimeCharged = true;
 
-    /// <summary>The thread that serves the request does something else now.</summary>
+    /// <summary>Stops counting request time, because the handler has released its thread.</summary>
     public void Pause() => _served = _quotas.Time.GetElapsedTime(_startedTicks);
 
-    /// <summary>Charges a fetch, its time too. When that must be throttled its bytes do not count, and must not be sent.</summary>
-    /// <param name="answerBytes">Size of the answer.</param>
+    /// <summary>Charges a fetch's bytes and time. If the client is throttled, the bytes are not counted and must not be sent.</summary>
+    /// <param name="answerBytes">Size of the response.</param>
     /// <returns>Whether the client is throttled.</returns>
     public bool IsFetchThrottled(int answerBytes)
     {
@@ -58,14 +58,14 @@ public sealed class RequestQuota
         return _throttleMs > 0;
     }
 
-    /// <summary>Charges records that are sent whatever the quota says, since they are locked for the client already.</summary>
+    /// <summary>Charges records that are sent regardless of the quota, because they are already acquired for the client.</summary>
     public void ChargeDelivered(int answerBytes)
     {
         if (_limits[QuotaKind.Fetch] is { } limit) _throttleMs = limit.Usage.Charge(answerBytes, limit.PerSecond, _quotas.NowMs);
     }
 
-    /// <summary>What this request may do to partitions; null when that is not limited.</summary>
-    /// <param name="isStrict">Whether its version knows the error that refuses.</param>
+    /// <summary>The controller mutation quota of this request; null if there is none.</summary>
+    /// <param name="isStrict">Whether the request version supports THROTTLING_QUOTA_EXCEEDED.</param>
     /// <param name="nowMs">When it is decided, in milliseconds since 1970.</param>
     public MutationQuota? Mutations(bool isStrict, long nowMs)
     {
@@ -75,10 +75,10 @@ public sealed class RequestQuota
     }
 
     /// <summary>
-    /// Charges what is not charged yet, tells the client its throttle, which may have come with the answer, and throttles it.
+    /// Charges the remaining usage, sets the response's throttle time (keeping a larger one that it already has), and mutes the connection.
     /// </summary>
     /// <param name="key">The API.</param>
-    /// <param name="response">The answer; null when there is none.</param>
+    /// <param name="response">The response; null if there is none.</param>
     internal void Settle(ApiKey key, IMessage? response)
     {
         if (key == ApiKey.Produce && _limits[QuotaKind.Produce] is { } limit)
@@ -94,7 +94,7 @@ public sealed class RequestQuota
         if (_throttleMs > 0) _throttle?.Mute(_throttleMs);
     }
 
-    /// <summary>The answer is handed over.</summary>
+    /// <summary>Called when the response has been handed to the connection.</summary>
     internal void Sent()
     {
         if (_answeringTicks != 0 && _limits[QuotaKind.Request] is { } limit)
