@@ -29,7 +29,7 @@ public sealed class RequestQueueTests
         RequestQueue queue = new(1, null, _clock);
         using CancellationTokenSource left = new();
         _ = queue.RunAsync(From("192.0.2.1"), (_, _) => _first.Task, default);
-        Task abandoned = RunAsync(queue, "192.0.2.2", left.Token), wanted = RunAsync(queue, "192.0.2.3");
+        Task abandoned = RunAsync(queue, "192.0.2.2", token: left.Token), wanted = RunAsync(queue, "192.0.2.3");
         await left.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => abandoned);
         _first.SetResult(null);
@@ -79,7 +79,7 @@ public sealed class RequestQueueTests
 
     private static HttpRequest From(string address) => new("GET", "/", new Dictionary<string, string>(), IPAddress.Parse(address));
 
-    private Task<HttpResponse?> RunAsync(RequestQueue queue, string address, CancellationToken token = default, TimeSpan work = default) =>
+    private Task<HttpResponse?> RunAsync(RequestQueue queue, string address, TimeSpan work = default, CancellationToken token = default) =>
         queue.RunAsync(
             From(address),
             (_, _) =>
