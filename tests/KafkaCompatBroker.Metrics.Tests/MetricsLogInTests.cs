@@ -3,6 +3,7 @@ using System.Text;
 using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Testing;
+using KafkaCompatBroker.Tools;
 using KafkaCompatBroker.WebConsole.Tests;
 
 namespace KafkaCompatBroker.Metrics.Tests;
@@ -54,6 +55,22 @@ public sealed class MetricsLogInTests
             using HttpResponseMessage response = await root.Http.SendAsync(request);
             return ((int)response.StatusCode, (await response.Content.ReadAsStringAsync()).Contains("hidden", StringComparison.Ordinal));
         }
+    }
+
+    [Theory]
+    [InlineData("root=secret", 0, "LeaderCount:Value")]
+    [InlineData("root=wrong", 1, "needs a user who may describe the cluster")]
+    public async Task The_JMX_tool_logs_in(string credentials, int exitCode, string text)
+    {
+        await using TestBroker node = await SecuredBroker.StartAsync(Browser.Endpoint, Required);
+        string[] arguments =
+        [
+            "--jmx-url", $"{node.Server.HttpEndpoint}", "--jmx-auth-prop", credentials, "--one-time", "true",
+            "--object-name", "kafka.server:type=ReplicaManager,name=LeaderCount",
+        ];
+        using MemoryStream output = new();
+        Assert.Equal(exitCode, Toolbox.Run("jmx", arguments, () => new(Stream.Null, output, output, new Dictionary<string, string>())));
+        Assert.Contains(text, Encoding.UTF8.GetString(output.ToArray()), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,7 @@
 using System.Globalization;
+using System.Net;
+using System.Net.Http.Headers;
+using System.Text;
 using System.Text.Json;
 using KafkaCompatBroker.Tools.CommandLine;
 
@@ -15,6 +18,7 @@ internal static class JmxTool
     private static readonly OptionTable Options = new(
         "Prints attributes of a node's MBeans.",
         new("jmx-url", "URL", $"The node's http.listener as HOST:PORT, or a JMX URL with them in it; {DefaultUrl} unless given."),
+        new("jmx-auth-prop", "USER=PASSWORD", "A Kafka user, for a node with metrics.login.required=true."),
         new("object-name", "NAME", "An MBean, or a pattern with *; may be given several times. All unless given."),
         new("attributes", "A,B", "Only these attributes."),
         new("one-time", "[true]", "Prints once."),
@@ -30,6 +34,7 @@ internal static class JmxTool
         string format = given.Value("report-format")?.ToLowerInvariant() ?? "";
         string url = given.Value("jmx-url") ?? DefaultUrl;
         using HttpClient node = new() { BaseAddress = AddressOf(url), Timeout = RequestTimeout };
+        if (given.Value("jmx-auth-prop") is { } credentials) node.DefaultRequestHeaders.Authorization = BasicOf(credentials);
         context.Error.WriteLine($"Trying to connect to JMX url: {url}");
         Dictionary<string, string> values = ReadFirst(context.Time, node, given);
         string[] keys = ["time", .. values.Keys.Order(StringComparer.Ordinal)];
@@ -65,6 +70,10 @@ internal static class JmxTool
         string scheme = url.StartsWith("https:", StringComparison.Ordinal) ? "https" : "http";
         return new($"{scheme}://{(place.StartsWith(':') ? "localhost" : "")}{place}/jolokia/");
     }
+
+    private static AuthenticationHeaderValue BasicOf(string credentials) => credentials.Split('=', 2) is [var user, var password]
+        ? new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")))
+        : throw new ToolFailure("--jmx-auth-prop: expected USER=PASSWORD.");
 
     private static Dictionary<string, string> ReadFirst(TimeProvider time, HttpClient node, GivenOptions given)
     {
@@ -114,6 +123,11 @@ internal static class JmxTool
         {
             using StringContent request = new($"{{\"type\":\"read\",\"mbean\":{Json.Quote(name)}}}");
             using HttpResponseMessage response = node.Send(new(HttpMethod.Post, "?canonicalNaming=false") { Content = request });
+            if (response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden)
+            {
+                throw new ToolFailure("The node needs a user who may describe the cluster: --jmx-auth-prop USER=PASSWORD.");
+            }
+
             return JsonDocument.Parse(response.EnsureSuccessStatusCode().Content.ReadAsStream());
         }
         catch (Exception cause) when (cause is HttpRequestException or TaskCanceledException or JsonException)
