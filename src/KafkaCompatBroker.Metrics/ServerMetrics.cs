@@ -70,7 +70,9 @@ internal sealed class ServerMetrics(NodeHealth health, NetworkServer network, Le
         IEnumerable<ClientSession> sessions = network.Connections.Select(static connection => connection.State).OfType<ClientSession>();
         foreach (((string name, string version), int count)
             in sessions.CountBy(static client => (client.SoftwareName, client.SoftwareVersion)))
+        {
             writer.Add(metric, count, ("client_software_name", name), ("client_software_version", version));
+        }
     }
 
     private void AddThreads(MetricsWriter writer)
