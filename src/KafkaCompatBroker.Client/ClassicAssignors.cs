@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>The ways in which the leader of a classic group divides partitions, by their names in the protocol.</summary>
+/// <summary>The partition assignors of the classic group protocol, by their protocol names. The group leader runs them.</summary>
 public static class ClassicAssignors
 {
     public const string Range = "range";
@@ -10,7 +10,7 @@ public static class ClassicAssignors
     public const string Sticky = "sticky";
     public const string CooperativeSticky = "cooperative-sticky";
 
-    /// <summary>The share of each member, in their order.</summary>
+    /// <summary>The partitions assigned to each member, in member order.</summary>
     public static List<TopicPartition>[] Assign(string assignor, ClassicSubscription[] members, IEnumerable<TopicPartition> partitions)
     {
         List<TopicPartition>[] shares = [.. members.Select(static _ => new List<TopicPartition>())];

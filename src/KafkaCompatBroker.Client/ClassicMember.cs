@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>A member of a consumer group of the classic protocol, which divides the partitions itself when it leads.</summary>
+/// <summary>A member of a classic consumer group. It computes the assignment when it is the group leader.</summary>
 public sealed class ClassicMember(ClusterClient client, MemberSettings settings) : GroupMember
 {
     private const string ProtocolType = "consumer";
@@ -15,7 +15,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
     private string[] _topics = [];
     private List<TopicPartition> _lastAssigned = [];
 
-    // Only a leader has these: it starts a new round when the topics of any member get other partitions.
+    // Set only on the group leader, which starts a rebalance when the partitions of any subscribed topic change.
     private string[] _topicsOfAll = [];
     private List<TopicPartition> _assignedByLeader = [];
 
@@ -34,7 +34,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
             if (!_isCooperative) Revoke(Assigned);
             if (Join() is not { } joined || Sync(joined) is not { } assigned) continue;
 
-            // What a cooperative member gives up reaches its new owner in a second round.
+            // Partitions that a cooperative member revokes reach their new owner in a second rebalance.
             _mustJoin = Assigned.Except(assigned).Any();
             _nextHeartbeatMs = Environment.TickCount64 + settings.HeartbeatMs;
             Take(_lastAssigned = assigned);

@@ -6,9 +6,9 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Client;
 
 /// <summary>The subscription that a member of a classic group sends to the group leader.</summary>
-/// <param name="Topics">What it wants.</param>
-/// <param name="Owned">What it goes on reading during the rebalance.</param>
-/// <param name="Former">What it had before.</param>
+/// <param name="Topics">The subscribed topics.</param>
+/// <param name="Owned">The partitions that the member keeps consuming during the rebalance.</param>
+/// <param name="Former">The member's previous assignment.</param>
 public sealed record ClassicSubscription(string[] Topics, IReadOnlyList<TopicPartition> Owned, IReadOnlyList<TopicPartition> Former);
 
 /// <summary>The bytes that members of a classic consumer group exchange through their coordinator.</summary>
@@ -17,7 +17,7 @@ public static class ClassicMessages
     private const short Version = 2;
 
     /// <summary>The partitions in an assignment; none when it is empty.</summary>
-    /// <exception cref="WireFormatException">It is not one.</exception>
+    /// <exception cref="WireFormatException">The bytes are not an assignment.</exception>
     public static List<TopicPartition> ReadAssignment(ReadOnlyMemory<byte> assignment) =>
         assignment.Length <= sizeof(short) ? [] : ReadPartitions(assignment[sizeof(short)..]);
 

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>Where a cluster is and how patient its client is. The defaults are those of Apache Kafka's clients.</summary>
+/// <summary>The bootstrap servers and timeouts of a client. The defaults are those of Apache Kafka's clients.</summary>
 public sealed record ClientSettings(IReadOnlyList<DnsEndPoint> Servers)
 {
     /// <summary>True when <see cref="Servers"/> are controllers (KIP-919): everything then goes to the active one.</summary>
@@ -10,17 +10,17 @@ public sealed record ClientSettings(IReadOnlyList<DnsEndPoint> Servers)
 
     public string ClientId { get; init; } = "";
 
-    /// <summary>How long one answer may take.</summary>
+    /// <summary>How long to wait for one response.</summary>
     public int RequestTimeoutMs { get; init; } = 30_000;
 
-    /// <summary>How long a call may take with all its repetitions.</summary>
+    /// <summary>How long a call may take, including retries.</summary>
     public int ApiTimeoutMs { get; init; } = 60_000;
 
     public int RetryBackoffMs { get; init; } = 100;
 
-    /// <summary>TLS and log-in; null for neither.</summary>
+    /// <summary>TLS and SASL; null for neither.</summary>
     public IConnectionSecurity? Security { get; init; }
 
-    /// <summary>Told at once of a server that cannot be reached, while the client goes on trying.</summary>
+    /// <summary>Called as soon as a server is unreachable, while the client keeps retrying.</summary>
     public Action<string>? Unreachable { get; init; }
 }

@@ -14,8 +14,8 @@ public enum CoordinatorKind : sbyte
 }
 
 /// <summary>
-/// A cluster as its tools see it: any broker, a certain one, the coordinator of a group. Every call is repeated while that may help, until
-/// <see cref="ClientSettings.ApiTimeoutMs"/> have passed. For one thread.
+/// Routes requests to any broker, a given broker or a coordinator. Every call is retried after retriable errors until <see
+/// cref="ClientSettings.ApiTimeoutMs"/> expires. Not thread-safe.
 /// </summary>
 public sealed class ClusterClient(ClientSettings settings) : IDisposable
 {
@@ -23,7 +23,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     private const sbyte BrokerEndpoints = 1;
     private const sbyte ControllerEndpoints = 2;
 
-    // How long a server may be silent at first when another one could be asked.
+    // The timeout of the first connection attempt when there are other servers to try.
     private const int FirstChanceMs = 2_000;
 
     private readonly Dictionary<DnsEndPoint, ServerConnection> _connections = [];
@@ -31,14 +31,14 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     private readonly HashSet<string> _reported = [];
     private readonly Dictionary<DnsEndPoint, long> _failedAtMs = [];
 
-    // Where to ask when none of the first servers is left.
+    // The brokers from the last metadata, used when no bootstrap server is reachable.
     private DnsEndPoint[] _lastSeen = [];
     private ServerConnection? _any;
     private bool _isTrying;
 
     public ClientSettings Settings => settings;
 
-    /// <summary>Asked while a server is silent, as a coordinator is during a rebalance; true fails that attempt.</summary>
+    /// <summary>Polled while a response is outstanding, as during a rebalance; true fails the attempt.</summary>
     public Func<bool>? GivesUp
     {
         get;
@@ -49,10 +49,10 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         }
     }
 
-    /// <summary>Asks any broker, or the active controller when the servers are controllers.</summary>
-    /// <param name="call">What Apache Kafka's client calls it: that name stands in messages about time.</param>
-    /// <param name="request">The question.</param>
-    /// <param name="error">The error of an answer as a whole, where it has one.</param>
+    /// <summary>Sends a request to any broker, or to the active controller when the servers are controllers.</summary>
+    /// <param name="call">The name of the call in Apache Kafka's client; it appears in timeout messages.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="error">Extracts the top-level error of a response, if it has one.</param>
     /// <param name="highest">The newest version to use.</param>
     public TResponse Call<TRequest, TResponse>(
         string call, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)>? error = null, short highest = short.MaxValue)
@@ -60,7 +60,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         where TResponse : IMessage<TResponse> =>
         Repeat(call, () => Ask(Any(), request, error, highest));
 
-    /// <summary>Asks one broker.</summary>
+    /// <summary>Sends a request to one broker.</summary>
     public TResponse CallBroker<TRequest, TResponse>(
         string call, int broker, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)>? error = null,
         short highest = short.MaxValue)
@@ -68,14 +68,14 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         where TResponse : IMessage<TResponse> =>
         Repeat(call, () => Ask(Broker(broker), request, error, highest));
 
-    /// <summary>Asks every broker. When one is lost all are asked again, since others take over what it had.</summary>
+    /// <summary>Sends a request to every broker. If one is lost, all are retried, because others take over its work.</summary>
     public List<(int Broker, TResponse Answer)> CallAll<TRequest, TResponse>(
         string call, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)> error)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
         Repeat(call, () => Metadata(call, []).Brokers.Select(one => (one.NodeId, CallBroker(call, one.NodeId, request, error))).ToList());
 
-    /// <summary>Asks who coordinates a group or a transactional id.</summary>
+    /// <summary>Sends a request to the coordinator of a group or a transactional id.</summary>
     public TResponse CallCoordinator<TRequest, TResponse>(
         string call, CoordinatorKind kind, string key, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)>? error = null,
         short highest = short.MaxValue)
@@ -83,11 +83,11 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         where TResponse : IMessage<TResponse> =>
         Repeat($"{call}(api=FIND_COORDINATOR)", () => Ask(Broker(FindCoordinator(kind, key).NodeId), request, error, highest));
 
-    /// <summary>Who coordinates a group or a transactional id.</summary>
+    /// <summary>Finds the coordinator of a group or a transactional id.</summary>
     public FindCoordinatorResponse.Coordinator Coordinator(CoordinatorKind kind, string key) =>
         Repeat("findCoordinator", () => FindCoordinator(kind, key));
 
-    /// <summary>Topics by name; all when none are named. Their errors are the caller's matter.</summary>
+    /// <summary>Fetches metadata of the named topics, or of all when null. The caller handles per-topic errors.</summary>
     public MetadataResponse Metadata(string call, IEnumerable<string>? topics = null, bool mayCreate = false)
     {
         MetadataRequest request = new()
@@ -100,7 +100,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         return answer;
     }
 
-    /// <summary>The leaders of the partitions of those topics that are there; -1 for none.</summary>
+    /// <summary>The partition leaders of the topics that exist; -1 for no leader.</summary>
     public Dictionary<TopicPartition, int> Leaders(string call, IEnumerable<string> topics)
     {
         string[] names = [.. topics.Distinct()];
@@ -115,10 +115,10 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         return leaders;
     }
 
-    /// <summary>The partitions of those topics that are there, in order.</summary>
+    /// <summary>The partitions of the topics that exist, sorted.</summary>
     public List<TopicPartition> Partitions(IEnumerable<string> topics) => [.. Leaders("metadata", topics).Keys.InOrder()];
 
-    /// <summary>The brokers, or the controllers when the servers are such.</summary>
+    /// <summary>Describes the brokers, or the controllers when the servers are controllers.</summary>
     public DescribeClusterResponse Describe(bool withFenced = false) => Call<DescribeClusterRequest, DescribeClusterResponse>(
         "listNodes",
         new DescribeClusterRequest
@@ -128,16 +128,16 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         },
         static answer => (answer.ErrorCode, answer.ErrorMessage));
 
-    /// <summary>A connection to any server; for questions about the connection itself.</summary>
+    /// <summary>A connection to any server, for example to inspect its API versions.</summary>
     /// <exception cref="IOException">No server can be reached.</exception>
     public ServerConnection Any() =>
         _any ??= settings.AreControllers ? ActiveController(Reach(settings.Servers)) : Reach([.. settings.Servers, .. _lastSeen]);
 
-    /// <summary>A connection to one broker, or to one controller when the servers are such.</summary>
+    /// <summary>A connection to one broker, or to one controller when the servers are controllers.</summary>
     /// <exception cref="IOException">It cannot be reached.</exception>
     public ServerConnection Broker(int id) => Reach([AddressOf(id) ?? throw new IOException($"Broker {id} is not available.")]);
 
-    /// <summary>The same, or null when it cannot be reached; other connections stay as they are.</summary>
+    /// <summary>A connection to one broker, or null when it is unreachable. Other connections stay open.</summary>
     public ServerConnection? BrokerIfReachable(int id)
     {
         if (AddressOf(id) is not { } address) return null;
@@ -151,12 +151,12 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         }
     }
 
-    /// <summary>Tries something until it succeeds, fails for good or the time is over.</summary>
+    /// <summary>Retries an operation until it succeeds, fails with a non-retriable error or times out.</summary>
     /// <exception cref="TimeoutException">It did not succeed in time.</exception>
     /// <exception cref="ServerErrorException">A server refused it.</exception>
     public T Repeat<T>(string call, Func<T> attempt)
     {
-        // Whoever is trying already decides whether to try again.
+        // In a nested call, the outermost one decides whether to retry.
         if (_isTrying) return attempt();
         long deadline = Environment.TickCount64 + settings.ApiTimeoutMs;
         T result = default!;
@@ -177,8 +177,8 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         }
     }
 
-    /// <summary>For those who have a loop of their own: tries once, and pauses after a failure that may pass.</summary>
-    /// <exception cref="ServerErrorException">A server refused it for good.</exception>
+    /// <summary>Tries once and backs off after a retriable failure. For callers that have their own retry loop.</summary>
+    /// <exception cref="ServerErrorException">A server returned a non-retriable error.</exception>
     public bool Attempt(Action attempt)
     {
         if (Try(attempt) is null) return true;

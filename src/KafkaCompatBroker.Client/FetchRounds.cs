@@ -9,19 +9,19 @@ namespace KafkaCompatBroker.Client;
 /// <summary>Sends fetch requests to the leaders of partitions, to all of them in parallel, round after round.</summary>
 internal sealed class FetchRounds(ClusterClient client, FetcherSettings settings)
 {
-    // A round takes as long as its slowest leader, so an idle one must not be waited for long.
+    // A round takes as long as its slowest leader, so the wait for an idle leader must be short.
     private const int SharedWaitMs = 100;
     private const int IdleMs = 25;
 
     private Dictionary<TopicPartition, int> _leaders = [];
     private bool _wasRefused;
 
-    /// <summary>Whether the last round brought records: then the next waits for no leader of several.</summary>
+    /// <summary>Whether the last round returned records. If so, a next round with several leaders does not wait for data.</summary>
     public bool HadRecords { get; set; }
 
     public FetchStatistics Statistics { get; } = new();
 
-    /// <summary>Cuts the next whole batch off what was fetched.</summary>
+    /// <summary>Takes the next complete batch from the fetched bytes.</summary>
     /// <exception cref="ServerErrorException">It is damaged.</exception>
     public bool TryTake(scoped ref ReadOnlySpan<byte> rest, TopicPartition partition, out RecordBatchView batch)
     {
@@ -35,7 +35,7 @@ internal sealed class FetchRounds(ClusterClient client, FetcherSettings settings
         return true;
     }
 
-    /// <summary>One round; its records are good until the next. Partitions whose leader is not there are left out.</summary>
+    /// <summary>Runs one round. Its records are valid until the next. Partitions without a reachable leader are skipped.</summary>
     public List<(ServerConnection Leader, TResponse Answer)> Send<TRequest, TResponse>(
         IReadOnlyCollection<TopicPartition> partitions, int waitMs, short highest,
         Func<ServerConnection, IEnumerable<TopicPartition>, int, TRequest> createRequest)
@@ -48,7 +48,7 @@ internal sealed class FetchRounds(ClusterClient client, FetcherSettings settings
             _leaders = client.Leaders("fetch", partitions.Select(static partition => partition.Topic));
         }
 
-        // Stays so when a connection fails on the way: the leaders are then looked for again.
+        // Stays set if a connection fails below, so that the next round refreshes the leaders.
         _wasRefused = true;
         bool isAnyLost = false;
         List<(ServerConnection Leader, IGrouping<int, TopicPartition> Partitions)> requested = [];
@@ -81,8 +81,8 @@ internal sealed class FetchRounds(ClusterClient client, FetcherSettings settings
         short Version(ServerConnection leader) => leader.VersionOf(TRequest.ApiKey, highest);
     }
 
-    /// <summary>False for an error that the next round may be without.</summary>
-    /// <exception cref="ServerErrorException">The error lasts.</exception>
+    /// <summary>Returns false for a retriable error.</summary>
+    /// <exception cref="ServerErrorException">The error is not retriable.</exception>
     public bool IsSuccess(ErrorCode error, string? text = null)
     {
         if (error == ErrorCode.None) return true;

@@ -38,11 +38,11 @@ public abstract class GroupMember
     /// <summary>The member's epoch, or the generation of a classic group.</summary>
     public int Epoch { get; protected set; }
 
-    /// <summary>What is this member's to read.</summary>
+    /// <summary>The partitions assigned to this member.</summary>
     public IReadOnlyList<TopicPartition> Assigned { get; private set; } = [];
 
     /// <summary>Joins the group when necessary, sends a heartbeat when one is due, and applies a new assignment.</summary>
-    /// <param name="topics">What it subscribes to.</param>
+    /// <param name="topics">The subscribed topics.</param>
     public abstract void Maintain(string[] topics);
 
     /// <summary>Sends a heartbeat when one is due. The assignment stays until the next <see cref="Maintain"/>.</summary>

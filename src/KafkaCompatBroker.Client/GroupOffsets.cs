@@ -34,7 +34,7 @@ public static class GroupOffsets
         return found;
     }
 
-    /// <summary>All of them without their epochs.</summary>
+    /// <summary>All committed offsets, without leader epochs.</summary>
     public static Dictionary<TopicPartition, long> Of(ClusterClient client, string group) =>
         Committed(client, group).ToDictionary(static offset => offset.Key, static offset => offset.Value.Offset);
 

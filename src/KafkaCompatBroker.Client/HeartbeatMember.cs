@@ -99,7 +99,7 @@ public abstract class HeartbeatMember : GroupMember
         if (named.ToHashSet().SetEquals(Assigned)) return;
         Take(named);
 
-        // Others wait for the word that partitions are given up.
+        // Heartbeat at once: other members wait for the acknowledgement of revoked partitions.
         _nextHeartbeatMs = 0;
     }
 

@@ -2,13 +2,13 @@ using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>How a connection is protected, and how the client says who it is.</summary>
+/// <summary>How a client encrypts a connection and authenticates on it.</summary>
 public interface IConnectionSecurity
 {
-    /// <summary>Puts a new connection behind TLS where that is wanted.</summary>
-    /// <exception cref="IOException">The other side is not who it should be.</exception>
+    /// <summary>Wraps a new connection in TLS, if configured.</summary>
+    /// <exception cref="IOException">The server's identity could not be verified.</exception>
     Stream Secure(Stream connection, string host);
 
-    /// <summary>Begins a log-in at a host; null where clients do not log in.</summary>
+    /// <summary>Begins SASL authentication with a host; null without SASL.</summary>
     ISaslClient? BeginLogIn(string host);
 }

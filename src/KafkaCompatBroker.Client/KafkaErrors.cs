@@ -3,14 +3,12 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>
-/// What scripts look for in the output of tools: the class names of Apache Kafka's client for the errors of the protocol.
-/// </summary>
+/// <summary>Maps protocol errors to the exception class names of Apache Kafka's client, which scripts look for in tool output.</summary>
 public static class KafkaErrors
 {
     private const string Package = "org.apache.kafka.common.errors.";
 
-    /// <summary>The class that stands for an error. Most are the error's own name with "Exception" behind it.</summary>
+    /// <summary>The exception class of an error. Most are the error's name followed by "Exception".</summary>
     public static string ExceptionName(ErrorCode code) => Package + code switch
     {
         ErrorCode.UnknownServerError => "UnknownServerException",
@@ -37,7 +35,7 @@ public static class KafkaErrors
         _ => code + "Exception",
     };
 
-    /// <summary>As Apache Kafka's tools print an exception: its class and what it says.</summary>
+    /// <summary>Formats an exception as Apache Kafka's tools do: class name and message.</summary>
     public static string WithName(Exception problem) => problem switch
     {
         ServerErrorException refusal => refusal.WithName,
@@ -46,7 +44,7 @@ public static class KafkaErrors
         _ => problem.Message,
     };
 
-    /// <summary>As they print one that another thread has handed over.</summary>
+    /// <summary>Formats an exception as Apache Kafka's tools do when it is wrapped in an ExecutionException.</summary>
     public static string AsCause(Exception problem) =>
         (problem is ServerErrorException or TimeoutException ? "java.util.concurrent.ExecutionException: " : "") + WithName(problem);
 

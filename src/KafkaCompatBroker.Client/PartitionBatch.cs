@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>The records that wait to be sent to one partition, and the number that the next of them has.</summary>
+/// <summary>The records waiting to be sent to one partition, and the partition's next sequence number.</summary>
 internal sealed class PartitionBatch(int partition, SenderSettings settings, (long Id, short Epoch) producer)
 {
     private RecordBatchBuilder? _builder;
@@ -11,7 +11,7 @@ internal sealed class PartitionBatch(int partition, SenderSettings settings, (lo
 
     public int Partition { get; } = partition;
 
-    /// <summary>Number of the first record; after 2^31-1 comes 0.</summary>
+    /// <summary>The sequence number of the first record; it wraps to 0 after 2^31-1.</summary>
     public int Sequence { get; set; }
 
     public (long Id, short Epoch) Producer { get; set; } = producer;
@@ -24,7 +24,7 @@ internal sealed class PartitionBatch(int partition, SenderSettings settings, (lo
     /// <summary>When the first record was added, as a timestamp of <see cref="Stopwatch"/>.</summary>
     public long StartedAt { get; private set; }
 
-    /// <summary>The batch as it is sent, again and again if need be.</summary>
+    /// <summary>The encoded batch. Retries send the same bytes.</summary>
     public ReadOnlyMemory<byte> Built => _built.IsEmpty ? _built = _builder!.BuildInPlace() : _built;
 
     public void Add(long timestampMs, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, ReadOnlySpan<RecordHeader> headers)
@@ -35,7 +35,7 @@ internal sealed class PartitionBatch(int partition, SenderSettings settings, (lo
         Count++;
     }
 
-    /// <summary>The records have arrived.</summary>
+    /// <summary>Advances the sequence number past this batch.</summary>
     public void Advance() => Sequence = (int)((Sequence + (long)Count) & int.MaxValue);
 
     public void Clear()
@@ -44,7 +44,7 @@ internal sealed class PartitionBatch(int partition, SenderSettings settings, (lo
         _built = default;
     }
 
-    /// <summary>Puts the present <see cref="Producer"/> and <see cref="Sequence"/> into a batch that was built with others.</summary>
+    /// <summary>Rebuilds the batch with the current <see cref="Producer"/> and <see cref="Sequence"/>.</summary>
     public void Rebuild()
     {
         byte[] old = Built.ToArray();

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>Between lists of partitions and the topics with numbers that messages have.</summary>
+/// <summary>Converts between flat lists of partitions and the per-topic arrays of protocol messages.</summary>
 public static class PartitionLists
 {
     public static IEnumerable<TopicPartition> Of(string topic, IEnumerable<int> numbers) =>

@@ -3,23 +3,21 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>Asks the leaders of partitions for offsets by time.</summary>
+/// <summary>Looks up offsets by timestamp at the partition leaders (ListOffsets).</summary>
 public static class PartitionOffsets
 {
-    /// <summary>Instead of a time: the end, the start.</summary>
+    /// <summary>Special timestamps for the end and the start of the log.</summary>
     public const long Latest = OffsetListing.Latest;
     public const long Earliest = OffsetListing.Earliest;
 
     private const short MaxTimestampVersion = 7;
     private const string CallName = "listOffsets(api=LIST_OFFSETS)";
 
-    /// <summary>
-    /// The offset of each partition at the time asked for it: that of the first record that is not older, -1 when there is none.
-    /// </summary>
-    /// <param name="client">Its cluster is asked.</param>
-    /// <param name="times">ms since the epoch, or a negative number with a meaning of its own, for each partition.</param>
-    /// <param name="committedOnly">Whether the end is that of committed transactions.</param>
-    /// <param name="skipped">Told of a partition that has none because of an error; without it the error is thrown.</param>
+    /// <summary>For each partition, the offset of the first record at or after its timestamp; -1 when there is none.</summary>
+    /// <param name="client">The client that sends the requests.</param>
+    /// <param name="times">For each partition, ms since the epoch or a special negative timestamp.</param>
+    /// <param name="committedOnly">Whether the end of the log is the last stable offset.</param>
+    /// <param name="skipped">Called for each partition that fails; when null, the error is thrown.</param>
     public static Dictionary<TopicPartition, long> Find(
         ClusterClient client, IReadOnlyDictionary<TopicPartition, long> times, bool committedOnly = false,
         Action<TopicPartition, ServerErrorException>? skipped = null)
@@ -37,7 +35,7 @@ public static class PartitionOffsets
         return found;
     }
 
-    /// <summary>The same time for all.</summary>
+    /// <summary>Looks up the same timestamp in all partitions.</summary>
     public static Dictionary<TopicPartition, long> Find(ClusterClient client, IEnumerable<TopicPartition> partitions, long time) =>
         Find(client, partitions.ToDictionary(static one => one, _ => time));
 
@@ -88,7 +86,7 @@ public static class PartitionOffsets
         TopicPartition one, ServerErrorException error, HashSet<TopicPartition> failed,
             Action<TopicPartition, ServerErrorException>? skipped)
     {
-        // What passes is asked again by who repeats; only a lasting error is told.
+        // Leadership errors are thrown so that the enclosing retry loop retries them; only other errors skip the partition.
         if (skipped is null || error.Code is ErrorCode.NotLeaderOrFollower or ErrorCode.OffsetNotAvailable)
             throw error;
         failed.Add(one);

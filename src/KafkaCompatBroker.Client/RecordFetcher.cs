@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>Takes one record; false when it is the last one that is wanted.</summary>
+/// <summary>Receives one record; returns false to stop after it.</summary>
 public delegate bool RecordVisitor(TopicPartition partition, RecordBatchView batch, RecordView record);
 
 /// <summary>How records are fetched. The defaults are those of Apache Kafka's consumer.</summary>
@@ -32,7 +32,7 @@ public sealed record FetcherSettings
     /// <summary>The most records that a share consumer requests in one fetch.</summary>
     public int AcquiredRecordsMax { get; init; } = 500;
 
-    /// <summary>The time to go on at without an offset, or with one that is not in the log; null to fail.</summary>
+    /// <summary>The timestamp to reset to when there is no offset or it is out of range; null to fail.</summary>
     public long? ResetTo { get; init; } = PartitionOffsets.Latest;
 }
 
@@ -67,7 +67,7 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
     /// <summary>Reads a partition from this offset on.</summary>
     public void Seek(TopicPartition partition, CommittedOffset position) => _positions[partition] = position;
 
-    /// <summary>Reads partitions from a time on, or from their ends where no record is that late.</summary>
+    /// <summary>Seeks partitions to a timestamp, or to their end where no record is that recent.</summary>
     public void Seek(IEnumerable<TopicPartition> partitions, long time)
     {
         Dictionary<TopicPartition, long> offsets =

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 namespace KafkaCompatBroker.Client;
 
-/// <summary>A record that did not arrive: where it was to go, the bytes of its key and value (-1 for null), and why.</summary>
+/// <summary>A record that was not delivered: its partition, the sizes of its key and value (-1 for null), and the error.</summary>
 public readonly record struct FailedRecord(int Partition, int KeyBytes, int ValueBytes, ServerErrorException Error);
 
 /// <summary>
@@ -18,7 +18,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
     private const int HeaderOverheadBytes = 10;
     private const string CallName = "produce";
 
-    // What Apache Kafka's producer reckons for a batch of one record, beside key and value.
+    // The overhead that Apache Kafka's producer estimates for a batch of one record, beside key and value.
     private const int OverheadBytes = 88;
 
     private readonly Dictionary<int, PartitionBatch> _batches = [];
@@ -42,7 +42,9 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
 
     public ProduceStatistics Statistics { get; } = new();
 
-    /// <summary>Finds the topic, which may create it, and becomes a producer, unless that is done; why it failed, or null.</summary>
+    /// <summary>
+    /// Fetches the topic's metadata, which may create it, and initializes the producer, once. Returns the error, or null.
+    /// </summary>
     public ServerErrorException? Start()
     {
         if (HasStarted) return null;
@@ -67,10 +69,10 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         return null;
     }
 
-    /// <summary>Where the next record with this key goes, once it has started.</summary>
+    /// <summary>The partition of the next record with this key. Valid only after the sender has started.</summary>
     public int PartitionOf(ReadOnlyMemory<byte>? key) => _partitioner.PartitionOf(key);
 
-    /// <summary>Adds a record; sends what is there when its batch is full.</summary>
+    /// <summary>Adds a record, and flushes when its batch is full.</summary>
     public void Add(long timestampMs, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, ReadOnlySpan<RecordHeader> headers = default)
     {
         long bytes = (long)(key?.Length ?? 0) + (value?.Length ?? 0) + OverheadBytes;
@@ -100,7 +102,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         if (batch.Bytes + bytes > settings.BatchBytes) Flush();
     }
 
-    /// <summary>Sends all that is there and waits until it has arrived or is refused.</summary>
+    /// <summary>Sends all pending batches and waits until each is acknowledged or has failed.</summary>
     public void Flush()
     {
         if (!HasStarted) return;
@@ -111,13 +113,13 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
 
         if (!_hasFailedBatch || _producer.Id < 0) return;
 
-        // A batch that was given up may have arrived: the next one with its numbers would be dropped as a repetition.
+        // A failed batch may still have been written, so the next one with its sequence numbers would be dropped as a duplicate.
         TakeNextEpoch();
         _batches.Clear();
         _hasFailedBatch = false;
     }
 
-    /// <summary>Sends all that is there and ends the transaction, if there is one.</summary>
+    /// <summary>Flushes, then commits the transaction if there is one.</summary>
     public void Commit()
     {
         Flush();
@@ -150,7 +152,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         long deadline = Environment.TickCount64 + settings.DeliveryTimeoutMs;
         for (int retries = 0; ;)
         {
-            // Looking for the leader is no retry.
+            // Looking up the leader does not count as a retry.
             bool wasSent = false;
             bool isLate = Environment.TickCount64 >= deadline;
             foreach (IGrouping<int, PartitionBatch> group in due.ToLookup(batch => _leaders[batch.Partition]))
@@ -229,7 +231,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         Statistics.RecordsPerRequest.Add(records);
     }
 
-    /// <summary>Whether the batch is done with: arrived, or refused for good.</summary>
+    /// <summary>Returns whether the batch is finished: acknowledged, or failed permanently.</summary>
     private bool Complete(PartitionBatch batch, ProduceResponse.PartitionProduceResponse? result, bool isLast)
     {
         ErrorCode error = result?.ErrorCode ?? ErrorCode.NetworkException;
@@ -257,14 +259,14 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         if (error.IsRetriable() && !isLast) return false;
         if (error is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId && _transaction is null && batch.Sequence > 0)
         {
-            // The leader lacks the batches before, as after its topic was made anew. It has not taken this one.
+            // The leader lacks the earlier batches, for example after the topic was recreated. It has not appended this one.
             TakeNextEpoch();
             (batch.Producer, batch.Sequence) = (_producer, 0);
             batch.Rebuild();
             return false;
         }
 
-        // The other half of a split batch must not take the numbers of one that may have arrived.
+        // The other half of a split batch must not reuse the sequence numbers of a half that may have been written.
         if (error.IsRetriable()) batch.Advance();
         _hasFailedBatch = true;
         _nextRefreshMs = 0;

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Client;
 
-/// <summary>Tells the failures of a request to another node from faults of this process.</summary>
+/// <summary>Distinguishes failed requests to another node from faults of this process.</summary>
 public static class RequestFailures
 {
     /// <summary>

@@ -16,33 +16,33 @@ public sealed record SenderSettings
 
     public Partitioning Partitioning { get; init; }
 
-    /// <summary>Records that no key places go to partitions whose leader is in this rack, if there are any; null for any rack.</summary>
+    /// <summary>Records not partitioned by key prefer partitions whose leader is in this rack; null for any rack.</summary>
     public string? Rack { get; init; }
 
     /// <summary>The most bytes of a batch with more than one record.</summary>
     public int BatchBytes { get; init; } = 16 * 1024;
 
-    /// <summary>How long the leader may wait for the others.</summary>
+    /// <summary>How long the leader may wait for the replicas.</summary>
     public int AckTimeoutMs { get; init; } = 30_000;
 
     public int Retries { get; init; } = int.MaxValue;
 
-    /// <summary>How long a batch is tried at most.</summary>
+    /// <summary>How long a batch may be retried.</summary>
     public int DeliveryTimeoutMs { get; init; } = 120_000;
 
     /// <summary>The most bytes that wait to be sent. A larger record is refused without a request.</summary>
     public int RequestBytesMax { get; init; } = 1024 * 1024;
 
-    /// <summary>How often it looks for new partitions.</summary>
+    /// <summary>How often metadata is refreshed to find new partitions.</summary>
     public int MetadataAgeMs { get; init; } = 300_000;
 
     public bool IsIdempotent { get; init; } = true;
 
-    /// <summary>Sends in transactions of this id; null without any.</summary>
+    /// <summary>The transactional id; null for a non-transactional producer.</summary>
     public string? TransactionalId { get; init; }
 
     public int TransactionTimeoutMs { get; init; } = 60_000;
 
-    /// <summary>How long to wait for a topic that is not there.</summary>
+    /// <summary>How long to wait for the topic to appear in metadata.</summary>
     public int TopicTimeoutMs { get; init; } = 60_000;
 }

@@ -10,8 +10,8 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Client;
 
 /// <summary>
-/// One connection to one server, for one thread. An answer is taken before the next request is sent.
-/// After an <see cref="IOException"/> or a <see cref="TimeoutException"/> it is of no more use.
+/// A blocking connection to one server; not thread-safe. Each response is read before the next request is sent. It cannot be used after an
+/// <see cref="IOException"/> or a <see cref="TimeoutException"/>.
 /// </summary>
 public sealed class ServerConnection : IDisposable
 {
@@ -19,7 +19,7 @@ public sealed class ServerConnection : IDisposable
     private const string SoftwareName = "kafka-compat-tools";
     private const string ProtocolHint = "Does security.protocol fit its listener?";
 
-    // A listener that wants a log-in answers ApiVersions and closes at the request after it.
+    // A listener that requires SASL responds to ApiVersions and closes the connection at the next request.
     private const int FirstRequests = 2;
 
     // Longer than the fetches of tools wait for records.
@@ -46,18 +46,18 @@ public sealed class ServerConnection : IDisposable
 
     public bool IsClosed { get; private set; }
 
-    /// <summary>Whether the server has closed it; only to be asked while no answer is due.</summary>
+    /// <summary>Whether the server has closed the connection. Valid only while no response is outstanding.</summary>
     public bool HasEnded => _socket.Poll(0, SelectMode.SelectRead);
 
-    /// <summary>Asked each second while a server is silent; true ends the wait as a timeout does.</summary>
+    /// <summary>Polled every second while a response is outstanding; true ends the wait like a timeout.</summary>
     internal Func<bool>? GivesUp { get; set; }
 
-    /// <summary>What the server serves.</summary>
+    /// <summary>The API versions that the server supports.</summary>
     public ApiVersionsResponse Served => _versions.Response;
 
-    /// <summary>Connects, logs in and asks what is served, with <paramref name="stepMs"/> for each step.</summary>
-    /// <exception cref="IOException">The server cannot be reached, or is not who it should be.</exception>
-    /// <exception cref="ServerErrorException">The log-in was refused.</exception>
+    /// <summary>Connects, authenticates and negotiates API versions, with a timeout of <paramref name="stepMs"/> for each step.</summary>
+    /// <exception cref="IOException">The server is unreachable, or its identity could not be verified.</exception>
+    /// <exception cref="ServerErrorException">Authentication failed.</exception>
     public static ServerConnection Open(DnsEndPoint address, ClientSettings settings, int? stepMs = null)
     {
         Socket socket = Connect(address, stepMs ?? settings.RequestTimeoutMs);
@@ -77,13 +77,13 @@ public sealed class ServerConnection : IDisposable
         }
         catch (IOException cause) when (cause.InnerException is AuthenticationException)
         {
-            // Trying again would not make a certificate right.
+            // A certificate error is not retriable.
             socket.Dispose();
             throw new AuthenticationException($"SSL handshake failed with {address.Host}:{address.Port}: {cause.Message}", cause);
         }
         catch (IOException cause) when (cause.GetBaseException() is CryptographicException)
         {
-            // In TLS 1.3 a server judges its client after that has finished the handshake.
+            // In TLS 1.3 the server validates the client's certificate after the client has finished the handshake.
             socket.Dispose();
             throw new AuthenticationException($"SSL handshake failed with {address.Host}:{address.Port}: is this client trusted?", cause);
         }
@@ -94,7 +94,9 @@ public sealed class ServerConnection : IDisposable
         }
     }
 
-    /// <summary>Asks again in a newer version: the one that every server knows leaves out features whose lowest level is 0.</summary>
+    /// <summary>
+    /// Sends ApiVersions in a newer version, because the one that every server supports omits features whose lowest level is 0.
+    /// </summary>
     public ApiVersionsResponse AskFeatures() =>
         Call<ApiVersionsRequest, ApiVersionsResponse>(VersionNegotiation.Request(SoftwareName), AllFeaturesVersion);
 
@@ -105,7 +107,7 @@ public sealed class ServerConnection : IDisposable
     public short VersionOf(ApiKey api, short highest = short.MaxValue) =>
         _versions.Choose(api, highest) ?? throw new ServerErrorException(ErrorCode.UnsupportedVersion, $"The node does not support {api}");
 
-    /// <summary>Sends a request and waits for its answer; nothing else may be under way.</summary>
+    /// <summary>Sends a request and waits for its response. No other request may be in flight.</summary>
     public TResponse Call<TRequest, TResponse>(TRequest request, short highest = short.MaxValue)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> => Exchange<TRequest, TResponse>(request, VersionOf(TRequest.ApiKey, highest));
@@ -119,10 +121,10 @@ public sealed class ServerConnection : IDisposable
         foreach (ReadOnlyMemory<byte> segment in buffer.Segments) _stream.Write(segment.Span);
     }
 
-    /// <summary>Waits for the oldest answer that is due.</summary>
-    /// <param name="version">That of the request.</param>
-    /// <param name="isBorrowed">Whether the answer's bytes may be overwritten by the next borrowed one.</param>
-    /// <exception cref="TimeoutException">It did not come in time.</exception>
+    /// <summary>Waits for the oldest outstanding response.</summary>
+    /// <param name="version">The version of the request.</param>
+    /// <param name="isBorrowed">Whether the next borrowed response may overwrite this one's bytes.</param>
+    /// <exception cref="TimeoutException">The response did not arrive in time.</exception>
     public TResponse Receive<TRequest, TResponse>(short version, bool isBorrowed = false)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
@@ -194,7 +196,7 @@ public sealed class ServerConnection : IDisposable
                 Socket socket = new(one.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
                 try
                 {
-                    // A machine of this network answers or refuses at once; another one may never answer.
+                    // A loopback connection succeeds or fails at once; a remote host may never respond.
                     using Timer? limit = IPAddress.IsLoopback(one) ? null
                         : new Timer(_ => socket.Dispose(), null, timeoutMs, Timeout.Infinite);
                     socket.Connect(one, address.Port);

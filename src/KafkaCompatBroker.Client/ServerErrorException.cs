@@ -8,9 +8,9 @@ public sealed class ServerErrorException(ErrorCode code, string? message = null)
 {
     public ErrorCode Code { get; } = code;
 
-    /// <summary>What Apache Kafka's client throws for it.</summary>
+    /// <summary>The exception class that Apache Kafka's client throws for this error.</summary>
     public string ClassName { get; init; } = KafkaErrors.ExceptionName(code);
 
-    /// <summary>As Apache Kafka's tools print an exception: its class and what it says.</summary>
+    /// <summary>The class name and message, as Apache Kafka's tools print an exception.</summary>
     public string WithName => $"{ClassName}: {Message}";
 }

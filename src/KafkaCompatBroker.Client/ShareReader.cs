@@ -62,7 +62,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
                 }
             }
 
-            // A fetch would overwrite the bytes of what was renewed once more.
+            // A fetch would overwrite the bytes of records that were renewed again.
             if (count > 0) return;
             foreach ((ServerConnection leader, ShareFetchResponse response) in
                 _rounds.Send<ShareFetchRequest, ShareFetchResponse>(_member.Assigned, waitMs, short.MaxValue, CreateRequest))

@@ -3,9 +3,9 @@ using System.Runtime.CompilerServices;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// Runs the costly steps of authentication (signatures, password hashes, parsing of tokens) in arrival order on a few pool threads. Peers
-/// that have not authenticated so cannot occupy the threads that serve sockets, nor more than half of the processors.
-/// <c>await queue</c> moves the code up to its next wait into the queue. A connection has at most one step here.
+/// Runs the costly steps of authentication (signatures, password hashes, parsing of tokens) in arrival order on a few pool threads.
+/// Unauthenticated peers therefore cannot occupy the socket threads or more than half of the processors. <c>await queue</c> moves the code
+/// up to its next wait into the queue. A connection has at most one step here.
 /// </summary>
 public sealed class AuthenticationQueue : INotifyCompletion, IThreadPoolWorkItem
 {
@@ -46,7 +46,7 @@ public sealed class AuthenticationQueue : INotifyCompletion, IThreadPoolWorkItem
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
 
-    // One step a work item, so that other work of the pool gets its turn.
+    // Runs one step per work item, so that other work in the pool is not starved.
     void IThreadPoolWorkItem.Execute()
     {
         Action? step;

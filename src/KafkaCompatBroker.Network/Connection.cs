@@ -5,8 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// One accepted connection. Its frames are read, handed to the handler and answered on the socket callback (one thread at a time);
-/// reading stops while too many requests or answers are in flight, and resumes on a pool thread when there is room again.
+/// One accepted connection. The socket callback (one thread at a time) reads its frames, passes them to the handler and sends the
+/// responses. Reading pauses while too many requests or responses are in flight, and resumes on a pool thread.
 /// </summary>
 public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadPoolWorkItem
 {
@@ -61,7 +61,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
 
     public string ListenerName => Origin.Listener.Name;
 
-    /// <summary>The certificate of the peer; null when it has shown none.</summary>
+    /// <summary>The peer's certificate; null when it presented none.</summary>
     public X509Certificate2? PeerCertificate => _transport.PeerCertificate;
 
     /// <summary>Null on a listener without <see cref="ListenerOptions.Unauthenticated"/>.</summary>
@@ -81,7 +81,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     public IFraming? Framing => _frames.Framing;
 
     /// <summary>
-    /// Since when the request being handled could have been, in ticks of <see cref="Stopwatch"/>; 0 when nobody else was served before it.
+    /// When the current request became ready to handle, in <see cref="Stopwatch"/> ticks; 0 when it did not wait behind another connection.
     /// </summary>
     public long ReadySinceTicks { get; private set; }
 
@@ -92,7 +92,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     /// <inheritdoc cref="ResponseQueue.NewestSlot"/>
     internal ResponseSlot? NewestSlot => _responses.NewestSlot;
 
-    /// <summary>Bytes of answers that the peer has not taken.</summary>
+    /// <summary>Response bytes that the peer has not read yet.</summary>
     public long UnsentBytes => _responses.UnsentBytes;
 
     /// <inheritdoc cref="ResponseQueue.MemoryBytes"/>
@@ -101,10 +101,10 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     /// <summary>The receive buffer, and the requests that are not completed.</summary>
     internal long HeldRequestBytes => (_frames.Buffer?.Bytes.Length ?? 0) + _responses.OpenBytes;
 
-    /// <summary>When the timer last saw that something had gone over the connection.</summary>
+    /// <summary>When the timer last saw traffic on the connection.</summary>
     internal long ActiveMs => _watch.ActiveMs;
 
-    /// <summary>Cancelled when the connection ends; made on first use, since most requests never ask.</summary>
+    /// <summary>Cancelled when the connection closes. Created on first use, because most requests do not need it.</summary>
     public CancellationToken Closed
     {
         get
@@ -119,7 +119,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     }
 
     /// <summary>
-    /// Takes the place in the order of answers for the frame being handled. Only inside <see cref="IConnectionHandler.OnFrame"/>.
+    /// Reserves the current frame's place in the response order. Call only inside <see cref="IConnectionHandler.OnFrame"/>.
     /// </summary>
     public ResponseSlot OpenSlot()
     {
@@ -129,7 +129,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         return _responses.Open(buffer, _dispatchingBytes);
     }
 
-    /// <summary>Starts no further request until <see cref="Unmute"/>; answers still leave (KIP-219 throttling).</summary>
+    /// <summary>Starts no further request until <see cref="Unmute"/>; responses are still sent (KIP-219 throttling).</summary>
     public void Mute() => _isMuted = true;
 
     public void Unmute()
@@ -138,7 +138,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         ResumeIfPossible();
     }
 
-    /// <summary>Ends the connection now. Answers that are not sent are dropped, their leases released. Idempotent, any thread.</summary>
+    /// <summary>Closes the connection now. Unsent responses are dropped and their leases released. Idempotent and thread-safe.</summary>
     /// <param name="reason">Metric tag and first word of the log line.</param>
     /// <param name="detail">What the log line says in addition.</param>
     public void Close(CloseReason reason, string? detail = null)
@@ -162,7 +162,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         _handler.OnClosed(this, reason);
     }
 
-    /// <summary>Starts no further request; closes once the open ones are answered and sent.</summary>
+    /// <summary>Starts no further request, and closes once the responses to the open ones are sent.</summary>
     public void CloseWhenDrained(CloseReason reason)
     {
         _isDraining = true;
@@ -203,7 +203,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         _transport.Start(this);
         _services.Events.OnOpened(this);
 
-        // Never on the thread that accepts: it is one of .NET's socket threads, which nothing could replace if a request blocked it.
+        // Never read on the accepting thread: it is one of .NET's socket threads, which cannot be replaced if a request blocks it.
         if (TryWait()) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
 
@@ -217,11 +217,11 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
 
-    /// <summary>From the one timer: the reason to close this connection, if there is one.</summary>
+    /// <summary>Called by the timer. Returns the reason to close this connection, if there is one.</summary>
     internal CloseReason? Check(long nowMs)
     {
         ReaderState reader = _reader;
-        // A paused reader does not see the end, and the work for an unauthenticated peer should stop with it.
+        // A paused reader does not notice a disconnect, but work for an unauthenticated peer should stop when the peer leaves.
         if (reader == ReaderState.Paused && Authentication is { IsPending: true } && _transport.HasPeerClosed)
         {
             return CloseReason.PeerClosed;
@@ -253,9 +253,9 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
                 if (status == TransferStatus.Done)
                 {
                     if (!TryDispatch()) return;
-                    // What comes now was not there yet when the thread was woken.
+                    // Later bytes had not arrived yet when the thread was woken.
                     ReadySinceTicks = 0;
-                    // A peer that never pauses must not keep its neighbours on this callback thread waiting.
+                    // A peer that never pauses must not starve the other connections of this thread.
                     if (maybeMore && (++receives >= ReceivesPerTurnMax || _receivedBytes - turnStart >= BytesPerTurnMax))
                     {
                         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
@@ -273,14 +273,16 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         }
         catch (Exception exception)
         {
-            // Shell loop: whatever a handler throws costs its own connection, never the process.
+            // An exception from a handler closes its own connection and never ends the process.
             _services.Events.OnHandlerFailed(this, exception);
             Close(CloseReason.HandlerFailed);
             StopReading();
         }
     }
 
-    /// <summary>True: bytes may be waiting, go on reading. False: a callback (or nobody) goes on.</summary>
+    /// <summary>
+    /// Returns true when bytes may be available and reading should continue; false when a callback continues it or it has stopped.
+    /// </summary>
     private bool TryWait()
     {
         _frames.Park();
@@ -309,7 +311,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         }
         if (!_frames.TryPrepare(out Span<byte> destination))
         {
-            // Stays while a wake-up tries again: the wait ends with memory, not with the trying.
+            // Stays set across failed retries, so that the memory wait timeout runs until memory is obtained.
             _waitsForMemory = true;
             return TryPause(PauseCause.Memory) ? TransferStatus.Closed : TransferStatus.WouldBlock;
         }
@@ -331,7 +333,9 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         return status;
     }
 
-    /// <summary>Handles every complete frame that has arrived. False: reading is paused or over, this thread is done.</summary>
+    /// <summary>
+    /// Handles every complete frame that has arrived. Returns false when reading is paused or stopped and this thread is done.
+    /// </summary>
     private bool TryDispatch()
     {
         _responses.Cork();
@@ -343,7 +347,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
                 TryPause(PauseCause.Window);
                 return false;
             }
-            // Read before the frame's size is judged: the request in progress may complete the authentication, which lifts the limit.
+            // Read before the frame size is checked: the request in progress may complete authentication, which lifts the limit.
             bool mayAuthenticate = Authentication is { IsPending: true } && _responses.OpenCount > 0;
             FrameStatus status = _frames.TryPeek(out ReadOnlyMemory<byte> frame);
             if (status == FrameStatus.Incomplete)

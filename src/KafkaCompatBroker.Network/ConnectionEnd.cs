@@ -1,4 +1,4 @@
 namespace KafkaCompatBroker.Network;
 
-/// <summary>Why a connection ends, with what the log says in addition.</summary>
+/// <summary>Why a connection closes, with the detail for the log line.</summary>
 internal readonly record struct ConnectionEnd(CloseReason Reason, string? Detail);

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Network;
 
-/// <summary>Books the life of every connection: the table of open ones, limits, counters and log lines.</summary>
+/// <summary>Tracks connections as they open and close: the table of open ones, limits, counters and log lines.</summary>
 internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics metrics, ILogger logger, Func<long> nowMs)
 {
     private const int LinesPerSecondMax = 10;
@@ -28,7 +28,7 @@ internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics m
     {
         _byListener.GetOrAdd(connection.ListenerName, static _ => new()).Open();
         _open[connection] = connection;
-        // Whoever closed it before it was in the table did not find it there.
+        // A close that ran before the insert did not find the connection in the table.
         if (connection.IsClosed) _open.TryRemove(connection, out _);
         var listener = new KeyValuePair<string, object?>("listener", connection.ListenerName);
         metrics.ConnectionsAccepted.Add(1, listener);

@@ -16,9 +16,9 @@ internal enum AdmissionStatus
 }
 
 /// <summary>
-/// Counts connections by broker, listener and address, and paces new ones. As in Kafka the address limit closes, the others make the
-/// listener wait with the connection it has in hand. Controllers' connections are counted apart: clients cannot use up their room. The
-/// limits may change while connections are open. Thread-safe.
+/// Counts connections by broker, listener and address, and limits their creation rate. As in Kafka, the per-address limit closes the new
+/// connection; the other limits make the listener hold it and wait. Controller connections are counted separately, so that clients cannot
+/// use up their quota. The limits may change while connections are open. Thread-safe.
 /// </summary>
 internal sealed class ConnectionLimits(NetworkOptions initial)
 {
@@ -37,7 +37,7 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
     public event Action? Released;
 
     /// <summary>
-    /// Connections above the limit of all listeners: their listener is protected, or the limit was higher when they came.
+    /// The number of connections above the broker-wide limit: their listener is protected, or the limit was higher when they opened.
     /// </summary>
     public int Excess => Math.Max(0, Volatile.Read(ref _brokers.Total) - _options.ConnectionsMax);
 
@@ -46,7 +46,7 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
     public int AddressRate(IPAddress address) =>
         _ratesOfAddresses.GetValueOrDefault(Plain(address), _options.ConnectionsPerSecondOfAddressMax);
 
-    /// <summary>Takes over the limits of connections from other options.</summary>
+    /// <summary>Applies the connection limits of new options.</summary>
     public void Change(NetworkOptions options)
     {
         Dictionary<IPAddress, int> overrides = ByAddress(options.ConnectionsPerAddressOverrides);
@@ -55,7 +55,7 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
         Released?.Invoke();
     }
 
-    /// <summary>Gives the budget of a new listener for its unauthenticated connections; null where nobody authenticates.</summary>
+    /// <summary>Creates a new listener's budget for unauthenticated connections; null on a listener without authentication.</summary>
     public UnauthenticatedConnections? AddListener(ListenerOptions listener)
     {
         if (listener.Unauthenticated is null) return null;
@@ -64,7 +64,9 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
         return connections;
     }
 
-    /// <summary>A connection that has not used its time to authenticate gives way to the new one, whichever count is in the way.</summary>
+    /// <summary>
+    /// A connection that has not authenticated in time is evicted for the new one, whichever connection count is at its limit.
+    /// </summary>
     public AdmissionStatus TryAdmit(ConnectionOrigin origin, long nowMs)
     {
         if (origin.Unauthenticated is { IsFull: true } full && !full.TryEvict(nowMs)) return AdmissionStatus.UnauthenticatedLimit;
@@ -135,7 +137,7 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
     private Tally TallyOf(ListenerOptions listener) =>
         listener.IsAuxiliary ? _auxiliary : listener.IsOfController ? _controllers : _brokers;
 
-    /// <summary>One client must not get a second allowance by the other spelling of its address.</summary>
+    /// <summary>A client must not get a second quota through the IPv4-mapped form of its address.</summary>
     private static IPAddress Plain(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
 
     private static Dictionary<IPAddress, int> ByAddress(IReadOnlyDictionary<string, int> overrides)
@@ -157,7 +159,7 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
         }
         catch (SocketException)
         {
-            // A name that nobody knows cannot be the name of a client either.
+            // A host name that does not resolve cannot match any client.
             return [];
         }
     }
@@ -173,7 +175,9 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
         public AddressRates AddressRates { get; } = new();
     }
 
-    /// <summary>Counts of addresses in the second that runs; forgotten with it, so that many addresses cost nothing later.</summary>
+    /// <summary>
+    /// Counts per address for the current second. They are cleared each second, so that many addresses leave no lasting cost.
+    /// </summary>
     private sealed class AddressRates
     {
         private readonly Dictionary<IPAddress, int> _counts = [];
@@ -194,7 +198,7 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
         }
     }
 
-    /// <summary>A count a second; exact to the second, which is as exact as a connection rate needs to be.</summary>
+    /// <summary>A count per whole second, which is precise enough for a connection rate.</summary>
     private sealed class RateWindow
     {
         private long _second = -1;

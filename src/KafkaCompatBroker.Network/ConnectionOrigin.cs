@@ -2,9 +2,9 @@ using System.Net;
 
 namespace KafkaCompatBroker.Network;
 
-/// <summary>Where a connection came in and from.</summary>
+/// <summary>The listener and the addresses of a connection.</summary>
 internal sealed record ConnectionOrigin(ListenerOptions Listener, IPEndPoint Local, IPEndPoint Remote)
 {
-    /// <summary>The unauthenticated connections of its listener; null where nobody authenticates.</summary>
+    /// <summary>The unauthenticated connections of its listener; null on a listener without authentication.</summary>
     public UnauthenticatedConnections? Unauthenticated { get; init; }
 }

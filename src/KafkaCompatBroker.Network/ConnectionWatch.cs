@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Network;
 
-/// <summary>What the timer sees of a connection when it looks.</summary>
+/// <summary>A snapshot of a connection, taken by the timer.</summary>
 internal readonly record struct ConnectionSample(
     long ReceivedBytes,
     long SentBytes,
@@ -12,8 +12,8 @@ internal readonly record struct ConnectionSample(
     bool WaitsForMemory);
 
 /// <summary>
-/// Decides from successive samples whether a connection has outlived its use. Samples make deadlines free for the hot path: no
-/// clock is read for a request, and a deadline is exact to one watch interval.
+/// Decides from successive samples whether a connection has timed out. Sampling keeps timeouts off the hot path: no clock is read for a
+/// request, and a deadline is accurate to one watch interval.
 /// </summary>
 internal struct ConnectionWatch
 {
@@ -26,7 +26,7 @@ internal struct ConnectionWatch
     private long _memorySinceMs;
     private bool _started;
 
-    /// <summary>When something last went over the connection, as far as the samples tell.</summary>
+    /// <summary>When a sample last showed traffic on the connection.</summary>
     public readonly long ActiveMs => _activeMs;
 
     public CloseReason? Check(in ConnectionSample sample, long nowMs, NetworkOptions options)
@@ -38,7 +38,7 @@ internal struct ConnectionWatch
             _activeMs = _memorySinceMs = nowMs;
         }
         bool sentMore = sample.SentBytes != _sentBytes;
-        // A request that is being worked on keeps its connection; an answer that the peer does not take keeps nothing.
+        // A request in progress keeps the connection active; a response that the peer does not read does not.
         bool active = sentMore || (sample.UnsentBytes == 0 && (sample.OpenRequests > 0 || sample.ReceivedBytes != _receivedBytes));
         if (active) _activeMs = nowMs;
         if (!sample.WaitsForMemory) _memorySinceMs = nowMs;

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// A TCP socket without encryption, on Linux: calls that do not wait, and a <see cref="ReadinessLoop"/> that says when to make them. Each
-/// direction either waits for an edge, or has been told of one that nobody has looked at, or neither.
+/// A plaintext TCP socket on Linux. It makes non-blocking calls when a <see cref="ReadinessLoop"/> reports readiness. Each direction is
+/// idle, waiting for an epoll edge, or signaled by an edge that has not been consumed yet.
 /// </summary>
 internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITransport
 {
@@ -23,7 +23,7 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
     private volatile bool _isUnwatched;
     private volatile bool _isDisposed;
 
-    /// <summary>Where the loop finds this transport; the loop's.</summary>
+    /// <summary>The key of this transport in its loop. Owned by the loop.</summary>
     public long Token { get; set; }
 
     public long WokenTicks { get; private set; }
@@ -41,7 +41,7 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
         {
             if (_isDisposed) return;
             _loop = loop is not null && loop.TryAdd(this, _handle) ? loop : null;
-            // The broker stops, or the kernel has no room: nobody would ever look at this socket again.
+            // The broker is stopping or the kernel refused the registration, so no event would ever arrive for this socket.
             _isUnwatched = _loop is null;
         }
     }
@@ -60,7 +60,7 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
         }
     }
 
-    // After the end of the stream there is no edge to wait for: it may have come together with that of the last bytes.
+    // After the end of the stream there is no edge to wait for: it may have been merged with the edge of the last bytes.
     public bool WaitReadable() => _hasEnded || _isUnwatched || !TryWait(ref _reading);
 
     public TransferStatus Send(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes)
@@ -81,7 +81,7 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
         _unsent = piece;
         while (true)
         {
-            // Told before this attempt: the attempt itself is the look.
+            // This attempt consumes any earlier signal.
             Interlocked.CompareExchange(ref _writing, Idle, Told);
             status = Send([piece], out bytes);
             if (status != TransferStatus.WouldBlock)
@@ -103,12 +103,12 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
             _loop?.Forget(Token);
         }
         socket.Dispose();
-        // Whoever waits is told, as of any other end.
+        // Notify the waiters, as for any other close.
         if (TryWake(ref _reading)) _events?.OnReadable();
         if (TryWake(ref _writing)) _events?.OnSent(0, TransferStatus.Closed);
     }
 
-    /// <summary>From the loop: the socket has become ready.</summary>
+    /// <summary>Called by the loop when the socket becomes ready.</summary>
     internal void OnEvent(uint mask, long wokenTicks)
     {
         if ((mask & (NativeEpoll.PeerStoppedSending | NativeEpoll.Over)) != 0) _hasEnded = true;
@@ -122,7 +122,9 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
         if (SendWaiting(_unsent, out int bytes, out TransferStatus status)) _events!.OnSent(bytes, status);
     }
 
-    /// <summary>True: waits from now on. False: told of something meanwhile, or over.</summary>
+    /// <summary>
+    /// Returns true when the direction is now waiting; false when it was signaled meanwhile or the transport is disposed.
+    /// </summary>
     private bool TryWait(ref int direction)
     {
         if (Interlocked.CompareExchange(ref direction, Waiting, Idle) != Idle)
@@ -130,11 +132,11 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
             Volatile.Write(ref direction, Idle);
             return false;
         }
-        // Either Dispose sees that somebody waits, or this thread sees that it is over.
+        // Either Dispose sees the waiter, or this thread sees the disposal.
         return !_isDisposed || !TryWake(ref direction);
     }
 
-    /// <summary>Leaves word; true when somebody waits for it and has to be called.</summary>
+    /// <summary>Signals a direction; returns true when it has a waiter that must be called.</summary>
     private static bool TryTell(ref int direction)
     {
         while (true)

@@ -6,14 +6,14 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// Bytes of a file as memory that is read only when somebody looks at it: an answer has the kernel send them, or reads them piece by piece,
-/// so that a slow peer holds little memory. The file must stay open until then.
+/// A range of a file, exposed as memory that is read only on access. A response sends it with sendfile or reads it piece by piece, so that
+/// a slow peer holds little memory. The file must stay open until it is sent.
 /// </summary>
 public sealed class FileBytes(SafeFileHandle file, long position, int length) : MemoryManager<byte>
 {
     private byte[]? _read;
 
-    /// <summary>All of them, in place of memory that holds them.</summary>
+    /// <summary>The whole range, usable wherever memory is expected.</summary>
     public ReadOnlyMemory<byte> Bytes => CreateMemory(length);
 
     internal SafeFileHandle File => file;
@@ -21,7 +21,7 @@ public sealed class FileBytes(SafeFileHandle file, long position, int length) : 
     private long Start => position;
 
     /// <summary>Reads everything.</summary>
-    /// <exception cref="IOException">The file cannot be read, or ends before.</exception>
+    /// <exception cref="IOException">The file cannot be read, or is shorter than the range.</exception>
     public override Span<byte> GetSpan()
     {
         if (_read is null)
@@ -44,7 +44,7 @@ public sealed class FileBytes(SafeFileHandle file, long position, int length) : 
     {
     }
 
-    /// <summary>Whether a piece of memory is one of a file, and where in the file it begins.</summary>
+    /// <summary>Whether a piece of memory is backed by a file, and its position in the file.</summary>
     internal static bool TryGet(ReadOnlyMemory<byte> piece, [NotNullWhen(true)] out FileBytes? bytes, out long position)
     {
         bool isOfFile = MemoryMarshal.TryGetMemoryManager(piece, out bytes, out int start, out _);
@@ -53,7 +53,7 @@ public sealed class FileBytes(SafeFileHandle file, long position, int length) : 
     }
 
     /// <summary>Reads some of the file.</summary>
-    /// <exception cref="IOException">The file cannot be read, or ends before.</exception>
+    /// <exception cref="IOException">The file cannot be read, or is shorter than the range.</exception>
     internal void Read(long from, Span<byte> destination)
     {
         while (!destination.IsEmpty)

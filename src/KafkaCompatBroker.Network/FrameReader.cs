@@ -12,9 +12,9 @@ internal enum FrameStatus
 }
 
 /// <summary>
-/// Cuts frames out of received bytes: length-prefixed ones, or those of an <see cref="IFraming"/>. Memory follows the bytes that have
-/// arrived, never the announced length; a connection that has delivered large frames gets room for the next one at once. Used by the
-/// reading thread only.
+/// Splits received bytes into frames: length-prefixed ones, or those of an <see cref="IFraming"/>. Buffers grow with the bytes that have
+/// arrived, never with the announced length; a connection that has sent large frames gets a large buffer for the next one at once. Used by
+/// the reading thread only.
 /// </summary>
 internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConnectionHandler? handler = null)
 {
@@ -30,10 +30,10 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConne
     private int _measuredBytes;
     private IConnectionHandler? _chooser = handler;
 
-    /// <summary>Where further buffers are counted.</summary>
+    /// <summary>The budget that new buffers are charged to.</summary>
     public MemoryBudget Budget { get; set; } = budget;
 
-    /// <summary>The largest frame that is taken.</summary>
+    /// <summary>The largest frame that is accepted.</summary>
     public int FrameBytesMax { get; set; } = frameBytesMax;
 
     public int FrameBytesMin { get; set; } = 1;
@@ -41,7 +41,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConne
     /// <summary>What the handler chose at the first bytes; null for length-prefixed frames.</summary>
     public IFraming? Framing { get; private set; }
 
-    /// <summary>Bytes received and not cut yet.</summary>
+    /// <summary>Bytes received and not yet consumed as frames.</summary>
     public int BufferedBytes => _end - _start;
 
     /// <summary>The buffer of the frame last peeked at.</summary>
@@ -101,7 +101,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConne
 
     public void Commit(int bytes) => _end += bytes;
 
-    /// <summary>Before waiting: gives the buffer back, or keeps a started frame's few bytes in a small one.</summary>
+    /// <summary>Called before waiting: returns the buffer to the pool, or moves the few bytes of a partial frame to a small one.</summary>
     public void Park()
     {
         if (_buffer is null) return;

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// What happens to the frames of a listener. All calls for one connection come one at a time, on the socket callback:
-/// they run to completion and never block.
+/// Handles the frames of a listener. Calls for one connection come one at a time, on the socket callback; they must run to completion and
+/// never block.
 /// </summary>
 public interface IConnectionHandler
 {

@@ -2,14 +2,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace KafkaCompatBroker.Network;
 
-/// <summary>What a transfer came to.</summary>
+/// <summary>The result of a send or a receive.</summary>
 public enum TransferStatus
 {
     Done,
     WouldBlock,
     Closed,
 
-    /// <summary>The file that was to be sent cannot be read, or was cut.</summary>
+    /// <summary>The file to be sent cannot be read, or was truncated.</summary>
     Unreadable,
 }
 
@@ -30,21 +30,23 @@ public interface ITransportEvents
 }
 
 /// <summary>
-/// The byte source and sink of a connection. Readiness-shaped, so that an idle connection owns no buffer: wait until there are
-/// bytes, then take them. Plaintext is a socket; TLS decrypts behind the same face.
+/// The byte source and sink of a connection. It is readiness-based, so that an idle connection owns no buffer: the caller waits until bytes
+/// are available, then reads them. Plaintext and TLS share this interface.
 /// </summary>
 public interface ITransport : IDisposable
 {
-    /// <summary>What the peer has shown to prove who it is; null when it has not.</summary>
+    /// <summary>The peer's certificate; null when it presented none.</summary>
     X509Certificate2? PeerCertificate => null;
 
-    /// <summary>When the thread was woken that reported bytes last, in ticks of a Stopwatch; 0 when that is not known.</summary>
+    /// <summary>When the thread that last reported readable bytes was woken, in Stopwatch ticks; 0 when unknown.</summary>
     long WokenTicks => 0;
 
     /// <summary>Whether it sends pieces that are <see cref="FileBytes"/> without reading them.</summary>
     bool SendsFiles => false;
 
-    /// <summary>Whether the peer is known to have closed, also while nothing is being read. False where that cannot be told.</summary>
+    /// <summary>
+    /// Whether the peer is known to have closed, even while nothing is being read. False when the transport cannot detect it.
+    /// </summary>
     bool HasPeerClosed => false;
 
     void Start(ITransportEvents events);
@@ -57,7 +59,7 @@ public interface ITransport : IDisposable
     /// <summary>True: there may be bytes now, no event follows. False: <see cref="ITransportEvents.OnReadable"/> follows.</summary>
     bool WaitReadable();
 
-    /// <summary>Sends the pieces in order as far as the peer takes them now, without waiting.</summary>
+    /// <summary>Sends as much of the pieces, in order, as the socket accepts without waiting.</summary>
     TransferStatus Send(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes);
 
     /// <summary>

@@ -32,7 +32,7 @@ internal sealed class LinkedTransport(ITransport inner, NetworkLink link) : ITra
 
     public bool WaitReadable()
     {
-        // The socket does not tell again of bytes that were left in it.
+        // The socket raises no new event for bytes that were left unread.
         if (!_wasReadingHeld) return inner.WaitReadable();
         _ = ReadLaterAsync();
         return false;

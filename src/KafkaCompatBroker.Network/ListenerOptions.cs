@@ -11,28 +11,25 @@ public sealed record ListenerOptions
     /// <summary>Host to bind: a name, an IPv4 or IPv6 address; null or empty binds every interface, both families.</summary>
     public string? Host { get; init; }
 
-    /// <summary>Port to bind; 0 lets the kernel choose (<see cref="TcpListenerLoop.LocalEndPoint"/> tells which).</summary>
+    /// <summary>Port to bind; 0 lets the kernel choose (see <see cref="TcpListenerLoop.LocalEndPoint"/>).</summary>
     public required int Port { get; init; }
 
-    /// <summary>
-    /// Whether this listener is for the running of the cluster, as those of controllers are: its connections are counted apart from those
-    /// of clients.
-    /// </summary>
+    /// <summary>Whether this is a controller listener. Its connections are counted separately from those of clients.</summary>
     public bool IsOfController { get; init; }
 
     /// <summary>
-    /// Whether brokers reach each other here while clients use other listeners: its connections are let in beyond the limits of all
-    /// listeners together, and idle ones of the others make room.
+    /// Whether this is an inter-broker listener that clients do not use. Its connections are admitted beyond the broker-wide limits, and
+    /// idle connections of other listeners are closed to make room.
     /// </summary>
     public bool IsProtected { get; init; }
 
     /// <summary>
-    /// Whether its connections stand outside <see cref="NetworkOptions.ConnectionsMax"/>, as those of HTTP do: they take no room from
-    /// clients or controllers, and a shutdown does not wait for them.
+    /// Whether its connections are exempt from <see cref="NetworkOptions.ConnectionsMax"/>, as HTTP connections are. They do not count
+    /// against clients or controllers, and a shutdown does not wait for them.
     /// </summary>
     public bool IsAuxiliary { get; init; }
 
-    /// <summary>Limits of its connections until they have authenticated; null where nobody authenticates.</summary>
+    /// <summary>Limits of its connections until they have authenticated; null on a listener without authentication.</summary>
     public UnauthenticatedLimits? Unauthenticated { get; init; }
 
     /// <summary>Connections of this listener (<c>listener.name.NAME.max.connections</c>).</summary>

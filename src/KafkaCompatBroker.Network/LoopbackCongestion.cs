@@ -4,15 +4,15 @@ using System.Net.Sockets;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// Connections that never leave the machine have no link to congest. Where the system's congestion control paces packets, as BBR does, its
-/// timers are half of what a fetch costs there; Reno has none, and Linux lets every process choose it.
+/// Selects Reno congestion control for loopback connections, which have no link to congest. When the system default paces packets, as BBR
+/// does, its timers are half the cost of a loopback fetch. Reno does not pace, and Linux lets every process choose it.
 /// </summary>
 internal static class LoopbackCongestion
 {
     private const int TcpCongestion = 13;
 
-    /// <param name="socket">One that will listen, whose connections then never begin to pace, or an accepted one.</param>
-    /// <param name="address">Where the first is bound, or the peer of the second. Any other than loopback changes nothing.</param>
+    /// <param name="socket">A socket that will listen, whose connections then never start pacing, or an accepted socket.</param>
+    /// <param name="address">The bind address of a listening socket, or the peer of an accepted one. Only loopback has an effect.</param>
     public static void Simplify(Socket socket, IPAddress address)
     {
         if (!OperatingSystem.IsLinux() || !IPAddress.IsLoopback(address)) return;
@@ -22,7 +22,7 @@ internal static class LoopbackCongestion
         }
         catch (SocketException)
         {
-            // The operator has fixed the choice, or a sandbox does not know it.
+            // The operator has restricted the choice, or a sandbox does not support the option.
         }
     }
 }

@@ -36,7 +36,9 @@ internal sealed class MemoryBudget(long bytesMax)
 
     public void Enqueue(Connection connection) => _waiting.Enqueue(connection);
 
-    /// <summary>From the timer: lets every waiter try again, for memory that came back between its refusal and its waiting.</summary>
+    /// <summary>
+    /// Called by the timer: lets every waiter retry, in case memory was returned between its failed attempt and its enqueuing.
+    /// </summary>
     public void WakeAll()
     {
         for (int left = _waiting.Count; left > 0 && _waiting.TryDequeue(out Connection? connection); left--) connection.OnMemoryAvailable();

@@ -5,18 +5,16 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Network;
 
-/// <summary>
-/// The calls of Linux that tell which of many sockets are ready. Sockets are watched for edges: each arrival is told once.
-/// </summary>
+/// <summary>The epoll calls of Linux. Sockets are edge-triggered: each arrival is reported once.</summary>
 internal static unsafe partial class NativeEpoll
 {
     public const uint Readable = 0x1;
     public const uint Writable = 0x4;
 
-    /// <summary>After the bytes that have arrived comes the end.</summary>
+    /// <summary>EPOLLRDHUP: the stream ends after the bytes that have arrived.</summary>
     public const uint PeerStoppedSending = 0x2000;
 
-    /// <summary>Failed or hung up: whoever waits, to read or to write, has to look.</summary>
+    /// <summary>EPOLLERR or EPOLLHUP: both a waiting reader and a waiting writer must be woken.</summary>
     public const uint Over = 0x8 | 0x10;
 
     private const uint EdgeTriggered = 1u << 31;
@@ -35,17 +33,19 @@ internal static unsafe partial class NativeEpoll
 
     public static SafeFileHandle Open() => Owned(Create(CloseOnExec), "epoll_create1");
 
-    /// <summary>Something that becomes readable when <see cref="Ring"/> is called.</summary>
+    /// <summary>Creates an eventfd, which becomes readable when <see cref="Ring"/> is called.</summary>
     public static SafeFileHandle OpenBell() => Owned(CreateBell(0, CloseOnExec | NonBlocking), "eventfd");
 
     public static void Ring(SafeFileHandle bell)
     {
         ulong one = 1;
-        // Fails only when it has been rung very often and nobody came: then it is readable all the same.
+        // Fails only when the counter is full, and then the eventfd is readable anyway.
         _ = Write(bell, &one, sizeof(ulong));
     }
 
-    /// <summary>Watches a socket, which is told of at once when it is ready already. False: the socket or the watching is closed.</summary>
+    /// <summary>
+    /// Registers a socket; one that is already ready is reported at once. Returns false when the socket or the epoll instance is closed.
+    /// </summary>
     public static bool TryAdd(SafeHandle epoll, SafeHandle socket, long token)
     {
         byte* description = stackalloc byte[16];
@@ -55,7 +55,7 @@ internal static unsafe partial class NativeEpoll
     }
 
     /// <summary>Waits until there are events.</summary>
-    /// <param name="epoll">What watches.</param>
+    /// <param name="epoll">The epoll instance.</param>
     /// <param name="events">Room for events of <see cref="EventBytes"/> each.</param>
     /// <returns>Their number.</returns>
     public static int Wait(SafeHandle epoll, Span<byte> events)

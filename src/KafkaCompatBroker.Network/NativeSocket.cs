@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// Calls of libc on sockets, none of which waits: all of them cost less than the ways through <see cref="System.Net.Sockets.Socket"/>. The
-/// portable fall-back is <see cref="PlaintextTransport"/>.
+/// Non-blocking libc socket calls, which all cost less than going through <see cref="System.Net.Sockets.Socket"/>. The portable fallback is
+/// <see cref="PlaintextTransport"/>.
 /// </summary>
 internal static unsafe partial class NativeSocket
 {
@@ -31,7 +31,9 @@ internal static unsafe partial class NativeSocket
         }
     }
 
-    /// <summary>Sends the first piece if it is one of a file, else those before the next of a file. The socket must not block.</summary>
+    /// <summary>
+    /// Sends the first piece if it is file-backed, else the pieces up to the next file-backed one. The socket must be non-blocking.
+    /// </summary>
     public static TransferStatus Send(SafeHandle socket, ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes)
     {
         if (FileBytes.TryGet(pieces[0], out FileBytes? file, out long position))
@@ -40,7 +42,7 @@ internal static unsafe partial class NativeSocket
         int count = 1;
         while (count < pieces.Length && !FileBytes.TryGet(pieces[count], out _, out _)) count++;
 
-        // A head in a packet of its own would wake the peer for nothing.
+        // A header in a packet of its own would wake the peer needlessly.
         int flags = count < pieces.Length ? MoreFollows : 0;
         return count == 1 ? SendOne(socket, pieces[0].Span, flags, out bytes) : SendMany(socket, pieces[..count], flags, out bytes);
     }
@@ -54,7 +56,7 @@ internal static unsafe partial class NativeSocket
             if (StatusOf(sent, out bytes) is { } status) return status;
         }
 
-        // Reading tells a file system that cannot do it from a file that has failed.
+        // An ordinary read distinguishes a file system without sendfile from a failed file.
         try
         {
             return SendOne(socket, piece.Span, flags: 0, out bytes);
@@ -104,7 +106,7 @@ internal static unsafe partial class NativeSocket
         }
     }
 
-    /// <summary>Null when a signal came between and the call has to be made again.</summary>
+    /// <summary>Null when a signal interrupted the call and it must be retried.</summary>
     private static TransferStatus? StatusOf(nint result, out int bytes)
     {
         bytes = (int)Math.Max(result, 0);

@@ -1,8 +1,7 @@
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// What all connections of one node go over, those that it accepts and those that it makes, so that a test can hold them up or break
-/// them. Any thread.
+/// A simulated link under all inbound and outbound connections of one node, so that a test can pause or cut them. Thread-safe.
 /// </summary>
 public sealed class NetworkLink
 {
@@ -15,7 +14,7 @@ public sealed class NetworkLink
 
     public bool IsCut => _isCut;
 
-    /// <summary>Lets no byte pass. Connections stay, and nothing is lost.</summary>
+    /// <summary>Blocks all traffic. Connections stay open, and no bytes are lost.</summary>
     public void Pause()
     {
         lock (_gate) _pause ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -46,7 +45,7 @@ public sealed class NetworkLink
 
     public void Mend() => _isCut = false;
 
-    /// <summary>Has a connection disposed when the link is cut; at once when it is.</summary>
+    /// <summary>Registers a connection to be disposed when the link is cut; at once if it is cut already.</summary>
     public void Add(IDisposable connection)
     {
         lock (_gate) _connections.Add(connection);

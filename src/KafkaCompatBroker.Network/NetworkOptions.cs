@@ -30,8 +30,8 @@ public sealed record NetworkOptions
     public IReadOnlyDictionary<string, ListenerLimits> LimitsOfListeners { get; init; } = new Dictionary<string, ListenerLimits>();
 
     /// <summary>
-    /// A connection is closed when nothing went over it for this long (<c>connections.max.idle.ms</c>), also when the peer leaves an answer
-    /// unread; a negative time never comes.
+    /// A connection is closed after this long without traffic (<c>connections.max.idle.ms</c>), even when the peer leaves a response
+    /// unread. Negative disables the timeout.
     /// </summary>
     public long IdleMsMax { get; init; } = 600_000;
 
@@ -47,22 +47,22 @@ public sealed record NetworkOptions
     /// <summary>Receive memory of all connections together (<c>queued.max.request.bytes</c>); when used up, reading stops.</summary>
     public long RequestMemoryBytesMax { get; init; } = 512L * 1024 * 1024;
 
-    /// <summary>Requests of one connection that are read but not answered; at this count reading stops.</summary>
+    /// <summary>Reading stops when one connection has this many requests without a response.</summary>
     public int RequestsInFlightMax { get; init; } = 128;
 
-    /// <summary>Frame bytes of one connection that are read but not answered; at this size reading stops.</summary>
+    /// <summary>Reading stops when the requests of one connection that have no response yet reach this size.</summary>
     public long RequestBytesInFlightMax { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>Answers of one connection that wait for the peer to read; at this size no further request is started.</summary>
+    /// <summary>No further request is started when one connection has this many response bytes waiting for the peer to read.</summary>
     public long UnsentBytesMax { get; init; } = 1024 * 1024;
 
-    /// <summary>Memory of the answers that peers leave unread, all together; above it those that take nothing are closed.</summary>
+    /// <summary>Total memory of unread responses. Above it, connections whose peers have stopped reading are closed.</summary>
     public long UnreadBytesMax { get; init; } = 256L * 1024 * 1024;
 
-    /// <summary>A peer that took some byte of its answer in this time keeps it, however much memory all answers hold.</summary>
+    /// <summary>A peer that has read any response byte within this time keeps its connection, however much memory responses hold.</summary>
     public long ReadGraceMs { get; init; } = 30_000;
 
-    /// <summary>A started frame may take this long before <see cref="FrameBytesPerSecondMin"/> is asked of it.</summary>
+    /// <summary>A partial frame may take this long before <see cref="FrameBytesPerSecondMin"/> applies.</summary>
     public long FrameGraceMs { get; init; } = 10_000;
 
     /// <summary>Slowest rate at which a started frame may arrive after its grace.</summary>
@@ -71,9 +71,9 @@ public sealed record NetworkOptions
     /// <summary>A connection that waits this long for request memory is closed, so that half-read frames cannot lock each other.</summary>
     public long MemoryWaitMsMax { get; init; } = 30_000;
 
-    /// <summary>What connections go over where a test wants to disturb them; null elsewhere.</summary>
+    /// <summary>The link that a test uses to disturb connections; otherwise null.</summary>
     public NetworkLink? Link { get; init; }
 
-    /// <summary>How often the one timer looks at all connections.</summary>
+    /// <summary>How often the timer checks all connections.</summary>
     public long WatchIntervalMs { get; init; } = 500;
 }

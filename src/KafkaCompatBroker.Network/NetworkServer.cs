@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Network;
 /// </summary>
 public sealed class NetworkServer : IAsyncDisposable
 {
-    // Each look misses the caches: with very many connections they get fewer, and deadlines become that much less exact.
+    // Each check misses the CPU caches. With very many connections each is checked less often, and timeouts become less exact.
     private const int LooksPerSecondMax = 2_000;
     private const int ControllerThreads = 2;
     private const long SentAtOnceBytes = 1024 * 1024;
@@ -53,12 +53,12 @@ public sealed class NetworkServer : IAsyncDisposable
     /// <summary>How long each network thread has worked, in ticks of <see cref="Stopwatch"/>; empty where .NET's threads serve.</summary>
     public IReadOnlyList<long> BusyTicks => NativeEpoll.IsSupported ? _services.Loops.BusyTicks : [];
 
-    /// <summary>What each network thread has before it now.</summary>
+    /// <summary>The current load of each network thread.</summary>
     public ThreadLoad[] Threads => NativeEpoll.IsSupported ? [.. _services.Loops.Loads, .. _services.ControllerLoops.Loads] : [];
 
     internal long ReceiveMemoryUsedBytes => _services.Memory.UsedBytes;
 
-    /// <summary>Tries whether a listener could be bound now. Waits for the look-up of its host.</summary>
+    /// <summary>Checks whether a listener could be bound now. Blocks while its host name is resolved.</summary>
     /// <returns>Null when it could, else the reason.</returns>
     public static string? FindBindProblem(ListenerOptions listener)
     {
@@ -89,7 +89,7 @@ public sealed class NetworkServer : IAsyncDisposable
         return loop;
     }
 
-    /// <summary>Frees the port of a listener; its connections end when their open requests are answered.</summary>
+    /// <summary>Frees the port of a listener. Its connections close once their open requests have responses.</summary>
     public void Close(TcpListenerLoop listener)
     {
         lock (_listeners) _listeners.Remove(listener);
@@ -98,12 +98,12 @@ public sealed class NetworkServer : IAsyncDisposable
             if (ReferenceEquals(connection.Origin.Listener, listener.Options)) connection.CloseWhenDrained(CloseReason.ListenerClosed);
     }
 
-    /// <summary>Takes over the limits of connections from other options, and nothing else of them. Open connections stay.</summary>
+    /// <summary>Applies only the connection limits of new options. Open connections stay open.</summary>
     public void ChangeLimits(NetworkOptions options) => _limits.Change(options);
 
     /// <summary>
-    /// Lets new threads serve the other connections of threads that have been busy for so long: for a caller that knows that handlers
-    /// are blocked. Where .NET's threads serve, their pool does that.
+    /// Replaces network threads that have been busy for this long, so that their other connections are served. Call it when handlers are
+    /// known to be blocked. Without epoll, .NET's thread pool does this.
     /// </summary>
     public void ReplaceBlockedThreads(TimeSpan longerThan) => _services.Loops.ReplaceBlockedThreads(longerThan);
 
@@ -132,7 +132,7 @@ public sealed class NetworkServer : IAsyncDisposable
         {
             await Task.Delay(TimeSpan.FromMilliseconds(10), _time).ConfigureAwait(false);
 
-            // Other nodes keep requests waiting at a controller, and have no other until this one has gone.
+            // Other nodes keep long-poll requests at a controller, and do not switch to another controller until this one has gone.
             foreach (Connection connection in _services.Events.Open)
             {
                 if (connection.Origin.Listener is { IsOfController: true } or { IsAuxiliary: true }) connection.Close(CloseReason.Shutdown);
@@ -202,7 +202,7 @@ public sealed class NetworkServer : IAsyncDisposable
     private static long HeldBytes(Connection connection) =>
         connection.ResponseMemoryBytes + Math.Clamp(connection.UnsentBytes - connection.ResponseMemoryBytes, 0, SentAtOnceBytes);
 
-    /// <summary>Closes those clients' connections that were quiet the longest.</summary>
+    /// <summary>Closes the client connections that have been idle the longest.</summary>
     private void MakeRoom(int count)
     {
         Connection[] quietest =

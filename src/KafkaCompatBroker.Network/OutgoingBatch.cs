@@ -4,9 +4,9 @@ using System.Buffers.Binary;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// The answers that one connection is sending now, laid out as pieces for gathering sends: small pieces are copied together into
-/// one staging buffer, large ones go as they are, those of a file (records) are read now unless the transport sends files.
-/// One thread at a time; held only while sending.
+/// The responses that one connection is sending, laid out as pieces for gathering sends. Small pieces are copied into one staging buffer,
+/// large ones are sent in place, and file-backed ones (records) are read now unless the transport sends files. Used by one thread at a
+/// time, and held only while sending.
 /// </summary>
 internal sealed class OutgoingBatch
 {
@@ -17,7 +17,7 @@ internal sealed class OutgoingBatch
     private const int WaitingPieceBytesMax = 64 * 1024;
     private const int ReadBytesMax = 512 * 1024;
 
-    // Each piece of a file is a call and a packet of its own; smaller ones cost less when they are copied and leave together.
+    // Each file-backed piece needs its own system call and packet; smaller ones are cheaper to copy and send together.
     private const int SentFromFileBytesMin = 32 * 1024;
 
     // Pinned: it is handed to the kernel many times a second and is pooled for the life of the process.
@@ -25,7 +25,7 @@ internal sealed class OutgoingBatch
     private readonly ReadOnlyMemory<byte>[] _pieces = new ReadOnlyMemory<byte>[NativeSocket.PiecesMax];
     private int _stagingUsed;
 
-    // What is read of files: little enough to be in the processor's cache still when it is sent.
+    // Bytes read from files. Small enough to still be in the CPU cache when they are sent.
     private byte[] _read = [];
     private int _readUsed;
     private int _pieceCount;

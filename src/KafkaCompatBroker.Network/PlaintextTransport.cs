@@ -103,7 +103,7 @@ internal sealed class PlaintextTransport : ITransport
         _sent?.Dispose();
     }
 
-    /// <summary>Most peers read fast enough: the second event-args object exists only for those that once did not.</summary>
+    /// <summary>Created on first use: most peers read fast enough that a send never has to wait.</summary>
     private SocketAsyncEventArgs? SentArguments()
     {
         lock (_disposal)

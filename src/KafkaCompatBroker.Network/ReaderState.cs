@@ -9,9 +9,9 @@ internal enum ReaderState
     /// <summary>The transport will report readiness.</summary>
     Waiting,
 
-    /// <summary>Stopped by back-pressure; whoever makes room starts it again.</summary>
+    /// <summary>Paused by back-pressure; the thread that frees capacity resumes it.</summary>
     Paused,
 
-    /// <summary>Over; the receive buffer is released.</summary>
+    /// <summary>Finished; the receive buffer is released.</summary>
     Stopped,
 }

@@ -25,7 +25,7 @@ internal sealed class ReadinessLoop
     private int _eventCount;
     private long _lastEventNumber;
 
-    // The number of the event in service, else 0. Whoever sets it back to 0 has the loop.
+    // The number of the event being handled, else 0. The thread that resets it to 0 owns the loop.
     private long _eventInService;
     private int _blockedThreads;
     private long _busyTicks;
@@ -48,14 +48,16 @@ internal sealed class ReadinessLoop
     public ThreadLoad Load => Volatile.Read(ref _wokenTicks) is not 0 and var woken
         ? new(Volatile.Read(ref _waiting), Stopwatch.GetElapsedTime(woken)) : default;
 
-    /// <summary>Watches a transport's socket. False: the socket is closed, this loop has stopped, or the kernel has no room.</summary>
+    /// <summary>
+    /// Registers a transport's socket. Returns false when the socket is closed, the loop has stopped, or the kernel refuses.
+    /// </summary>
     public bool TryAdd(EpollTransport transport, SafeHandle socket)
     {
         long token;
         lock (_gate)
         {
             int slot = TakeSlot();
-            // An event of whoever had the slot before may still be under way.
+            // An event for the slot's previous socket may still be pending.
             token = ((long)(_generation++ & int.MaxValue) << 32) | (uint)slot;
             transport.Token = token;
             _transports[slot] = transport;
@@ -65,7 +67,7 @@ internal sealed class ReadinessLoop
         return false;
     }
 
-    /// <summary>The socket is closed.</summary>
+    /// <summary>Frees the slot of a closed socket.</summary>
     public void Forget(long token)
     {
         int slot = (int)(uint)token;
@@ -108,7 +110,7 @@ internal sealed class ReadinessLoop
 
     private void Run()
     {
-        // A thread that takes over finds events left.
+        // A replacement thread first handles the events that the blocked one left.
         while (TryServeEvents())
         {
             if (_isStopped)

@@ -19,7 +19,7 @@ internal sealed class ReceiveBuffer
 
     public byte[] Bytes { get; }
 
-    /// <summary>No slot looks at the bytes: they may be moved or overwritten.</summary>
+    /// <summary>No slot references the bytes, so they may be moved or overwritten.</summary>
     public bool IsExclusive => Volatile.Read(ref _references) == 1;
 
     public static ReceiveBuffer Rent(int bytes, MemoryBudget budget)

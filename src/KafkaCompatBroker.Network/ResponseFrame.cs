@@ -1,9 +1,9 @@
 namespace KafkaCompatBroker.Network;
 
-/// <summary>Learns when an answer leaves.</summary>
+/// <summary>Observes the sending of a response.</summary>
 public interface IResponseWatch
 {
-    /// <summary>Its turn has come: all earlier answers of the connection are on their way.</summary>
+    /// <summary>Sending begins: all earlier responses of the connection are being sent.</summary>
     void OnSending();
 
     /// <summary>The last byte is with the kernel, or the connection has ended.</summary>
@@ -11,9 +11,8 @@ public interface IResponseWatch
 }
 
 /// <summary>
-/// One answer: ordered pieces of memory and the leases that keep them alive, released once the last byte is sent or the
-/// connection is gone. The length prefix is added by the network, unless it is told not to. Not thread-safe: filled by one owner, then
-/// handed over.
+/// One response: ordered pieces of memory and the leases that keep them alive. The leases are released once the last byte is sent or the
+/// connection closes. The network adds the length prefix unless that is disabled. Not thread-safe: one owner fills it, then hands it over.
 /// </summary>
 public sealed class ResponseFrame
 {
@@ -29,7 +28,7 @@ public sealed class ResponseFrame
     /// <summary>Whether the peer expects the length first.</summary>
     public bool IsSized { get; init; } = true;
 
-    /// <summary>Who wants to know when it leaves; null for nobody.</summary>
+    /// <summary>The observer of the send, or null.</summary>
     public IResponseWatch? Watch { get; set; }
 
     /// <summary>Bytes of the pieces that are not in a file. They stay in memory until the whole frame is sent.</summary>

@@ -1,9 +1,9 @@
 namespace KafkaCompatBroker.Network;
 
-/// <summary>What a <see cref="ResponseQueue"/> tells its connection.</summary>
+/// <summary>The callbacks of a <see cref="ResponseQueue"/> to its connection.</summary>
 internal interface IResponseQueueOwner
 {
-    /// <summary>Slots completed or bytes left: reading may go on.</summary>
+    /// <summary>Slots completed or bytes were sent, so reading may resume.</summary>
     void OnResponsesAdvanced();
 
     void OnBytesSent(int bytes);
@@ -12,8 +12,8 @@ internal interface IResponseQueueOwner
 }
 
 /// <summary>
-/// Orders and sends the answers of one connection. Slots complete from any thread; one thread at a time sends, the rest leave
-/// their answers in the queue for it. While corked (a receive batch is being handled) answers collect and leave as one send.
+/// Orders and sends the responses of one connection. Slots complete from any thread. One thread at a time sends, and the others queue their
+/// responses for it. While the queue is corked (a receive batch is being handled), responses accumulate and go out in one send.
 /// </summary>
 internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner owner, OutgoingBatchPool pool)
 {
@@ -39,13 +39,13 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
 
     public long OpenBytes => _sequencer.OpenBytes;
 
-    /// <summary>Bytes of answers, in turn, that the peer has not taken.</summary>
+    /// <summary>Bytes of responses that are ready to send and that the peer has not read yet.</summary>
     public long UnsentBytes => Volatile.Read(ref _unsentBytes);
 
     /// <summary>Memory of the completed responses that are not sent in full, also of those that wait behind an open request.</summary>
     public long MemoryBytes => Volatile.Read(ref _memoryBytes);
 
-    /// <summary>A close was ordered after the answers so far: no further request may start.</summary>
+    /// <summary>The connection will close after the responses so far; no further request may start.</summary>
     public bool IsClosing => _isClosing;
 
     public ResponseSlot Open(ReceiveBuffer? frameBuffer, int frameBytes)
@@ -94,7 +94,7 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
         if (send) SendAll();
     }
 
-    /// <summary>Closes once every opened slot has completed and its answer is sent; slots opened later count too.</summary>
+    /// <summary>Closes once every opened slot has completed and its response is sent; slots opened later count too.</summary>
     public void CloseWhenDrained(CloseReason reason)
     {
         bool send;
@@ -220,7 +220,7 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
         }
     }
 
-    /// <summary>Gives up the sender's role, unless an answer became ready meanwhile.</summary>
+    /// <summary>Gives up the sender's role, unless a response became ready meanwhile.</summary>
     private bool TryStopSending()
     {
         OutgoingBatch? batch;

@@ -1,8 +1,6 @@
 namespace KafkaCompatBroker.Network;
 
-/// <summary>
-/// Brings answers that complete in any order into the order of their requests. Guarded by its owner's lock.
-/// </summary>
+/// <summary>Puts responses that complete in any order into request order. Guarded by its owner's lock.</summary>
 internal sealed class ResponseSequencer
 {
     private ResponseSlot? _head;

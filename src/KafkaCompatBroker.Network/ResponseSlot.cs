@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// The place of one request in its connection's order of answers. Completed once, from any thread; the answer leaves when
-/// all earlier slots have completed.
+/// The place of one request in its connection's response order. It is completed once, from any thread; the response is sent when all
+/// earlier slots have completed.
 /// </summary>
 public sealed class ResponseSlot
 {
@@ -29,7 +29,7 @@ public sealed class ResponseSlot
 
     internal ConnectionEnd? CloseAfter { get; set; }
 
-    /// <summary>Answers the request; null means that this request has no answer (acks=0).</summary>
+    /// <summary>Sets the response; null for a request that has none (acks=0).</summary>
     /// <exception cref="InvalidOperationException">The slot was completed before.</exception>
     public void Complete(ResponseFrame? frame)
     {
@@ -37,7 +37,7 @@ public sealed class ResponseSlot
         _queue.Complete(this, frame, null);
     }
 
-    /// <summary>Answers (or not), then closes the connection once this and all earlier answers are sent.</summary>
+    /// <summary>Sets the response, if any, and closes the connection once it and all earlier responses are sent.</summary>
     public void CompleteAndClose(ResponseFrame? frame, CloseReason reason, string? detail = null)
     {
         ReleaseFrame();
@@ -45,8 +45,8 @@ public sealed class ResponseSlot
     }
 
     /// <summary>
-    /// Gives the request's memory back before the slot completes: for a request that is parked and no longer looks at its
-    /// frame. The memory must not be touched afterwards.
+    /// Releases the request's memory before the slot completes, for a parked request that no longer reads its frame. The memory must not be
+    /// touched afterwards.
     /// </summary>
     public void ReleaseFrame() => Interlocked.Exchange(ref _frameBuffer, null)?.Release();
 }

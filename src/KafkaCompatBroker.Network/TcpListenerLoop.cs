@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// Accepts the connections of one listener. When a limit is reached or the process is out of descriptors it waits with what it
-/// has in hand, leaving the rest in the kernel's backlog, and goes on when a connection ends or the timer ticks.
+/// Accepts the connections of one listener. When a limit is reached or the process is out of descriptors, it holds any socket already
+/// accepted and leaves the rest in the kernel's backlog. It resumes when a connection closes or the timer ticks.
 /// </summary>
 public sealed class TcpListenerLoop
 {
@@ -53,7 +53,7 @@ public sealed class TcpListenerLoop
     /// <summary>The bound address, with the port that the kernel chose when 0 was asked for.</summary>
     public IPEndPoint LocalEndPoint { get; }
 
-    /// <summary>For how long a limit has kept it from accepting, in all.</summary>
+    /// <summary>The total time that limits have blocked accepting.</summary>
     public long BlockedMs { get; private set; }
 
     /// <summary>Starts to accept; until then connections wait in the backlog.</summary>
@@ -64,7 +64,7 @@ public sealed class TcpListenerLoop
         ThreadPool.UnsafeQueueUserWorkItem(static loop => loop.AcceptAll(alreadyAccepted: false), this, preferLocal: false);
     }
 
-    /// <summary>Stops to accept and frees the port; open connections live on.</summary>
+    /// <summary>Stops accepting and frees the port; open connections stay open.</summary>
     public void Stop()
     {
         Socket? held;
@@ -80,7 +80,7 @@ public sealed class TcpListenerLoop
         NetworkLog.ListenerStopped(_logger, Name, LocalEndPoint);
     }
 
-    /// <summary>A connection ended or time passed: tries again with what it waits for.</summary>
+    /// <summary>Resumes a blocked accept loop after a connection closed or the timer ticked.</summary>
     internal void Retry()
     {
         lock (_gate)
@@ -165,7 +165,7 @@ public sealed class TcpListenerLoop
         return TryAdmitHeld();
     }
 
-    /// <summary>True: nothing is in hand, accept the next. False: the loop waits, or is stopped.</summary>
+    /// <summary>Returns true when no socket is held and the next can be accepted; false when the loop waits or is stopped.</summary>
     private bool TryAdmitHeld()
     {
         if (_held is not { } socket) return !_isStopped;

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Network;
 
-/// <summary>What a network thread has before it at one moment.</summary>
-/// <param name="Waiting">Connections that it has found ready and not come to yet.</param>
-/// <param name="Working">How long ago it last looked for ready ones; zero while it waits for them.</param>
+/// <summary>The load of a network thread at one moment.</summary>
+/// <param name="Waiting">Ready connections that it has not served yet.</param>
+/// <param name="Working">Time since it last polled for ready connections; zero while it waits for them.</param>
 public readonly record struct ThreadLoad(int Waiting, TimeSpan Working);

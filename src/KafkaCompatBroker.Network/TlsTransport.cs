@@ -8,8 +8,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// A socket behind TLS. The handshake has a deadline and waits on no thread; an idle connection pins no buffer of ours, since waiting for
-/// bytes is a read of none. After such a wait one read finds decrypted bytes and does not block.
+/// A socket behind TLS. The handshake has a deadline and blocks no thread. An idle connection pins no buffer of ours, because it waits with
+/// a zero-byte read. After that wait, one read finds decrypted bytes and does not block.
 /// </summary>
 internal sealed class TlsTransport : ITransport
 {
@@ -93,7 +93,7 @@ internal sealed class TlsTransport : ITransport
 
     public TransferStatus Send(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes)
     {
-        // Encrypting goes with writing: SendWaiting does both.
+        // Encryption happens while writing, so SendWaiting does all the sending.
         bytes = 0;
         return _isDisposed ? TransferStatus.Closed : TransferStatus.WouldBlock;
     }
@@ -154,7 +154,7 @@ internal sealed class TlsTransport : ITransport
         }
         catch (Exception cause) when (IsEnd(cause))
         {
-            // He has gone without a word, as health checks do.
+            // The client disconnected without a handshake, as health checks do.
         }
 
         bool isWaitedFor;
@@ -200,19 +200,19 @@ internal sealed class TlsTransport : ITransport
         _events!.OnSent(bytes, status);
     }
 
-    /// <summary>Says that this is the end, as far as the peer listens, so that nobody takes it for an attack.</summary>
+    /// <summary>Sends close_notify if the peer is still reading, so that it does not take the close for an attack.</summary>
     private async Task EndAsync()
     {
         try
         {
             if (_isOpen) await _stream.ShutdownAsync().WaitAsync(_factory.FarewellTimeMax).ConfigureAwait(false);
-            // SslStream judges a certificate when the handshake is over and tells the client nothing, who would try again and again.
-            // The keys are not to be had, but even an alert without them is a failure of TLS to him and none of the network.
+            // SslStream validates a certificate after the handshake and sends no alert, so the client would retry forever. The session keys
+            // are not accessible, but even an unencrypted alert makes the client report a TLS failure rather than a network failure.
             if (_isDistrusted) await _socket.SendAsync(CertificateAlert).WaitAsync(_factory.FarewellTimeMax).ConfigureAwait(false);
         }
         catch (Exception cause) when (IsEnd(cause) || cause is TimeoutException)
         {
-            // He has gone first.
+            // The peer closed first.
         }
 
         _wire.CloseSocket();

@@ -6,10 +6,12 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>Puts accepted sockets behind TLS.</summary>
-/// <param name="options">Certificate, protocols and what is asked of clients, as they are now. Their callback refuses a client by an
-/// <see cref="System.Security.Authentication.InvalidCredentialException"/> that says why.</param>
+/// <param name="options">
+/// Returns the current certificate, protocols and client requirements. Their validation callback rejects a client by throwing an <see
+/// cref="System.Security.Authentication.InvalidCredentialException"/> with the reason.
+/// </param>
 /// <param name="time">Limits log lines.</param>
-/// <param name="logger">Told why handshakes fail.</param>
+/// <param name="logger">Logs why handshakes fail.</param>
 public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> options, TimeProvider time, ILogger logger) : ITransportFactory
 {
     private const int LinesPerSecondMax = 10;
@@ -19,7 +21,7 @@ public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> opt
     /// <summary>A client that has not finished its handshake by then is closed.</summary>
     public TimeSpan HandshakeTimeMax { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a closed connection may take to say so.</summary>
+    /// <summary>How long a closing connection may take to send its TLS alert.</summary>
     internal TimeSpan FarewellTimeMax { get; } = TimeSpan.FromSeconds(1);
 
     internal Func<SslServerAuthenticationOptions> Options { get; } = options;

@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// The socket under an SslStream, which would call the kernel for each record of 16 KiB: here several come and go at once. Buffers are
-/// borrowed only while they hold something. One reader and one writer at a time.
+/// The stream under an SslStream. It sends and receives several TLS records per system call, where SslStream would make one for each 16 KiB
+/// record. Buffers are rented only while they hold data. One reader and one writer at a time.
 /// </summary>
 /// <param name="socket">The socket.</param>
 /// <param name="plaintext">
@@ -47,7 +47,7 @@ internal sealed class TlsWire(Socket socket, ITransport? plaintext) : NetworkStr
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         HasUnread ? new(Read(buffer.Span)) : ReceiveAsync(buffer, cancellationToken);
 
-    /// <summary>Takes of what has come, and never waits: nothing means the end.</summary>
+    /// <summary>Reads received bytes and never waits; 0 means the end of the stream.</summary>
     public override int Read(Span<byte> buffer)
     {
         int bytes = Math.Min(buffer.Length, _unread.Length);
@@ -92,7 +92,7 @@ internal sealed class TlsWire(Socket socket, ITransport? plaintext) : NetworkStr
         while (bytes < 0);
 
         _unread = _received.AsMemory(0, bytes);
-        // A client that has left after its hello gets no signature. Later, requests may come together with the end.
+        // Do not compute a signature for a client that left after its ClientHello. Later, requests may arrive together with the close.
         if (!_hasReceived && Socket.Poll(0, SelectMode.SelectRead) && Socket.Available == 0) _unread = default;
         _hasReceived = true;
         return Read(buffer.Span);

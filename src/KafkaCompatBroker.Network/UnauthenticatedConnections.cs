@@ -70,10 +70,11 @@ internal sealed class UnauthenticatedConnections(UnauthenticatedLimits limits)
         evicted.ForEach(static victim => victim.Close(CloseReason.UnauthenticatedLimit, "too many bytes of requests"));
     }
 
-    /// <summary>Closes one connection whose grace is over, to let a new one in. False when there is none.</summary>
+    /// <summary>Closes one connection whose grace period has expired, to admit a new one. Returns false when there is none.</summary>
     public bool TryEvict(long nowMs)
     {
-        // The oldest are then the closest to being served: closing them would waste their work, and in a crowd nobody would get in.
+        // With a backlog the oldest connections are closest to being served. Closing them would waste their work, and under load none would
+        // finish.
         if (Queue.HasBacklog) return false;
         Usage? victim;
         lock (_gate)

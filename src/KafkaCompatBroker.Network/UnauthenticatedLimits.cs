@@ -23,10 +23,10 @@ public sealed record UnauthenticatedLimits(AuthenticationPoint EndsAt)
     /// <summary>Open at once. Generous, because an idle socket is cheap and thousands of clients reconnect after a restart.</summary>
     public int ConnectionsMax { get; init; } = 4096;
 
-    /// <summary>A connection younger than this is not closed to make room for another, so that a crowd of real clients gets in.</summary>
+    /// <summary>A connection younger than this is not evicted for another, so that a burst of real clients can authenticate.</summary>
     public long GraceMs { get; init; } = 3_000;
 
-    /// <summary>Incomplete and unanswered requests of all these connections.</summary>
+    /// <summary>The memory of partial and in-progress requests of all these connections.</summary>
     public long MemoryBytesMax { get; init; } = 32 * 1024 * 1024;
 
     /// <summary>Largest frame (<c>sasl.server.max.receive.size</c>); null for the usual limit.</summary>

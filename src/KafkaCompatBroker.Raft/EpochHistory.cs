@@ -26,7 +26,7 @@ internal sealed class EpochHistory
                 throw new InvalidOperationException(
                     $"Epoch {epoch} from offset {offset} after epoch {last.Epoch} from offset {last.Offset}.");
             }
-            // An epoch that wrote nothing leaves no trace, or two epochs would claim one offset.
+            // An epoch without records is removed; otherwise two epochs would start at the same offset.
             if (last.Offset == offset) _starts.RemoveAt(_starts.Count - 1);
         }
         _starts.Add(new EpochStart(epoch, offset));

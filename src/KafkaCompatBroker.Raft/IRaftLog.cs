@@ -32,6 +32,6 @@ public interface IRaftLog
     /// </summary>
     IReadOnlyList<RaftEntry> Read(long offset, int bytesMax);
 
-    /// <summary>Tells the log what is committed: retention and truncation must respect it.</summary>
+    /// <summary>Reports the committed offset to the log; retention and truncation must respect it.</summary>
     void HighWatermarkMoved(long highWatermark);
 }

@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Raft;
 
 /// <summary>
-/// The log as it will be when everything decided so far has been written: the driver's disk plus the cut and the batches that wait for the
+/// The log as it will be once all decisions so far are written: the driver's disk plus the truncation and the batches that wait for the
 /// next <see cref="Ready"/>.
 /// </summary>
 internal sealed class LogView
@@ -25,7 +25,7 @@ internal sealed class LogView
         HighWatermark = disk.LatestSnapshot?.Offset ?? 0;
         if (StartOffset > 0 && (LatestSnapshot is null || LatestSnapshot.Value.Offset < StartOffset))
             throw new InvalidOperationException($"The log starts at {StartOffset} but no snapshot holds what was below.");
-        // The node stopped between the last chunk of a snapshot and the cut of the log that it replaces.
+        // The node stopped between receiving the last chunk of a snapshot and resetting the log that it replaces.
         if (LatestSnapshot is { } snapshot && !End.IsAtLeastAsNewAs(snapshot)) StartAfter(snapshot);
         if (HighWatermark > EndOffset)
             throw new InvalidOperationException($"The log ends at {EndOffset}, below its snapshot {LatestSnapshot}.");
@@ -58,7 +58,7 @@ internal sealed class LogView
     public LogPosition EndOfEpoch(int epoch) =>
         _epochs.EndOf(epoch, EndOffset) ?? new LogPosition(StartOffset, StartOffset > 0 ? EarliestSnapshot?.Epoch ?? 0 : 0);
 
-    /// <summary>The position right at <paramref name="offset"/>, which must be within the log: what a snapshot there is called.</summary>
+    /// <summary>The position at <paramref name="offset"/>, which must be within the log. It is the id of a snapshot taken there.</summary>
     public LogPosition PositionAt(long offset)
     {
         if (LatestSnapshot is { } snapshot && snapshot.Offset == offset) return snapshot;
@@ -155,7 +155,7 @@ internal sealed class LogView
         return taken;
     }
 
-    /// <summary>The driver has synced what was handed out, less what has been cut since.</summary>
+    /// <summary>The driver has synced everything handed out, except what has been truncated since.</summary>
     public void HandedOutIsDurable() => DurableEndOffset = _handedOutTo;
 
     private void StartAfter(LogPosition snapshot)

@@ -1,37 +1,37 @@
 namespace KafkaCompatBroker.Raft;
 
 /// <summary>A message between two nodes of the quorum.</summary>
-/// <param name="CorrelationId">Chosen by the side that asks; the answer carries it back.</param>
+/// <param name="CorrelationId">Chosen by the sender of a request and echoed in the response.</param>
 /// <param name="Source">Node id of the sender; negative for an observer without one.</param>
 /// <param name="Destination">Node id of the receiver.</param>
 public abstract record RaftMessage(long CorrelationId, int Source, int Destination);
 
-/// <summary>An answer. <paramref name="Epoch"/> and <paramref name="LeaderId"/> are what the answering node knows.</summary>
+/// <summary>A response. <paramref name="Epoch"/> and <paramref name="LeaderId"/> are what the responding node knows.</summary>
 /// <param name="CorrelationId">That of the request.</param>
-/// <param name="Source">The node that answers.</param>
-/// <param name="Destination">The node that asked.</param>
+/// <param name="Source">The responding node.</param>
+/// <param name="Destination">The sender of the request.</param>
 /// <param name="Error">Why the request failed.</param>
-/// <param name="Epoch">The answering node's epoch; 0 with <see cref="RaftError.Disconnected"/>.</param>
+/// <param name="Epoch">The responding node's epoch; 0 with <see cref="RaftError.Disconnected"/>.</param>
 /// <param name="LeaderId">Leader of that epoch, -1 when not known.</param>
 public abstract record RaftResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
     : RaftMessage(CorrelationId, Source, Destination);
 
 /// <summary>
-/// Asks for a vote, or whether there would be one (<paramref name="PreVote"/>, KIP-996: <paramref name="Epoch"/> is then not raised yet).
+/// Requests a vote or a pre-vote (<paramref name="PreVote"/>, KIP-996; <paramref name="Epoch"/> is then not incremented yet).
 /// </summary>
 /// <param name="CorrelationId">Chosen by the candidate.</param>
 /// <param name="Source">The candidate's id.</param>
-/// <param name="Destination">The voter asked.</param>
+/// <param name="Destination">The voter.</param>
 /// <param name="Epoch">The epoch to lead; for a pre-vote the current one.</param>
 /// <param name="Candidate">The candidate's replica key.</param>
-/// <param name="Voter">The replica that is asked, null when the candidate does not know directory ids.</param>
+/// <param name="Voter">The voter's replica key; null when the candidate does not know directory ids.</param>
 /// <param name="LastLog">End of the candidate's log.</param>
-/// <param name="PreVote">Whether this only sounds out.</param>
+/// <param name="PreVote">Whether this is a pre-vote.</param>
 public sealed record RaftVoteRequest(
     long CorrelationId, int Source, int Destination, int Epoch, ReplicaKey Candidate, ReplicaKey? Voter, LogPosition LastLog, bool PreVote)
     : RaftMessage(CorrelationId, Source, Destination);
 
-/// <summary>Answer to <see cref="RaftVoteRequest"/>.</summary>
+/// <summary>The response to <see cref="RaftVoteRequest"/>.</summary>
 /// <param name="CorrelationId">That of the request.</param>
 /// <param name="Source">The voter.</param>
 /// <param name="Destination">The candidate.</param>
@@ -44,7 +44,8 @@ public sealed record RaftVoteResponse(
     : RaftResponse(CorrelationId, Source, Destination, Error, Epoch, LeaderId);
 
 /// <summary>
-/// A new leader tells a voter of itself and repeats it until the voter has answered: in a pull protocol nobody else would.
+/// Announces a new leader to a voter, and is retried until the voter responds. In a pull protocol the voter would not learn of it
+/// otherwise.
 /// </summary>
 /// <param name="CorrelationId">Chosen by the leader.</param>
 /// <param name="Source">The leader.</param>
@@ -54,7 +55,7 @@ public sealed record RaftVoteResponse(
 public sealed record RaftBeginQuorumEpochRequest(long CorrelationId, int Source, int Destination, int Epoch, ReplicaKey? Voter)
     : RaftMessage(CorrelationId, Source, Destination);
 
-/// <summary>Answer to <see cref="RaftBeginQuorumEpochRequest"/>.</summary>
+/// <summary>The response to <see cref="RaftBeginQuorumEpochRequest"/>.</summary>
 /// <param name="CorrelationId">That of the request.</param>
 /// <param name="Source">The voter.</param>
 /// <param name="Destination">The leader.</param>
@@ -64,17 +65,17 @@ public sealed record RaftBeginQuorumEpochRequest(long CorrelationId, int Source,
 public sealed record RaftBeginQuorumEpochResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
     : RaftResponse(CorrelationId, Source, Destination, Error, Epoch, LeaderId);
 
-/// <summary>A leader that steps down tells the voters, so that they need not wait for a time-out.</summary>
+/// <summary>Notifies a voter that the leader resigns, so that it need not wait for a timeout.</summary>
 /// <param name="CorrelationId">Chosen by the leader.</param>
 /// <param name="Source">The leader.</param>
 /// <param name="Destination">The voter.</param>
 /// <param name="Epoch">The epoch that ends.</param>
-/// <param name="PreferredSuccessors">Voters with the most complete logs first: each waits its turn before it stands.</param>
+/// <param name="PreferredSuccessors">Voters ordered by most complete log. Each delays its election according to its position.</param>
 public sealed record RaftEndQuorumEpochRequest(
     long CorrelationId, int Source, int Destination, int Epoch, IReadOnlyList<ReplicaKey> PreferredSuccessors)
     : RaftMessage(CorrelationId, Source, Destination);
 
-/// <summary>Answer to <see cref="RaftEndQuorumEpochRequest"/>.</summary>
+/// <summary>The response to <see cref="RaftEndQuorumEpochRequest"/>.</summary>
 /// <param name="CorrelationId">That of the request.</param>
 /// <param name="Source">The voter.</param>
 /// <param name="Destination">The former leader.</param>
@@ -91,19 +92,20 @@ public sealed record RaftEndQuorumEpochResponse(long CorrelationId, int Source, 
 /// <param name="Replica">The follower's replica key.</param>
 /// <param name="Epoch">The follower's epoch.</param>
 /// <param name="Position">End of the follower's durable log and the epoch of its last record.</param>
-/// <param name="HighWatermark">What the follower knows to be committed (KIP-1166): a leader that knows more answers at once; long.MaxValue
-/// when it cannot say.</param>
-/// <param name="WaitMs">How long the leader may hold a request that has nothing to get.</param>
+/// <param name="HighWatermark">
+/// The follower's high watermark (KIP-1166), or long.MaxValue when unknown. A leader with a higher one responds at once.
+/// </param>
+/// <param name="WaitMs">How long the leader may hold the request when there is no new data.</param>
 public sealed record RaftFetchRequest(
     long CorrelationId, int Source, int Destination, ReplicaKey Replica, int Epoch, LogPosition Position, long HighWatermark, int WaitMs)
     : RaftMessage(CorrelationId, Source, Destination);
 
-/// <summary>Answer to <see cref="RaftFetchRequest"/>.</summary>
+/// <summary>The response to <see cref="RaftFetchRequest"/>.</summary>
 /// <param name="CorrelationId">That of the request.</param>
-/// <param name="Source">The node that answers.</param>
+/// <param name="Source">The responding node.</param>
 /// <param name="Destination">The follower.</param>
 /// <param name="Error">Why the request failed.</param>
-/// <param name="Epoch">The answering node's epoch.</param>
+/// <param name="Epoch">The responding node's epoch.</param>
 /// <param name="LeaderId">Leader known to it, or -1.</param>
 public sealed record RaftFetchResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
     : RaftResponse(CorrelationId, Source, Destination, Error, Epoch, LeaderId)
@@ -117,11 +119,9 @@ public sealed record RaftFetchResponse(long CorrelationId, int Source, int Desti
     /// <summary>Set when the leader no longer has the log at that position, only this snapshot.</summary>
     public LogPosition? Snapshot { get; init; }
 
-    /// <summary>
-    /// Set in an answer on its way out: the driver reads from this offset into <see cref="Entries"/> just before it sends.
-    /// </summary>
+    /// <summary>Set in an outgoing response: the driver reads from this offset into <see cref="Entries"/> just before it sends.</summary>
     public long? ReadFrom { get; init; }
 
-    /// <summary>The batches, whole, from the position asked for.</summary>
+    /// <summary>Whole batches, from the requested position.</summary>
     public IReadOnlyList<RaftEntry> Entries { get; init; } = [];
 }

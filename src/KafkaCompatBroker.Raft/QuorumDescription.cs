@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Raft;
 /// <param name="HighWatermark">Offset below which everything is committed, -1 before the leader knows.</param>
 /// <param name="VoterSet">The voters and their endpoints.</param>
 /// <param name="Voters">Progress of every voter; empty on a node that does not lead.</param>
-/// <param name="Observers">Progress of replicas that fetch without a vote and were heard of lately.</param>
+/// <param name="Observers">Progress of the non-voting replicas that have fetched recently.</param>
 public sealed record QuorumDescription(
     int LeaderId,
     int Epoch,

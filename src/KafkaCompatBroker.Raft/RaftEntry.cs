@@ -17,8 +17,8 @@ public sealed record RaftEntry(long BaseOffset, int RecordCount, int Epoch, Read
 public abstract record ControlRecord;
 
 /// <summary>
-/// The first batch of an epoch. Nothing of earlier epochs is committed before it is. When the voters stand only in the bootstrap snapshot,
-/// a kraft.version and a voters record follow it in the same batch (KIP-853), and the batch counts three records.
+/// The first batch of an epoch. Nothing of earlier epochs is committed before it is. When the voters are only in the bootstrap snapshot, a
+/// kraft.version and a voters record follow it in the same batch (KIP-853), and the batch counts three records.
 /// </summary>
 /// <param name="LeaderId">The new leader.</param>
 /// <param name="Voters">Ids of all voters.</param>

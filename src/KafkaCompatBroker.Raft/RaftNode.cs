@@ -14,12 +14,12 @@ public sealed class RaftNode
     private readonly RequestHandling _requests;
     private Ready? _outstanding;
 
-    /// <summary>Wakes a replica up from what its disk holds; a sole voter leads at once.</summary>
-    /// <param name="options">Who the node is, and timing.</param>
+    /// <summary>Restores a replica from its state on disk. A sole voter becomes leader at once.</summary>
+    /// <param name="options">The node's identity and timeouts.</param>
     /// <param name="log">What is on the disk.</param>
     /// <param name="saved">The persisted election facts, null when the node has never seen an epoch.</param>
     /// <param name="staticVoters">The configured voters, in force until the log names others; empty with dynamic voters.</param>
-    /// <param name="random">Source of all time-out jitter.</param>
+    /// <param name="random">Source of all timeout jitter.</param>
     /// <param name="nowMs">The time, on any scale that never goes back.</param>
     public RaftNode(RaftOptions options, RaftLogState log, QuorumStateRecord? saved, VoterSet staticVoters, Random random, long nowMs)
     {
@@ -30,7 +30,7 @@ public sealed class RaftNode
             _state.BecomeUnattached(_state.Epoch, nowMs);
             return;
         }
-        // Who had fetched most is forgotten, but voters that are not named at all wait for a whole election time-out.
+        // The followers' progress is lost in a restart, but voters that are not named as successors would wait a whole election timeout.
         ReplicaKey[] successors = _state.Log.Voters.KeysExcept(options.Local.Id);
         if (_state.LeaderId == options.Local.Id) _state.BecomeResigned(successors, nowMs);
         else if (_state.LeaderId != QuorumStateRecord.NoLeader) _state.BecomeFollower(_state.Epoch, _state.LeaderId, nowMs);
@@ -43,7 +43,7 @@ public sealed class RaftNode
     /// <summary>The current epoch.</summary>
     public int Epoch => _state.Epoch;
 
-    /// <summary>Who has the vote of this node in its epoch; null for nobody.</summary>
+    /// <summary>The candidate that this node voted for in its epoch, or null.</summary>
     public ReplicaKey? Voted => _state.Voted;
 
     /// <summary>The leader of the current epoch that this node follows or is, -1 when there is none.</summary>
@@ -64,7 +64,7 @@ public sealed class RaftNode
     /// <summary>The voters in force.</summary>
     public VoterSet Voters => _state.Log.Voters;
 
-    /// <summary>Whether the voters stand in the log (kraft.version 1, KIP-853); otherwise they are configuration.</summary>
+    /// <summary>Whether the voters are recorded in the log (kraft.version 1, KIP-853); otherwise they are static configuration.</summary>
     public bool AreVotersRecorded => _state.Log.VoterHistory.LatestOffset is not null;
 
     /// <summary>
@@ -75,10 +75,12 @@ public sealed class RaftNode
     /// <summary>Whether <see cref="TakeReady"/> has something to carry out.</summary>
     public bool HasReady => _outstanding is null && _state.HasReady;
 
-    /// <summary>Lets time pass.</summary>
+    /// <summary>Advances time and handles expired timeouts.</summary>
     public void Tick(long nowMs) => _state.Role.Tick(nowMs);
 
-    /// <summary>Takes in a request of another node or an answer to one of ours. Nothing that another node sends makes this throw.</summary>
+    /// <summary>
+    /// Handles a request from another node or a response to one of ours. Nothing that another node sends makes this throw.
+    /// </summary>
     public void Step(RaftMessage message, long nowMs)
     {
         switch (message)
@@ -213,7 +215,7 @@ public sealed class RaftNode
         }
     }
 
-    /// <summary>Whether the answer shows a newer epoch, or the leader of this one to a node that has none to follow.</summary>
+    /// <summary>Whether the response reveals a newer epoch, or this epoch's leader to a node that follows none.</summary>
     private bool TellsOfLeader(RaftResponse response)
     {
         if (response.Epoch > _state.Epoch) return true;

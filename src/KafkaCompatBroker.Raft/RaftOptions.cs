@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Raft;
 
-/// <summary>Who the node is, and the timing of the quorum. Defaults are those of Kafka's controller.quorum.* properties.</summary>
+/// <summary>The node's identity and the quorum's timeouts. Defaults are those of Kafka's controller.quorum.* properties.</summary>
 /// <param name="Local">This node's id and the directory id of its metadata log.</param>
 public sealed record RaftOptions(ReplicaKey Local)
 {
@@ -9,25 +9,27 @@ public sealed record RaftOptions(ReplicaKey Local)
     /// </summary>
     public int ElectionTimeoutMs { get; init; } = 1000;
 
-    /// <summary>Longest pause of a candidate that lost before it tries again.</summary>
+    /// <summary>The longest backoff of a candidate after a lost election.</summary>
     public int ElectionBackoffMaxMs { get; init; } = 1000;
 
-    /// <summary>A follower that has had no answer from its leader for so long stops following it.</summary>
+    /// <summary>A follower that has received no response from its leader for this long stops following it.</summary>
     public int FetchTimeoutMs { get; init; } = 2000;
 
-    /// <summary>How long the leader holds a fetch that has nothing to get.</summary>
+    /// <summary>How long the leader holds a fetch when there is no new data.</summary>
     public int FetchWaitMs { get; init; } = 500;
 
-    /// <summary>Most bytes of log in one fetch answer; one batch is always allowed.</summary>
+    /// <summary>The most log bytes in one fetch response; one batch is always allowed.</summary>
     public int FetchBytesMax { get; init; } = 8 * 1024 * 1024;
 
-    /// <summary>A request that has had no answer for so long is given up.</summary>
+    /// <summary>A request times out after this long without a response.</summary>
     public int RequestTimeoutMs { get; init; } = 2000;
 
-    /// <summary>Made-up negative ids of the nodes that may know the leader when no voter is known or answers (KIP-853).</summary>
+    /// <summary>
+    /// Synthetic negative ids of the bootstrap servers, which may know the leader when no voter is known or responds (KIP-853).
+    /// </summary>
     public IReadOnlyList<int> BootstrapIds { get; init; } = [];
 
-    /// <summary>Pause after a failed request to one node.</summary>
+    /// <summary>The backoff after a failed request to a node.</summary>
     public int RetryBackoffMs { get; init; } = 20;
 
     /// <summary>Where this node listens as a controller, the default listener first; empty on a node that cannot be a voter.</summary>

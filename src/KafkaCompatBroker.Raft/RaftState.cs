@@ -3,12 +3,12 @@ using KafkaCompatBroker.Raft.Roles;
 namespace KafkaCompatBroker.Raft;
 
 /// <summary>
-/// What all roles share: the election facts of the current epoch, the log, the messages on their way out, and the changes of role.
-/// Inside one epoch a known leader and a given vote are never forgotten, whatever the role: forgetting them would allow a second vote.
+/// The state that all roles share: the election state of the current epoch, the log, outgoing messages, and role transitions. Within an
+/// epoch a known leader and a granted vote are never forgotten, whatever the role, because that would allow a second vote.
 /// </summary>
 internal sealed class RaftState
 {
-    // Between half of it and all of it; doubled with every election in a row that another candidate spoils.
+    // The backoff is between half of this and all of it, and doubles with each consecutive contested election.
     private const int ContestBackoffMs = 100;
     private const int ContestsMax = 10;
 
@@ -53,20 +53,24 @@ internal sealed class RaftState
     public bool IsVoter => Log.Voters.Contains(Options.Local);
 
     /// <summary>
-    /// A voter stands for election, and so does a replica whose removal is not committed yet as far as it knows: it may be the only one
-    /// that has the removal, and without it the others could not elect anybody (Raft, section 4.2.2). It has no vote for itself.
+    /// A voter may become a candidate, and so may a replica whose removal is not known to be committed. That replica may be the only one
+    /// with the removal record, and without it the others could not elect a leader (Raft, section 4.2.2). Its own vote does not count.
     /// </summary>
     public bool MayStand => Log.VoterHistory.MayStillVote(Options.Local, Log.HighWatermark);
 
     public IEnumerable<int> OtherVoters => Log.Voters.Ids.Where(id => id != Options.Local.Id);
 
-    /// <summary>Who may know the leader.</summary>
+    /// <summary>The nodes that may know the leader.</summary>
     public IEnumerable<int> NodesToAsk => OtherVoters.Concat(Options.BootstrapIds);
 
-    /// <summary>A fresh election time-out: the option and up to as much again, so that voters seldom stand at once.</summary>
+    /// <summary>
+    /// A random election timeout between the configured value and twice that, so that voters seldom start elections at the same time.
+    /// </summary>
     public int RandomElectionTimeoutMs() => Options.ElectionTimeoutMs + _random.Next(Options.ElectionTimeoutMs);
 
-    /// <summary>The pause of a candidate that has a rival: short at first, for most often one of the two wins the second time.</summary>
+    /// <summary>
+    /// The backoff of a candidate after a split vote. It starts short, because one of the two usually wins the second round.
+    /// </summary>
     public int RandomContestBackoffMs()
     {
         var mostMs = Math.Max(1, (int)Math.Min(Options.ElectionBackoffMaxMs, (long)ContestBackoffMs << _contests));
@@ -80,7 +84,7 @@ internal sealed class RaftState
 
     public void Keep(SnapshotChunk chunk) => _chunks.Add(chunk);
 
-    /// <summary>Where in a new epoch, or in the current one after a time-out, there is no leader to follow.</summary>
+    /// <summary>Used when there is no leader to follow, in a new epoch or in the current one after a timeout.</summary>
     public void BecomeUnattached(int epoch, long nowMs, int? timeoutMs = null)
     {
         EnterEpoch(epoch);

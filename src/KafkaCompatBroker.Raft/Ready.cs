@@ -1,9 +1,9 @@
 namespace KafkaCompatBroker.Raft;
 
 /// <summary>
-/// What the driver must do now, in the order of the properties: write and sync the quorum state, start the log over, truncate, append, sync
-/// the log, keep what came of a snapshot, then send the messages and publish the rest. Only then may it call <see
-/// cref="RaftNode.Advance"/>. Nothing that rests on a promise of this node leaves it before the promise is on its disk.
+/// What the driver must do now, in the order of the properties: write and sync the quorum state, reset the log, truncate, append, sync the
+/// log, store snapshot chunks, then send the messages and publish the rest. Only then may it call <see cref="RaftNode.Advance"/>. This
+/// order ensures that no message is sent before the state it depends on is on disk.
 /// </summary>
 public sealed class Ready
 {
@@ -17,10 +17,10 @@ public sealed class Ready
     /// below is then that offset, and the state machine must load the snapshot.</summary>
     public LogPosition? ResetTo { get; internal init; }
 
-    /// <summary>To cut the log to; null for no cut. Never below the high watermark.</summary>
+    /// <summary>The offset to truncate the log to; null for none. Never below the high watermark.</summary>
     public long? TruncateTo { get; internal init; }
 
-    /// <summary>To be appended, and synced, after the cut.</summary>
+    /// <summary>To be appended and synced after the truncation.</summary>
     public IReadOnlyList<RaftEntry> Entries { get; internal init; } = [];
 
     /// <summary>Pieces of a leader's snapshot, in order, for a file that becomes a snapshot only when it is whole (KIP-630).</summary>
@@ -36,7 +36,7 @@ public sealed class Ready
     public Leadership? Leadership { get; internal init; }
 }
 
-/// <summary>Who leads.</summary>
+/// <summary>An epoch and its leader.</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="LeaderId">The leader's id, -1 while it is not known.</param>
 public readonly record struct Leadership(int Epoch, int LeaderId);

@@ -19,7 +19,7 @@ public sealed class ReplicaProgress
     /// <summary>When the replica last had everything that the leader had, -1 for never in this epoch.</summary>
     public long LastCaughtUpMs { get; private set; } = -1;
 
-    /// <summary>Whether the voter has answered BeginQuorumEpoch or fetched.</summary>
+    /// <summary>Whether the voter has responded to BeginQuorumEpoch or has fetched.</summary>
     public bool KnowsLeader { get; internal set; }
 
     internal void Fetched(long endOffset, long leaderEndOffset, long nowMs)

@@ -2,9 +2,7 @@ using KafkaCompatBroker.Raft.Roles;
 
 namespace KafkaCompatBroker.Raft;
 
-/// <summary>
-/// What a node does with each request of another node. Every request gets exactly one answer, a parked fetch a later one.
-/// </summary>
+/// <summary>Handles requests from other nodes. Every request gets exactly one response; a parked fetch gets it later.</summary>
 internal sealed class RequestHandling(RaftState state)
 {
     public void Handle(RaftVoteRequest request, long nowMs)
@@ -152,7 +150,7 @@ internal sealed class RequestHandling(RaftState state)
     private bool HasDefaultListener(IReadOnlyList<VoterEndpoint> endpoints) =>
         state.Options.Endpoints.Count == 0 || endpoints.Any(endpoint => endpoint.Listener == state.Options.Endpoints[0].Listener);
 
-    /// <summary>Only the leader of exactly the sender's epoch can answer.</summary>
+    /// <summary>Only the leader of exactly the sender's epoch can serve the request.</summary>
     private RaftError CheckLeader(int epoch)
     {
         if (epoch < state.Epoch) return RaftError.FencedLeaderEpoch;
@@ -164,17 +162,17 @@ internal sealed class RequestHandling(RaftState state)
     {
         if (request.Epoch < state.Epoch) return RaftError.FencedLeaderEpoch;
         if (request.Candidate.Id < 0 || request.Candidate.Id == state.Options.Local.Id) return RaftError.InvalidRequest;
-        // A candidate stands in an epoch above everything in its log; a pre-vote is for the epoch that it has.
+        // A candidate's epoch is above every epoch in its log; a pre-vote carries its current epoch.
         var lastEpoch = request.LastLog.Epoch;
         if (request.LastLog.Offset < 0 || lastEpoch < 0 || (request.PreVote ? lastEpoch > request.Epoch : lastEpoch >= request.Epoch))
             return RaftError.InvalidRequest;
         return IsMeantForAnother(request.Voter) ? RaftError.InvalidVoterKey : RaftError.None;
     }
 
-    /// <summary>A disk that was replaced must not answer for the one before (KIP-853).</summary>
+    /// <summary>A replaced disk must not respond in place of its predecessor (KIP-853).</summary>
     private bool IsMeantForAnother(ReplicaKey? voter) => voter is { } key && !key.Covers(state.Options.Local);
 
-    /// <summary>The first in line stands at once, each further one waits twice as long at most.</summary>
+    /// <summary>The first successor starts an election at once; the longest delay doubles with each later position.</summary>
     private int SuccessionDelayMs(IReadOnlyList<ReplicaKey> successors)
     {
         for (var i = 0; i < successors.Count; i++)

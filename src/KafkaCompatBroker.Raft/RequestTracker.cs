@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Raft;
 
-/// <summary>Requests under way: at most one a node, given up after a time-out, with a pause after a failure.</summary>
+/// <summary>Tracks in-flight requests: at most one per node, with a timeout and a backoff after a failure.</summary>
 internal sealed class RequestTracker(int requestTimeoutMs, int retryBackoffMs)
 {
     private readonly Dictionary<int, (long CorrelationId, long SentMs)> _inFlight = [];
@@ -9,7 +9,7 @@ internal sealed class RequestTracker(int requestTimeoutMs, int retryBackoffMs)
 
     public bool CanSend(int node, long nowMs) => nowMs >= ReadyAtMs(node);
 
-    /// <summary>When the next request to this node may leave if no answer comes before.</summary>
+    /// <summary>When the next request may be sent to this node, unless a response arrives earlier.</summary>
     public long ReadyAtMs(int node) =>
         _inFlight.TryGetValue(node, out var request)
             ? request.SentMs + requestTimeoutMs : _backoffUntilMs.GetValueOrDefault(node, long.MinValue);
@@ -22,14 +22,14 @@ internal sealed class RequestTracker(int requestTimeoutMs, int retryBackoffMs)
         return _lastCorrelationId;
     }
 
-    /// <summary>Whether this answers the request under way; an answer to one that was given up says nothing about now.</summary>
+    /// <summary>Whether this is the response to the in-flight request. A response to a timed-out request is stale.</summary>
     public bool Accept(RaftResponse response) =>
         _inFlight.TryGetValue(response.Source, out var request) && request.CorrelationId == response.CorrelationId
             && _inFlight.Remove(response.Source);
 
     public void BackOff(int node, long nowMs) => _backoffUntilMs[node] = nowMs + retryBackoffMs;
 
-    /// <summary>Another role asks other questions.</summary>
+    /// <summary>Called on a role change, because the new role sends different requests.</summary>
     public void Reset()
     {
         _inFlight.Clear();

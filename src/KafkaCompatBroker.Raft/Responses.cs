@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Raft;
 
-/// <summary>Answers, each with the epoch and the leader that this node knows.</summary>
+/// <summary>Builds responses, each with the epoch and the leader that this node knows.</summary>
 internal static class Responses
 {
     public static RaftVoteResponse Vote(RaftState state, RaftVoteRequest request, RaftError error, bool granted = false) =>

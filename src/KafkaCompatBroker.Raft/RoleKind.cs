@@ -6,13 +6,13 @@ namespace KafkaCompatBroker.Raft;
 /// </summary>
 public enum RoleKind
 {
-    /// <summary>Knows an epoch but no leader that answers.</summary>
+    /// <summary>Knows an epoch but no responsive leader.</summary>
     Unattached,
 
     /// <summary>Pulls the log from a leader.</summary>
     Follower,
 
-    /// <summary>Sounds out whether it could win an election (KIP-996), in the epoch it has.</summary>
+    /// <summary>Requests pre-votes (KIP-996) without incrementing its epoch.</summary>
     Prospective,
 
     /// <summary>Stands for election in a new epoch.</summary>
@@ -21,6 +21,6 @@ public enum RoleKind
     /// <summary>Leads the epoch.</summary>
     Leader,
 
-    /// <summary>Has led the epoch and tells the others that it does so no longer.</summary>
+    /// <summary>Was the leader of the epoch, and notifies the voters that it has resigned.</summary>
     Resigned,
 }

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Raft;
 
-/// <summary>Asks the leader for a piece of a snapshot that it named in answer to a fetch (KIP-630).</summary>
+/// <summary>Requests a chunk of the snapshot that the leader named in a fetch response (KIP-630).</summary>
 /// <param name="CorrelationId">Chosen by the follower.</param>
 /// <param name="Source">The follower.</param>
 /// <param name="Destination">The leader.</param>
@@ -12,20 +12,20 @@ public sealed record RaftFetchSnapshotRequest(
     long CorrelationId, int Source, int Destination, ReplicaKey Replica, int Epoch, LogPosition Snapshot, long Position)
     : RaftMessage(CorrelationId, Source, Destination);
 
-/// <summary>Answer to <see cref="RaftFetchSnapshotRequest"/>.</summary>
+/// <summary>The response to <see cref="RaftFetchSnapshotRequest"/>.</summary>
 /// <param name="CorrelationId">That of the request.</param>
-/// <param name="Source">The node that answers.</param>
+/// <param name="Source">The responding node.</param>
 /// <param name="Destination">The follower.</param>
 /// <param name="Error">Why the request failed.</param>
-/// <param name="Epoch">The answering node's epoch.</param>
+/// <param name="Epoch">The responding node's epoch.</param>
 /// <param name="LeaderId">Leader known to it, or -1.</param>
 public sealed record RaftFetchSnapshotResponse(long CorrelationId, int Source, int Destination, RaftError Error, int Epoch, int LeaderId)
     : RaftResponse(CorrelationId, Source, Destination, Error, Epoch, LeaderId)
 {
-    /// <summary>The snapshot asked for.</summary>
+    /// <summary>The requested snapshot.</summary>
     public LogPosition Snapshot { get; init; }
 
-    /// <summary>Where in the snapshot <see cref="Bytes"/> stand.</summary>
+    /// <summary>The position of <see cref="Bytes"/> in the snapshot.</summary>
     public long Position { get; init; }
 
     /// <summary>Bytes of the whole snapshot.</summary>
@@ -35,16 +35,16 @@ public sealed record RaftFetchSnapshotResponse(long CorrelationId, int Source, i
     public ReadOnlyMemory<byte> Bytes { get; init; }
 
     /// <summary>
-    /// Set in an answer on its way out: the driver calls <see cref="WithPiece"/> or <see cref="WithError"/> just before it sends, with
-    /// <see cref="RaftError.SnapshotNotFound"/> when the snapshot is gone and <see cref="RaftError.PositionOutOfRange"/> when
-    /// <see cref="Position"/> is not inside it.
+    /// Set in an outgoing response: the driver calls <see cref="WithPiece"/> or <see cref="WithError"/> just before it sends, with <see
+    /// cref="RaftError.SnapshotNotFound"/> when the snapshot is gone and <see cref="RaftError.PositionOutOfRange"/> when <see
+    /// cref="Position"/> is not inside it.
     /// </summary>
     public bool IsToBeRead { get; init; }
 
-    /// <summary>This answer with the bytes read.</summary>
+    /// <summary>This response with the bytes that were read.</summary>
     public RaftFetchSnapshotResponse WithPiece(long size, ReadOnlyMemory<byte> bytes) =>
         this with { IsToBeRead = false, Size = size, Bytes = bytes };
 
-    /// <summary>This answer when nothing can be read.</summary>
+    /// <summary>This response with an error, when nothing can be read.</summary>
     public RaftFetchSnapshotResponse WithError(RaftError error) => this with { IsToBeRead = false, Error = error };
 }

@@ -57,7 +57,7 @@ internal sealed class VoterHistory
         while (_sets.Count > 0 && _sets[^1].Offset >= endOffset) _sets.RemoveAt(_sets.Count - 1);
     }
 
-    /// <summary>Forgets sets that a snapshot at <paramref name="startOffset"/> has made history, but for the one in force there.</summary>
+    /// <summary>Drops the sets before a snapshot at <paramref name="startOffset"/>, except the one in force there.</summary>
     public void TrimTo(long startOffset)
     {
         while (_sets.Count > 1 && _sets[1].Offset < startOffset) _sets.RemoveAt(0);

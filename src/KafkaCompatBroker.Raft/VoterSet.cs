@@ -27,7 +27,7 @@ public sealed record Voter(ReplicaKey Key, IReadOnlyList<VoterEndpoint> Endpoint
 /// <summary>An immutable set of voters, at most one a node id. It comes from configuration (static) or from the log (KIP-853).</summary>
 public sealed class VoterSet
 {
-    /// <summary>Nobody: what a node knows before it has read a Voters record.</summary>
+    /// <summary>No voters: what a node knows before it has read a Voters record.</summary>
     public static readonly VoterSet Empty = new([]);
 
     private readonly Voter[] _voters;
@@ -48,7 +48,7 @@ public sealed class VoterSet
     /// <summary>Number of voters.</summary>
     public int Count => _voters.Length;
 
-    /// <summary>Votes that decide.</summary>
+    /// <summary>The number of votes that make a majority.</summary>
     public int Majority => _voters.Length / 2 + 1;
 
     /// <summary>The voters by ascending id.</summary>
@@ -74,11 +74,11 @@ public sealed class VoterSet
     /// <exception cref="ArgumentException">There is a voter with that id.</exception>
     public VoterSet With(Voter voter) => new([.. _voters, voter]);
 
-    /// <summary>The set without this voter, null when it does not vote or nobody would be left.</summary>
+    /// <summary>The set without this voter; null when it is not a voter or is the last one.</summary>
     public VoterSet? Without(ReplicaKey replica) =>
         Count > 1 && TryGet(replica.Id, out var voter) && voter.Key == replica ? new VoterSet(_voters.Where(one => one != voter)) : null;
 
-    /// <summary>The set with what is new about a voter, null when the id does not vote.</summary>
+    /// <summary>The set with one voter's entry replaced; null when the id is not a voter.</summary>
     public VoterSet? WithChanged(Voter voter) => TryGet(voter.Key.Id, out var old)
         ? new VoterSet(_voters.Select(one => one == old ? voter : one)) : null;
 

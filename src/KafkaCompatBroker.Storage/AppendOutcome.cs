@@ -4,10 +4,9 @@ using KafkaCompatBroker.Protocol.Records;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// What became of an append. With an error nothing was appended. A duplicate was not appended either: it is answered with the offsets of
-/// the first time.
+/// The result of an append. With an error nothing was appended. A duplicate is not appended either, and gets the offsets of the original.
 /// </summary>
-/// <param name="LogAppendTimeMs">Timestamp given by the log, Unix milliseconds; -1 when the producer's stand.</param>
+/// <param name="LogAppendTimeMs">The log append time, Unix milliseconds; -1 when the producer's timestamps are kept.</param>
 public readonly record struct AppendOutcome(
     ErrorCode Error,
     string? Message,
@@ -18,7 +17,7 @@ public readonly record struct AppendOutcome(
     long LogStartOffset,
     bool IsDuplicate)
 {
-    /// <summary>Size of the batch in the log if it had to be made anew; else 0.</summary>
+    /// <summary>Size of the batch in the log if it had to be rebuilt; else 0.</summary>
     public int RebuiltBytes { get; init; }
 
     internal static AppendOutcome Refused(

@@ -3,11 +3,11 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Storage;
 
-/// <summary>Facts of batches that have their offsets already.</summary>
+/// <summary>A summary of batches whose offsets are already assigned.</summary>
 internal readonly record struct AssignedBatches(
     ErrorCode Error, string? Message, int SizeBytes, long FirstOffset, long LastOffset, long MaxTimestampMs)
 {
-    /// <summary>Whether any batch is no control batch.</summary>
+    /// <summary>Whether any batch is a data batch rather than a control batch.</summary>
     public bool HasRecords { get; private init; }
 
     /// <summary>Checks checksums and order; a partial batch at the end does not count.</summary>
@@ -41,7 +41,8 @@ internal readonly record struct AssignedBatches(
     }
 
     /// <summary>
-    /// After DeleteRecords the log that is copied may start inside of a batch, which an empty copy needs as a whole: it begins there then.
+    /// After DeleteRecords the source log may start inside a batch. An empty copy needs that whole batch, so it is reset to start at the
+    /// batch's base offset.
     /// </summary>
     public static void MakeRoomForFirst(ReadOnlySpan<byte> bytes, PartitionLog copy, long nowMs)
     {

@@ -12,17 +12,16 @@ using KafkaCompatBroker.Security;
 namespace KafkaCompatBroker.Client.Peers;
 
 /// <summary>
-/// This node as a client of another: connects at the first request and asks for the versions that the other side serves (KIP-35), then
-/// several requests may be under way. Where nodes log in it does so first, and again before that is over (KIP-368). Any failure breaks the
-/// connection for good, and every request that waits fails with it. Any thread.
+/// A connection from this node to another. It connects at the first request and negotiates API versions (KIP-35); after that several
+/// requests may be in flight. With SASL it authenticates first, and re-authenticates before the session expires (KIP-368). Any failure
+/// breaks the connection permanently and fails all pending requests. Thread-safe.
 /// </summary>
 public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSecurity security, int receiveBufferBytes = -1)
     : IDisposable
 {
     private const string SoftwareName = "kafka-compat-broker";
 
-    // A way that was cut for a while is found again by a new connection at once, by an old one only when its ever rarer attempts come
-    // round.
+    // After a network partition heals, a new connection works at once, while an old one waits for TCP's exponential retransmission backoff.
     private const int UnacknowledgedMsMax = 4_000;
     private const int TcpUserTimeoutOption = 18;
 
@@ -42,25 +41,25 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <inheritdoc cref="NetworkOptions.Link"/>
     public NetworkLink? Link { get; init; }
 
-    /// <summary>Sent before all requests, to hand the connection over to a user; null where it stays this node's.</summary>
+    /// <summary>Sent before all other requests, so that the connection acts as a user's principal; null to keep this node's.</summary>
     public EnvelopeRequest? Introduction { get; init; }
 
-    // This node cannot log in again on a connection that is another's.
+    // This node cannot re-authenticate on a connection that acts as a user.
     public bool IsBroken => _isBroken || (Introduction is not null && Environment.TickCount64 >= _reauthenticateAtMs);
 
-    /// <summary>Counts requests and answers; null where nobody does.</summary>
+    /// <summary>Counts requests and responses; null for no counting.</summary>
     public PeerTraffic? Traffic { get; set; }
 
-    /// <summary>The question for the versions and features of the other side, in this software's name.</summary>
+    /// <summary>The ApiVersions request, with this software's name.</summary>
     public static ApiVersionsRequest WhatIsServed() => VersionNegotiation.Request(SoftwareName);
 
-    /// <summary>Sends a request in the newest version that both sides know and gives its answer.</summary>
+    /// <summary>Sends a request in the latest version that both sides support and returns the response.</summary>
     /// <exception cref="IOException">The connection failed, or the other side does not serve the API.</exception>
-    /// <exception cref="TimeoutException">No answer came in time.</exception>
-    /// <exception cref="WireFormatException">The answer cannot be read.</exception>
+    /// <exception cref="TimeoutException">The request timed out.</exception>
+    /// <exception cref="WireFormatException">The response is malformed.</exception>
     /// <param name="request">The request.</param>
-    /// <param name="timeout">How long all of it may take.</param>
-    /// <param name="frame">Where the answer's bytes go, good until that is used again; null for memory of their own.</param>
+    /// <param name="timeout">The timeout of the whole call, including connecting.</param>
+    /// <param name="frame">The buffer for the response, which is valid until the buffer is reused; null to allocate one.</param>
     public Task<TResponse> CallAsync<TRequest, TResponse>(TRequest request, TimeSpan timeout, ReusedFrame? frame = null)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> => CallAsync<TRequest, TResponse>(_ => request, timeout, frame);
@@ -77,7 +76,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         }).ConfigureAwait(false);
     }
 
-    /// <summary>The version in which requests of an API go to the other side. Fails as a request does.</summary>
+    /// <summary>The negotiated version of an API. Throws the same exceptions as a request.</summary>
     public Task<short> VersionOfAsync(ApiKey api, TimeSpan timeout) => InTimeAsync(api, timeout, token => OpenAsync(api, token));
 
     public void Dispose() => Break(new IOException("The connection was closed."));
@@ -104,7 +103,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     public static Socket NewSocket(int receiveBufferBytes, AddressFamily family = AddressFamily.InterNetwork)
     {
         Socket socket = new(family, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        // Before it connects: the window that TCP may offer is settled then.
+        // Must be set before connecting, when TCP fixes the largest window.
         if (receiveBufferBytes > 0) socket.ReceiveBufferSize = receiveBufferBytes;
         if (!OperatingSystem.IsLinux()) return socket;
         Span<byte> value = stackalloc byte[sizeof(int)];
@@ -113,7 +112,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         return socket;
     }
 
-    /// <summary>Connects when it has not yet, and gives the version in which to use an API.</summary>
+    /// <summary>Connects if necessary and returns the negotiated version of an API.</summary>
     private async Task<short> OpenAsync(ApiKey api, CancellationToken token)
     {
         if (_versions is null)
@@ -135,7 +134,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
 
     private async Task<VersionNegotiation> ConnectAsync(CancellationToken token)
     {
-        // Those who waited for an attempt that failed or took too long do not repeat it.
+        // Callers that waited for a failed or timed-out attempt do not retry it.
         if (_isBroken || _hasTried) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
         _hasTried = true;
         Link?.Add(this);
@@ -164,7 +163,9 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         throw new IOException(Refusal);
     }
 
-    /// <summary>Tries one address of the host after the other, each with a socket of its own: one that failed is of no more use.</summary>
+    /// <summary>
+    /// Tries each address of the host in turn, each with a new socket, because a socket cannot be reused after a failure.
+    /// </summary>
     private async Task<Socket> ReachAsync(CancellationToken token)
     {
         SocketException? last = null;
@@ -221,7 +222,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         }
         catch (OperationCanceledException cause)
         {
-            // Half a frame may have left.
+            // Part of the frame may have been sent.
             Break(cause);
             throw;
         }

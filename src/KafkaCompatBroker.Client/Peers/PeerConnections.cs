@@ -5,11 +5,11 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Client.Peers;
 
-/// <summary>This broker's connections to the others, one for each, made when they are needed. Any thread.</summary>
-/// <param name="listener">The listener by which brokers reach each other.</param>
-/// <param name="clientId">How this broker names itself.</param>
-/// <param name="image">Where the others are.</param>
-/// <param name="receiveBufferBytes">Receive buffers of the sockets; as the system has them when it is not positive.</param>
+/// <summary>This broker's connections to other brokers, one for each, opened on demand. Thread-safe.</summary>
+/// <param name="listener">The inter-broker listener.</param>
+/// <param name="clientId">The client id in this broker's requests.</param>
+/// <param name="image">Returns the metadata with the brokers' endpoints.</param>
+/// <param name="receiveBufferBytes">The socket receive buffer size; the system default when not positive.</param>
 public sealed class PeerConnections(PeerListener listener, string clientId, Func<MetadataImage> image, int receiveBufferBytes = -1)
     : IDisposable
 {
@@ -20,16 +20,16 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
     /// <summary>Gives an address to use instead of the one that a broker has registered, or null.</summary>
     public Func<int, DnsEndPoint?>? Shortcut { get; init; }
 
-    /// <summary>Asks another broker.</summary>
+    /// <summary>Sends a request to another broker.</summary>
     /// <exception cref="IOException">It cannot be reached, or the connection failed.</exception>
-    /// <exception cref="TimeoutException">No answer came in time.</exception>
-    /// <exception cref="WireFormatException">The answer cannot be read.</exception>
+    /// <exception cref="TimeoutException">The request timed out.</exception>
+    /// <exception cref="WireFormatException">The response is malformed.</exception>
     public Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, TimeSpan timeout)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
         Connection(brokerId).CallAsync<TRequest, TResponse>(request, timeout);
 
-    /// <summary>As above; the answer's bytes are in the given memory, and good until that is used again.</summary>
+    /// <summary>As above, but the response refers to the given buffer and is valid until that is reused.</summary>
     public Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, TimeSpan timeout, ReusedFrame frame)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Client.Peers;
 
-/// <summary>The listener by which brokers reach each other, and how they make themselves known there.</summary>
+/// <summary>The inter-broker listener, and how brokers authenticate on it.</summary>
 public sealed record PeerListener(string Name, NodeSecurity Security, NetworkLink? Link = null)
 {
     /// <inheritdoc cref="NodeConnection.Introduction"/>

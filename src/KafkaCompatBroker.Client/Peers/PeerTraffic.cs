@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Client.Peers;
 
-/// <summary>Counts what goes over some connections to other nodes. Any thread.</summary>
+/// <summary>Counts the traffic of a set of connections to other nodes. Thread-safe.</summary>
 public sealed class PeerTraffic
 {
     private long _requests;

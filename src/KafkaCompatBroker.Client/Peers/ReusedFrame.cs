@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Client.Peers;
 
 /// <summary>
-/// Memory for answers that are done with before the next is asked for: who has large ones again and again saves the allocator and the
-/// kernel the pages. After a call that failed it must not be used again, since bytes may still be on their way into it.
+/// A reusable buffer for responses that are fully processed before the next request. It saves allocations and page faults when large
+/// responses repeat. It must not be reused after a failed call, because a receive may still be writing into it.
 /// </summary>
 public sealed class ReusedFrame
 {
@@ -10,7 +10,7 @@ public sealed class ReusedFrame
 
     private byte[] _bytes = [];
 
-    /// <summary>Room for an answer; what was there before is lost.</summary>
+    /// <summary>Returns memory for a response, overwriting the previous one.</summary>
     public Memory<byte> Room(int size)
     {
         if (size > KeptBytesMax)

@@ -33,7 +33,7 @@ internal sealed class Ballot
     public void Count(int voterId, bool granted)
     {
         int index = Array.IndexOf(_voters, voterId);
-        // A refusal never takes back a vote that was given: the answer that says so is the older one.
+        // A rejection never revokes a granted vote: the rejecting response is the older one.
         if (index >= 0 && _votes[index] != Vote.Granted) _votes[index] = granted ? Vote.Granted : Vote.Refused;
     }
 

@@ -1,6 +1,8 @@
 namespace KafkaCompatBroker.Raft.Roles;
 
-/// <summary>Has raised the epoch, voted for itself and asks the others. Both facts are on its disk before a request leaves.</summary>
+/// <summary>
+/// Has incremented the epoch and voted for itself, and requests the other votes. Epoch and vote are on disk before a request is sent.
+/// </summary>
 internal sealed class Candidate(RaftState state, long nowMs) : Role(state)
 {
     private readonly Ballot _ballot = new(state.Log.Voters, state.Options.Local.Id);
@@ -31,7 +33,7 @@ internal sealed class Candidate(RaftState state, long nowMs) : Role(state)
             if (State.Requests.CanSend(voter, nowMs)) State.Send(ElectionRules.Ask(State, voter, preVote: false, nowMs));
     }
 
-    /// <summary>Its own vote is given; a pre-vote costs nothing.</summary>
+    /// <summary>A candidate has voted for itself, but a pre-vote is not binding.</summary>
     public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => request.PreVote && isLogUpToDate;
 
     public override void OnVoteResponse(RaftVoteResponse response, long nowMs)
@@ -49,8 +51,8 @@ internal sealed class Candidate(RaftState state, long nowMs) : Role(state)
         }
         _isLost = _ballot.IsLost;
         if (response.Granted || _isContested) return;
-        // Somebody else has that vote, and the voters that say nothing may be gone for good, the old leader among them: a whole time-out
-        // would be lost on them. The pause is of random length, or two that split the votes would do so again.
+        // Another candidate has that vote, and the silent voters, including the old leader, may be down; waiting for them would waste a
+        // whole timeout. The backoff is random, so that two candidates do not split the vote again.
         _isContested = true;
         _deadlineMs = Math.Min(_deadlineMs, nowMs + State.RandomContestBackoffMs());
     }

@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Raft.Roles;
 internal static class ElectionRules
 {
     /// <summary>
-    /// For a node that follows nobody: one vote an epoch, none once the epoch's leader is known, and only to a log that is complete.
+    /// For a node without a leader: one vote per epoch, none once the epoch's leader is known, and only for an up-to-date log.
     /// </summary>
     public static bool CanGrant(RaftState state, RaftVoteRequest request, bool isLogUpToDate)
     {

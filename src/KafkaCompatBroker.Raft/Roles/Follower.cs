@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Raft.Roles;
 
 /// <summary>
-/// Pulls the log from the leader, a voter or not. One fetch is under way at a time; each acknowledges what is durable here.
+/// Fetches the log from the leader, as a voter or an observer. One fetch is in flight at a time; each acknowledges what is durable here.
 /// </summary>
 internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role(state)
 {
@@ -13,7 +13,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
 
     public override RoleKind Kind => RoleKind.Follower;
 
-    // While the driver checks a whole snapshot there is nothing to ask for.
+    // While the driver checks a completely downloaded snapshot there is nothing to request.
     public override long DeadlineMs => _download is { IsWhole: true }
         ? _fetchDeadlineMs : Math.Min(_fetchDeadlineMs, State.Requests.ReadyAtMs(leaderId));
 
@@ -54,7 +54,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
         }
         else if (response.Snapshot is { } snapshot)
         {
-            // The log that this node needs is gone from the leader. A snapshot of less than this node has is a mistake of the peer.
+            // The leader no longer has the log that this node needs. A snapshot that is behind this node's log is an error of the peer.
             if (State.Log.IsReplacedBy(snapshot)) _download = new Download(snapshot, 0, IsWhole: false);
             else State.Requests.BackOff(leaderId, nowMs);
         }
@@ -80,7 +80,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
         }
         else
         {
-            // Gone meanwhile, or a peer that is wrong: a fetch tells what there is now.
+            // The snapshot was deleted meanwhile, or the response is invalid. The next fetch returns the current state.
             _download = null;
             if (response.Error != RaftError.SnapshotNotFound)
             {
@@ -122,7 +122,9 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
             : Fetch(State, leaderId, nowMs);
     }
 
-    /// <summary>What this node wants the voters record to say of it, if that is not what it says (KIP-853, KIP-1186).</summary>
+    /// <summary>
+    /// The request that brings the voters record in line with this node's configuration, if they differ (KIP-853, KIP-1186).
+    /// </summary>
     private RaftMessage? WantedVoterChange(long nowMs)
     {
         var (options, voters) = (State.Options, State.Log.Voters);
@@ -137,7 +139,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
         }
         if (!isRecorded || !options.JoinsByItself) return null;
         var correlationId = State.Requests.Sent(leaderId, nowMs);
-        // The id votes with another directory: the disk was replaced, and what the old one promised is gone with it.
+        // This node id is a voter with another directory id: the disk was replaced, and the old one's votes and records are lost.
         return voters.TryGet(options.Local.Id, out var replaced)
             ? new RemoveVoterRequest(correlationId, options.Local.Id, leaderId, replaced.Key)
             : new AddVoterRequest(correlationId, options.Local.Id, leaderId, options.Local, options.Endpoints, AnswerWhenCommitted: false);
@@ -169,7 +171,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
     }
 
     /// <summary>
-    /// Cuts to the end of the newest epoch that both logs have (KIP-595). What is committed stays, whatever the peer says.
+    /// Truncates to the end of the newest epoch that both logs have (KIP-595). Committed records stay, whatever the peer says.
     /// </summary>
     private bool Truncate(LogPosition diverging)
     {

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Raft.Roles;
 
 /// <summary>
-/// Leads one epoch: appends, answers fetches, moves the high watermark over what a majority of voters has on its disks (itself only after
-/// its own sync), and steps down when a majority has not fetched for a while.
+/// Leads one epoch. It appends, serves fetches, and advances the high watermark over what a majority of voters has on disk (counting itself
+/// only after its own sync). It resigns when a majority has not fetched for a while.
 /// </summary>
 internal sealed class Leader : Role
 {
@@ -34,7 +34,7 @@ internal sealed class Leader : Role
     /// <summary>-1 until a record of this epoch is committed: before that the leader cannot tell how far its predecessors got.</summary>
     public long HighWatermark => _highWatermark;
 
-    /// <summary>Half as long again as a follower waits, so that the followers give up first.</summary>
+    /// <summary>1.5 times the fetch timeout, so that the followers time out first.</summary>
     private int CheckQuorumTimeoutMs => State.Options.FetchTimeoutMs * 3 / 2;
 
     private bool IsAlone => State.Log.Voters.IsOnly(State.Options.Local);
@@ -76,7 +76,7 @@ internal sealed class Leader : Role
         var offset = baseOffset + recordCount - 1;
         State.Log.Append(new RaftEntry(baseOffset, recordCount, State.Epoch, default, new VotersChange(offset, voters, kraftVersion)));
         Replicas.Follow(voters);
-        // Whoever is new has had no time to fetch as a voter, and a leader alone has not looked at the clock at all.
+        // A new voter has had no time to fetch, and a sole voter has not been running this timer.
         _fetchedSinceCheck.Clear();
         _checkQuorumMs = nowMs + CheckQuorumTimeoutMs;
         _announceMs = Math.Min(_announceMs, nowMs);
@@ -101,7 +101,7 @@ internal sealed class Leader : Role
 
     public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => false;
 
-    /// <summary>Hands over: the others are told, the most complete one first in line.</summary>
+    /// <summary>Resigns and notifies the voters, with the most up-to-date one as the first successor.</summary>
     public void Resign(long nowMs)
     {
         State.BecomeResigned([.. Replicas.Others.Select(voter => voter.Key)], nowMs);
@@ -153,7 +153,7 @@ internal sealed class Leader : Role
         }
     }
 
-    /// <summary>The bootstrap snapshot is not for others: what it holds is in the log (KIP-853).</summary>
+    /// <summary>The bootstrap snapshot is never served, because its content is in the log (KIP-853).</summary>
     public void OnFetchSnapshot(RaftFetchSnapshotRequest request, long nowMs)
     {
         var error = RaftError.None;
@@ -204,7 +204,7 @@ internal sealed class Leader : Role
         if (committed > State.Log.HighWatermark) State.Log.RaiseHighWatermark(committed);
         _parked.AnswerBehind(committed);
         Changes.OnHighWatermark(committed, nowMs);
-        // It led without a vote to commit its own removal (KIP-853).
+        // It stayed leader as a non-voter only to commit its own removal (KIP-853).
         if (!State.IsVoter && State.Log.VoterHistory.LatestOffset < committed) Resign(nowMs);
     }
 

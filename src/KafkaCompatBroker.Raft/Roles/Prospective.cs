@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Raft.Roles;
 
 /// <summary>
-/// Asks the voters whether they would vote for this node before it raises the epoch (KIP-996): a node that was cut off and comes back does
-/// not disturb a leader that a majority follows.
+/// Requests pre-votes before it increments the epoch (KIP-996), so that a node returning from a network partition does not disturb a leader
+/// that a majority follows.
 /// </summary>
 internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
 {
@@ -51,7 +51,8 @@ internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
         }
         else if (!response.Granted && !_isRefused)
         {
-            // Whoever refused may not have missed the leader yet, and will soon; the others may be gone for good, the leader among them.
+            // The rejecting voter may be about to time out on the leader, and the silent ones, including the leader, may be down. So retry
+            // soon.
             _isRefused = true;
             _deadlineMs = Math.Min(_deadlineMs, nowMs + State.RandomContestBackoffMs());
         }
@@ -59,7 +60,7 @@ internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
 
     private void Lost(long nowMs)
     {
-        // Refused by those who hear the leader: so there is one, and this node had better hear it too.
+        // Voters that still reach the leader reject pre-votes, so this node tries to follow that leader again.
         if (State.LeaderId != QuorumStateRecord.NoLeader && State.LeaderId != State.Options.Local.Id)
             State.BecomeFollower(State.Epoch, State.LeaderId, nowMs);
         else State.BecomeUnattached(State.Epoch, nowMs);

@@ -1,12 +1,14 @@
 namespace KafkaCompatBroker.Raft.Roles;
 
-/// <summary>What a leader knows of every replica: the voters in force, and whoever else fetches.</summary>
+/// <summary>What a leader knows of every replica: the current voters and the observers.</summary>
 internal sealed class ReplicaTable
 {
     /// <summary>A silent observer is forgotten after this.</summary>
     private const long ObserverSessionMs = 300_000;
 
-    /// <summary>More observers than any cluster has brokers; whoever makes up directory ids does not get more memory.</summary>
+    /// <summary>
+    /// More observers than any cluster has brokers. It bounds the memory that a peer can take with invented directory ids.
+    /// </summary>
     private const int ObserversMax = 10_000;
 
     private readonly ReplicaKey _local;
@@ -56,7 +58,7 @@ internal sealed class ReplicaTable
         return _observers[replica] = new ReplicaProgress(replica);
     }
 
-    /// <summary>Another voter set is in force: what is known of a replica stays known, whatever it is now.</summary>
+    /// <summary>Applies a new voter set. A replica keeps its progress when it changes between voter and observer.</summary>
     public void Follow(VoterSet voters)
     {
         var followed = new SortedDictionary<int, ReplicaProgress>();

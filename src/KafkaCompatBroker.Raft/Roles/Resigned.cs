@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Raft.Roles;
 
 /// <summary>
-/// Led this epoch and no longer does: it tells the voters until all know or time is up, and never leads the same epoch again. A leader that
-/// was restarted wakes up in this role, because it cannot know what its epoch did meanwhile.
+/// The former leader of this epoch. It notifies the voters until all have responded or the timeout expires, and never leads the same epoch
+/// again. A restarted leader starts in this role, because it cannot know what happened in its epoch meanwhile.
 /// </summary>
 internal sealed class Resigned(RaftState state, IReadOnlyList<ReplicaKey> preferredSuccessors, long nowMs) : Role(state)
 {
@@ -17,7 +17,7 @@ internal sealed class Resigned(RaftState state, IReadOnlyList<ReplicaKey> prefer
     {
         if (nowMs >= _deadlineMs)
         {
-            // The next epoch, so that nobody takes this node's silence for leadership.
+            // Move to the next epoch, so that no node still takes this one for the leader.
             State.BecomeUnattached(State.Epoch + 1, nowMs);
             return;
         }

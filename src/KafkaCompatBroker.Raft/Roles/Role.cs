@@ -10,7 +10,7 @@ internal abstract class Role(RaftState state)
     /// <summary>When <see cref="Tick"/> has something to do without a message.</summary>
     public abstract long DeadlineMs { get; }
 
-    /// <summary>The leader that clients of this node should turn to, -1 while there is none that answers.</summary>
+    /// <summary>The leader that clients of this node should use; -1 while there is no responsive one.</summary>
     public virtual int LeaderToFollow => QuorumStateRecord.NoLeader;
 
     public abstract void Tick(long nowMs);
@@ -27,7 +27,7 @@ internal abstract class Role(RaftState state)
     /// <summary>The download of a snapshot ended: it has replaced the log, or it was not whole.</summary>
     public virtual void OnSnapshotDone(bool isInstalled, long nowMs) { }
 
-    /// <summary>What the leader said to this node's wish to be another voter, or another kind of it.</summary>
+    /// <summary>Handles the leader's response to this node's request to add, remove or update a voter.</summary>
     public virtual void OnVoterChangeResponse(RaftResponse response, long nowMs) { }
 
     public virtual void OnKRaftVersionResponse(KRaftVersionResponse response, long nowMs) { }
@@ -39,6 +39,6 @@ internal abstract class Role(RaftState state)
     /// <summary>The leader of the current epoch is about to stop and named its successors.</summary>
     public virtual void OnLeaderResigned(int timeoutMs, long nowMs) { }
 
-    /// <summary>Another role takes over: answer whoever still waits.</summary>
+    /// <summary>Called when another role takes over; responds to all pending requests.</summary>
     public virtual void Leave() { }
 }

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Raft.Roles;
 
-/// <summary>Waits for a leader to show itself, asks voters for one, and sounds out an election when none did in time.</summary>
+/// <summary>Waits for a leader, sends fetches to discover one, and starts a pre-vote when the election timeout expires.</summary>
 internal sealed class Unattached(RaftState state, long electionDeadlineMs) : Role(state)
 {
     private readonly int[] _candidatesToAsk = [.. state.NodesToAsk];
@@ -30,7 +30,7 @@ internal sealed class Unattached(RaftState state, long electionDeadlineMs) : Rol
     public override void OnLeaderResigned(int timeoutMs, long nowMs) =>
         _electionDeadlineMs = Math.Min(_electionDeadlineMs, nowMs + timeoutMs);
 
-    /// <summary>A vote was given: whoever got it has a full time-out to win.</summary>
+    /// <summary>After granting a vote, gives the candidate a full election timeout to win.</summary>
     public void RestartElectionTimeout(long nowMs) => _electionDeadlineMs = nowMs + State.RandomElectionTimeoutMs();
 
     private void AskForLeader(long nowMs)

@@ -1,9 +1,8 @@
 namespace KafkaCompatBroker.Raft.Roles;
 
 /// <summary>
-/// The leader's side of changes of the voter set (KIP-853): one at a time, and only when a record of the leader's own epoch is committed.
-/// Whether a change is under way is read from the log, not from what this object remembers: a change that was answered with a time-out
-/// may still be uncommitted.
+/// The leader's side of voter set changes (KIP-853): one at a time, and only after a record of the leader's own epoch is committed. Whether
+/// a change is in progress is read from the log, not from this object, because a change whose request timed out may still be uncommitted.
 /// </summary>
 internal sealed class VoterChanges(RaftState state, Leader leader)
 {
@@ -13,7 +12,7 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
     private const long CaughtUpSessionMs = 3_600_000;
 
     private Pending? _pending;
-    // What configured voters told of themselves; kraft.version 1 will record it.
+    // What the static voters have reported about themselves; the upgrade to kraft.version 1 records it.
     private VoterSet _told = state.Log.Voters.WithChanged(state.Options.AsVoter) ?? state.Log.Voters;
 
     public long DeadlineMs => _pending?.DeadlineMs ?? long.MaxValue;
@@ -92,7 +91,7 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         }
     }
 
-    /// <summary>Answers at once; whether it is committed shows in the voter's own next look at the set.</summary>
+    /// <summary>Responds at once. The voter learns whether the change was committed when it next checks the voter set.</summary>
     public void Handle(UpdateVoterRequest request, long nowMs)
     {
         var isRecorded = state.Log.VoterHistory.LatestOffset is not null;
@@ -106,9 +105,7 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         state.Send(Responses.UpdateVoter(state, request, error));
     }
 
-    /// <summary>
-    /// Raises kraft.version from 0 to 1: the configured voters are recorded in the log with what they told of themselves.
-    /// </summary>
+    /// <summary>Raises kraft.version from 0 to 1, which records the static voters in the log with what they have reported.</summary>
     public KRaftVersionOutcome Upgrade(short kraftVersion, bool onlyCheck, long nowMs)
     {
         var current = state.Log.VoterHistory.LatestOffset is null ? (short)0 : VersionWithRecordedVoters;
@@ -131,7 +128,7 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         if (_pending is null) CorrectOwnEntry(nowMs);
     }
 
-    /// <summary>A follower tells the leader where it listens now; a leader has only itself to tell.</summary>
+    /// <summary>Followers report changed endpoints with UpdateVoter; the leader updates its own entry here.</summary>
     private void CorrectOwnEntry(long nowMs)
     {
         if (state.Options.Endpoints.Count == 0 || state.Log.VoterHistory.LatestOffset is null || IsUncommitted) return;
@@ -140,7 +137,7 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
             leader.AppendVoters(state.Log.Voters.WithChanged(own)!, kraftVersion: null, nowMs);
     }
 
-    /// <summary>The leader is one no more.</summary>
+    /// <summary>Fails the pending change when this node loses leadership.</summary>
     public void Leave()
     {
         if (_pending is { } pending) End(pending, RaftError.NotLeaderOrFollower, null);

@@ -9,7 +9,7 @@ internal sealed class WaitingFetches(RaftState state)
 
     public void AnswerOrPark(RaftFetchRequest request, long highWatermark, long nowMs)
     {
-        // A replica that asks again has given up its earlier request.
+        // A new fetch from a replica means that it has abandoned the earlier one.
         if (_parked.Remove(request.Replica, out var earlier)) Answer(earlier.Request, highWatermark);
         if (request.Position.Offset < state.Log.EndOffset || request.HighWatermark < highWatermark || request.WaitMs <= 0)
             Answer(request, highWatermark);

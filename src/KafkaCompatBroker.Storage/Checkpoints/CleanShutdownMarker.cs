@@ -6,8 +6,8 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Storage.Checkpoints;
 
 /// <summary>
-/// .kafka_cleanshutdown: says that every log below was closed in order, and the broker epoch it was closed in (KIP-966). It is taken away
-/// before loading.
+/// .kafka_cleanshutdown: records that every log in the directory was closed cleanly, and the broker epoch at that time (KIP-966). It is
+/// deleted before loading.
 /// </summary>
 public static class CleanShutdownMarker
 {
