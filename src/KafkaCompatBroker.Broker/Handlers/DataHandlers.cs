@@ -10,14 +10,14 @@ using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Handlers;
 
-/// <summary>The handlers of records and replicas, listed once.</summary>
+/// <summary>Registers the handlers for records and replicas.</summary>
 public sealed class DataHandlers(
     PartitionHost host, LogStore logs, ClusterView cluster, TimerQueue timers, TransactionVerifier verifier, FetchSessions sessions)
 {
     /// <summary>The fetches that wait for records.</summary>
     public WaitingFetches WaitingFetches { get; } = new(timers, new DiskReadThreads(timers));
 
-    /// <summary>Registers what clients of brokers may ask.</summary>
+    /// <summary>Registers the APIs of a broker listener.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
         .Add(new ProduceHandler(host, timers, verifier, WaitingFetches.Disk))
         .Add(new FetchHandler(host, sessions, WaitingFetches, cluster.BrokerValues().Int("fetch.max.bytes")))

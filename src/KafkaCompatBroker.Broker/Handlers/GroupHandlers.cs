@@ -8,10 +8,10 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers;
 
-/// <summary>The handlers of groups and their offsets, listed once.</summary>
+/// <summary>Registers the handlers for groups and their offsets.</summary>
 public sealed class GroupHandlers(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, ShareStates shares)
 {
-    /// <summary>Registers what clients of brokers may ask.</summary>
+    /// <summary>Registers the APIs of a broker listener.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
         .Add(new JoinGroupHandler(groups))
         .Add(new SyncGroupHandler(groups))

@@ -9,9 +9,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers;
 
-/// <summary>
-/// The handlers for the other nodes of the cluster, and those that change the quorum, listed once; controllers' listeners only.
-/// </summary>
+/// <summary>Registers the handlers for requests from other nodes and for quorum changes; controller listeners only.</summary>
 public sealed class QuorumHandlers(
     ControllerShell controller, ClusterView cluster, MetadataLog log, QuorumEndpoints endpoints, ClientQuotas quotas, BrokerWatch watch)
 {

@@ -10,14 +10,14 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Handlers;
 
-/// <summary>The telemetry clients of this broker, for both handlers; any thread.</summary>
+/// <summary>This broker's client telemetry state, shared by both telemetry handlers. Thread-safe.</summary>
 public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiver receiver)
 {
     private readonly Lock _lock = new();
     private readonly TelemetryClients _clients = new();
     private volatile Subscriptions? _known;
 
-    /// <summary>Whether an operator wants metrics of any client.</summary>
+    /// <summary>Whether any client metrics subscription exists.</summary>
     public bool IsWanted
     {
         get
@@ -49,13 +49,13 @@ public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiv
             terms = _clients.TermsOf(client.InstanceId);
         }
 
-        // Up to a megabyte to unpack and read: not on the thread that other connections wait for.
+        // Decompressing and parsing up to a megabyte must not block the thread that serves other connections.
         if (terms.Metrics.Count > 0 && !push.Metrics.IsEmpty)
             await Task.Run(() => Take(client, terms, push)).ConfigureAwait(false);
         return ErrorCode.None;
     }
 
-    // What cannot be read is no error to the client: it would never push again.
+    // A malformed payload is not reported to the client, because it would never push again.
     private void Take(TelemetryClient client, TelemetryTerms terms, PushTelemetryRequest push)
     {
         try
@@ -79,6 +79,6 @@ public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiv
         context.ClientHost,
         context.RemoteAddress is IPEndPoint address ? $"{address.Port}" : "");
 
-    // Looked for once for each change of dynamic properties.
+    // Recomputed once for each change of dynamic properties.
     private sealed record Subscriptions(object Source, bool AreAny);
 }

@@ -16,18 +16,19 @@ using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
-/// Produce (key 0), v3-v13. Appends one batch a partition, then answers: acks=1 at once, acks=-1 when all in-sync replicas have it, acks=0
-/// never (an error closes the connection). v3 magic 2 and transactional ids (KIP-98), v5 log start offset, v7 zstd (KIP-110), v8 record
-/// errors (KIP-467), v10 current leader (KIP-951), v11 TRANSACTION_ABORTABLE, v13 topic ids (KIP-516). Where a transaction begins its
-/// coordinator is asked first: whether it knows of the partition, from v12 on to add it (KIP-890). NOT_ENOUGH_REPLICAS, which clients try
-/// again, while it has no answer.
+/// Produce (key 0), v3-v13. Appends one batch per partition, then responds: with acks=1 at once, with acks=-1 when the whole ISR has it,
+/// with acks=0 never (an error closes the connection). v3 magic 2 and transactional ids (KIP-98), v5 log start offset, v7 zstd (KIP-110),
+/// v8 record errors (KIP-467), v10 current leader (KIP-951), v11 TRANSACTION_ABORTABLE, v13 topic ids (KIP-516). Before a transaction's
+/// first write to a partition, the transaction coordinator verifies the partition or, from v12, adds it (KIP-890). While the coordinator is
+/// unavailable the error is NOT_ENOUGH_REPLICAS, which clients retry.
 /// </summary>
 public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, TransactionVerifier verifier, IDiskReads disk)
     : IRequestHandler<ProduceRequest, ProduceResponse?>
 {
     private const short ProducesByIdVersion = 13;
 
-    // Tools that repair the log of a coordinator by hand say so by this name; the coordinator sees it when it loads again.
+    // Tools that repair a coordinator's log use this client id to write to internal topics. The coordinator sees the records on its next
+    // load.
     private const string AdministratorsClientId = "__admin_client";
 
     private const short AbortableVersion = 11;
@@ -93,7 +94,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
                 await verification.AskAsync(verifier, token).ConfigureAwait(false);
             if (SlowDisk(context, request) is { } slow)
             {
-                // A disk that is still stalled afterwards refuses the append with REQUEST_TIMED_OUT.
+                // If the disk is still stalled after the wait, the append fails with REQUEST_TIMED_OUT.
                 await slow.StallEnded.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(0, deadlineMs - timers.NowMs)), token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 await slow.SwitchIfSlow();
@@ -116,7 +117,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         .Select(static partition => partition!.Log.Disk)
         .MinBy(static slow => slow.IsStalled);
 
-    /// <summary>What the coordinator of the transaction has to be asked; null when every partition knows the transaction.</summary>
+    /// <summary>The partitions that the transaction coordinator must verify; null if all of them already know the transaction.</summary>
     private ProduceVerification? Verification(RequestContext context, ProduceRequest request)
     {
         TransactionSupport support = context.ApiVersion switch
@@ -226,7 +227,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         && BatchIdentity.Of(data.Records!.Value.Span) is { } batch
         && refused.WouldOvertake(named, batch, partition.Log.Producers);
 
-    /// <summary>Finds the replica for records; null with the error in the answer.</summary>
+    /// <summary>Finds the replica to append to. On failure it returns null and sets the error in the partition's response.</summary>
     private Partition? Locate(
         RequestContext context,
         ProduceRequest.TopicProduceData topic,
@@ -241,7 +242,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
 
         if (TopicName.IsInternal(partition.Name.Topic) && context.ClientId != AdministratorsClientId)
         {
-            // Its coordinator would not know what stands in its log.
+            // Clients must not write to an internal topic: its coordinator would not know about the records.
             answer.ErrorCode = ErrorCode.InvalidTopicException;
             return null;
         }
@@ -337,7 +338,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
     private PartitionImage? Placement(RequestContext context, ProduceRequest.TopicProduceData topic, int index) =>
         context.ApiVersion >= TopicIdVersion ? host.Placement(topic.TopicId, index) : host.Placement(topic.Name, index);
 
-    /// <summary>Kafka tells the log start offset with errors that concern single records, not with those of the batch or the log.</summary>
+    /// <summary>Kafka returns the log start offset with errors of single records, but not with errors of the batch or the log.</summary>
     private static bool TellsLogStart(ErrorCode error) => error is not (
         ErrorCode.NotLeaderOrFollower
         or ErrorCode.NotEnoughReplicas
@@ -366,11 +367,11 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
     private static bool HasTransactional(ProduceRequest request) => request.TopicData.Any(static topic =>
         topic.PartitionData.Any(static partition => ProduceChecks.IsTransactional(partition.Records)));
 
-    // Who wants no answer learns of an error by the end of the connection.
+    // With acks=0 there is no response, so the client learns of an error when the connection closes.
     private static ProduceResponse? Answer(ProduceRequest request, ProduceResponse? response) => request.Acks == 0
         ? throw new CloseConnectionException("produce with acks=0 is not allowed") : response;
 
-    /// <summary>What the partitions of one request have led to so far.</summary>
+    /// <summary>The state collected so far from the partitions of one request.</summary>
     private struct ProduceProgress
     {
         public ProduceVerification? Verification;

@@ -10,8 +10,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
 /// ConsumerGroupDescribe (69), v0-v1 (KIP-848): state, epochs, members and assignments of consumer groups; any other group is
-/// GROUP_ID_NOT_FOUND. v1 tells members that speak the classic protocol apart (KIP-1099). UNSUPPORTED_VERSION for every group while the
-/// protocol is off.
+/// GROUP_ID_NOT_FOUND. v1 marks members that use the classic protocol (KIP-1099). UNSUPPORTED_VERSION for every group while the protocol is
+/// disabled.
 /// </summary>
 public sealed class ConsumerGroupDescribeHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>

@@ -8,14 +8,14 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
-/// ConsumerGroupHeartbeat (68), v0-v1 (KIP-848): a member of a consumer group joins, lives, changes its subscription, acknowledges or
-/// leaves; the answer may carry its assignment. v1 regular expressions and member ids of the client (KIP-1082). UNSUPPORTED_VERSION while
-/// the protocol is off.
+/// ConsumerGroupHeartbeat (68), v0-v1 (KIP-848): a member of a consumer group joins, renews its session, changes its subscription,
+/// acknowledges an assignment or leaves. The response may carry its assignment. v1 adds regular expressions and client-generated member ids
+/// (KIP-1082). UNSUPPORTED_VERSION while the protocol is disabled.
 /// </summary>
 public sealed class ConsumerGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>
 {
-    /// <summary>READ on the group and DESCRIBE on every topic that is subscribed by name; one refused topic refuses all.</summary>
+    /// <summary>Requires READ on the group and DESCRIBE on every topic subscribed by name; one denied topic fails the request.</summary>
     public AuthorizationResult<ConsumerGroupHeartbeatResponse> Authorize(RequestContext context, ConsumerGroupHeartbeatRequest request)
     {
         if (!ConsumerGroupProtocol.IsOn(cluster)) return default;

@@ -13,9 +13,8 @@ using static KafkaCompatBroker.Protocol.Messages.DeleteGroupsResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
-/// DeleteGroups (42), v0-v3: deletes groups without members, and their offsets; each group once, with its own error (NON_EMPTY_GROUP,
-/// GROUP_ID_NOT_FOUND). What the share coordinator keeps of a share group goes first (KIP-932): a group whose state cannot be deleted
-/// stays.
+/// DeleteGroups (42), v0-v3: deletes empty groups and their offsets. Each group is handled once and has its own error (NON_EMPTY_GROUP,
+/// GROUP_ID_NOT_FOUND). A share group's state in the share coordinator is deleted first (KIP-932); if that fails, the group stays.
 /// </summary>
 public sealed class DeleteGroupsHandler(CoordinatorRuntime<GroupShard> groups, ShareStates shares)
     : IRequestHandler<DeleteGroupsRequest, DeleteGroupsResponse>

@@ -8,8 +8,8 @@ using static KafkaCompatBroker.Protocol.Messages.DescribeGroupsResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
-/// DescribeGroups (15), v0-v6: state and members of classic groups. v3 authorized operations when asked for (KIP-430), v4 static members
-/// (KIP-345). A group that nobody knows is Dead without an error up to v5, and GROUP_ID_NOT_FOUND from v6 (KIP-1043).
+/// DescribeGroups (15), v0-v6: state and members of classic groups. v3 authorized operations on request (KIP-430), v4 static members
+/// (KIP-345). An unknown group is Dead without an error up to v5, and GROUP_ID_NOT_FOUND from v6 (KIP-1043).
 /// </summary>
 public sealed class DescribeGroupsHandler(CoordinatorRuntime<GroupShard> groups)
     : IRequestHandler<DescribeGroupsRequest, DescribeGroupsResponse>

@@ -6,7 +6,7 @@ using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
-/// <summary>The checks that the heartbeats and the descriptions of all kinds of groups share.</summary>
+/// <summary>The authorization checks shared by the heartbeat and describe requests of all group types.</summary>
 internal static class GroupAuthorization
 {
     private const string HiddenTopic = "The group has described topic(s) that the client is not authorized to describe.";

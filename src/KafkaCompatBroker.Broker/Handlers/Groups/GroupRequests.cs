@@ -11,19 +11,19 @@ namespace KafkaCompatBroker.Broker.Handlers.Groups;
 /// <summary>What the handlers of groups have in common.</summary>
 internal static class GroupRequests
 {
-    /// <summary>Who asks, as groups keep it.</summary>
+    /// <summary>The client's identity in the form that groups store.</summary>
     public static GroupClient Client(this RequestContext context) =>
         new(context.ClientId ?? "", "/" + context.ClientHost, context.ApiVersion)
         {
             MaySee = context.Authorizer.IsOn ? RightsOf(context) : null,
         };
 
-    /// <summary>Asks the shard of each group for what it knows, all at once; the answers have the order of the groups.</summary>
+    /// <summary>Reads from the shard of each group concurrently; the results are in the order of the items.</summary>
     /// <param name="groups">The coordinator.</param>
-    /// <param name="asked">What is asked of each group.</param>
+    /// <param name="asked">The requested items.</param>
     /// <param name="groupId">The group of an item.</param>
-    /// <param name="command">Asks one shard for one item.</param>
-    /// <param name="refuse">The answer when there is no shard to ask.</param>
+    /// <param name="command">Runs on a shard for one item.</param>
+    /// <param name="refuse">Builds the error result when the shard is unavailable.</param>
     public static Task<TAnswer[]> AskEachAsync<TAsked, TAnswer>(
         this CoordinatorRuntime<GroupShard> groups,
         IEnumerable<TAsked> asked,
@@ -42,12 +42,12 @@ internal static class GroupRequests
         }
     }
 
-    /// <summary>Describes groups of one of the protocols with heartbeats; groups without a name come first, as in Kafka.</summary>
+    /// <summary>Describes consumer, share or streams groups. Empty group ids come first in the result, as in Kafka.</summary>
     /// <param name="groups">The coordinator.</param>
     /// <param name="groupIds">The groups.</param>
     /// <param name="isOn">Whether the protocol is served; UNSUPPORTED_VERSION for every group otherwise.</param>
-    /// <param name="describe">Asks one shard for one group.</param>
-    /// <param name="refuse">The answer when no shard is asked.</param>
+    /// <param name="describe">Describes one group on its shard.</param>
+    /// <param name="refuse">Builds the error result for a group that does not reach a shard.</param>
     public static async Task<TGroup[]> DescribeAsync<TGroup>(
         this CoordinatorRuntime<GroupShard> groups, string[] groupIds, bool isOn,
         Action<GroupShard, ShardStep, string, Reply<TGroup>> describe, Func<string, ErrorCode, TGroup> refuse)
@@ -57,7 +57,7 @@ internal static class GroupRequests
             .. await groups.AskEachAsync(groupIds.Where(static id => id.Length > 0), static id => id, describe, refuse),
         ];
 
-    // A method of its own: without an authorizer nothing is captured.
+    // A separate method, so that no closure is allocated without an authorizer.
     private static Func<string, bool> RightsOf(RequestContext context) =>
         name => context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, name);
 }

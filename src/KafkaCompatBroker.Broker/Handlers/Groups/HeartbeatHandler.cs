@@ -8,8 +8,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
-/// Heartbeat (12), v0-v4: a member of a classic group is alive; REBALANCE_IN_PROGRESS tells it to join again. v3 static members (KIP-345).
-/// While the groups are being loaded every heartbeat is good: sessions begin anew afterwards.
+/// Heartbeat (12), v0-v4: renews the session of a classic group member; REBALANCE_IN_PROGRESS makes it rejoin. v3 static members (KIP-345).
+/// While the coordinator is loading every heartbeat succeeds, because sessions restart after the load.
 /// </summary>
 public sealed class HeartbeatHandler(CoordinatorRuntime<GroupShard> groups) : IRequestHandler<HeartbeatRequest, HeartbeatResponse>
 {
@@ -23,7 +23,7 @@ public sealed class HeartbeatHandler(CoordinatorRuntime<GroupShard> groups) : IR
         ValueTask<ShardAnswer<HeartbeatResponse>> answer = groups.AskAsync<HeartbeatResponse>(
             request.GroupId, (shard, step, reply) => shard.Heartbeat(step, client, request, reply));
 
-        // Most of what a broker with many consumers does is this, and nothing that waits.
+        // Fast path: with many consumers most requests are heartbeats, and they complete synchronously.
         return answer.IsCompletedSuccessfully ? new(Of(answer.Result)) : FinishAsync(answer);
     }
 

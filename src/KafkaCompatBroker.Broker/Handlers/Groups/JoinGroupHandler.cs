@@ -8,9 +8,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
-/// JoinGroup (11), v0-v9: becomes or stays a member of a classic group; answered when the rebalance begins. v0 has no rebalance timeout and
-/// takes the session's; v4 answers a first join with the member id to use (KIP-394); v5 static members (KIP-345); v7 protocol type and a
-/// name that may be null; v8 reason (KIP-800); v9 tells the leader to skip the assignment (KIP-814).
+/// JoinGroup (11), v0-v9: joins or rejoins a classic group; the response is sent when the join phase completes. v0 uses the session timeout
+/// as the rebalance timeout; v4 responds to a first join with the member id to use (KIP-394); v5 static members (KIP-345); v7 protocol type
+/// and a nullable protocol name; v8 reason (KIP-800); v9 lets the leader skip the assignment (KIP-814).
 /// </summary>
 public sealed class JoinGroupHandler(CoordinatorRuntime<GroupShard> groups) : IRequestHandler<JoinGroupRequest, JoinGroupResponse>
 {
@@ -29,7 +29,7 @@ public sealed class JoinGroupHandler(CoordinatorRuntime<GroupShard> groups) : IR
         if (context.ApiVersion < FirstVersionWithRebalanceTimeout)
             request.RebalanceTimeoutMs = request.SessionTimeoutMs;
 
-        // The group keeps what a member says of itself, the frame goes back to its pool.
+        // The metadata is copied, because the group keeps it while the frame returns to its pool.
         foreach (JoinGroupRequest.JoinGroupRequestProtocol protocol in request.Protocols)
             protocol.Metadata = protocol.Metadata.ToArray();
         GroupClient client = context.Client();

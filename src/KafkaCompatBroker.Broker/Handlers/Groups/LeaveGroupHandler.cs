@@ -9,8 +9,8 @@ using static KafkaCompatBroker.Protocol.Messages.LeaveGroupResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
-/// LeaveGroup (13), v0-v5: members leave a group. Up to v2 one member, whose error is that of the request; from v3 many, each with its own
-/// error (KIP-345), and of a group that nobody knows every member is unknown. v5 reason (KIP-800).
+/// LeaveGroup (13), v0-v5: members leave a group. Up to v2 one member, whose error is the top-level error; from v3 many, each with its own
+/// error (KIP-345), and in an unknown group each gets UNKNOWN_MEMBER_ID. v5 reason (KIP-800).
 /// </summary>
 public sealed class LeaveGroupHandler(CoordinatorRuntime<GroupShard> groups) : IRequestHandler<LeaveGroupRequest, LeaveGroupResponse>
 {

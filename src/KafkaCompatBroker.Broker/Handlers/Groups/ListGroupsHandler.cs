@@ -8,8 +8,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
-/// ListGroups (16), v0-v5: groups whose coordinator is here, of all shards. v4 filter by state (KIP-518), v5 by type (KIP-848). While a
-/// shard is being loaded the answer is COORDINATOR_LOAD_IN_PROGRESS, so that nobody takes a part for the whole.
+/// ListGroups (16), v0-v5: the groups of all shards that this broker coordinates. v4 filters by state (KIP-518), v5 by type (KIP-848).
+/// While any shard is loading the error is COORDINATOR_LOAD_IN_PROGRESS, so that clients never get a partial list.
 /// </summary>
 public sealed class ListGroupsHandler(CoordinatorRuntime<GroupShard> groups) : IRequestHandler<ListGroupsRequest, ListGroupsResponse>
 {

@@ -12,9 +12,9 @@ using static KafkaCompatBroker.Protocol.Messages.OffsetCommitResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
-/// OffsetCommit (8), v2-v10: keeps offsets of a group, durable as the offsets topic is when answered. v5 has no retention time any more
-/// (KIP-211), v6 leader epochs (KIP-320), v7 static members (KIP-345), v9 members of consumer groups (KIP-848), v10 topic ids (KIP-848).
-/// Partitions that do not exist are answered UNKNOWN_TOPIC_OR_PARTITION or UNKNOWN_TOPIC_ID and do not come before the group.
+/// OffsetCommit (8), v2-v10: stores a group's offsets; when the response is sent they are as durable as the offsets topic. v5 drops the
+/// retention time (KIP-211), v6 leader epochs (KIP-320), v7 static members (KIP-345), v9 members of consumer groups (KIP-848), v10 topic
+/// ids (KIP-848). Unknown partitions get UNKNOWN_TOPIC_OR_PARTITION or UNKNOWN_TOPIC_ID and never reach the group coordinator.
 /// </summary>
 public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<OffsetCommitRequest, OffsetCommitResponse>
@@ -61,7 +61,7 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
         return new() { Topics = [.. topics] };
     }
 
-    /// <summary>Leaves in the request what exists; the rest becomes answers.</summary>
+    /// <summary>Removes unknown topics and partitions from the request and returns their error results.</summary>
     private static List<OffsetCommitResponseTopic> TakeMissing(OffsetCommitRequest request, MetadataImage image, bool isById)
     {
         List<OffsetCommitResponseTopic> missing = [];

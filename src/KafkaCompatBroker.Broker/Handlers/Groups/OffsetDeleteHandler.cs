@@ -12,8 +12,9 @@ using static KafkaCompatBroker.Protocol.Messages.OffsetDeleteResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
-/// OffsetDelete (47), v0 (KIP-496): forgets offsets of a group for topics that no member reads (GROUP_SUBSCRIBED_TO_TOPIC). Partitions that
-/// do not exist are UNKNOWN_TOPIC_OR_PARTITION; an error of the group stands alone. An empty group id is INVALID_GROUP_ID.
+/// OffsetDelete (47), v0 (KIP-496): deletes a group's offsets, except for topics that a member subscribes to (GROUP_SUBSCRIBED_TO_TOPIC).
+/// Unknown partitions are UNKNOWN_TOPIC_OR_PARTITION; a group-level error is returned without topics. An empty group id is
+/// INVALID_GROUP_ID.
 /// </summary>
 public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<OffsetDeleteRequest, OffsetDeleteResponse>
@@ -65,7 +66,7 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
         return new() { Topics = [.. topics] };
     }
 
-    /// <summary>Leaves in the request what exists; the rest becomes answers.</summary>
+    /// <summary>Removes unknown topics and partitions from the request and returns their error results.</summary>
     private static List<OffsetDeleteResponseTopic> TakeMissing(OffsetDeleteRequest request, MetadataImage image)
     {
         List<OffsetDeleteResponseTopic> missing = [];

@@ -13,10 +13,10 @@ using static KafkaCompatBroker.Protocol.Messages.OffsetFetchResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
-/// OffsetFetch (9), v1-v10: committed offsets of groups. Up to v7 one group; v1 has no error of its own, partitions carry it; from v2 no
-/// topics means all; v5 leader epochs (KIP-320); v7 refuses offsets that a transaction will change when asked to (KIP-447); v8 many groups
-/// (KIP-709); v9 members of consumer groups; v10 topic ids (KIP-848): an unknown one is UNKNOWN_TOPIC_ID, and deleted topics are left out
-/// when all are asked for.
+/// OffsetFetch (9), v1-v10: committed offsets of groups. Up to v7 one group; v1 has no top-level error, so partitions carry it; from v2
+/// null topics mean all; v5 leader epochs (KIP-320); v7 can require stable offsets, which no open transaction will change (KIP-447); v8
+/// many groups (KIP-709); v9 members of consumer groups; v10 topic ids (KIP-848): an unknown one is UNKNOWN_TOPIC_ID, and deleted topics
+/// are left out when all are requested.
 /// </summary>
 public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<OffsetFetchRequest, OffsetFetchResponse>
@@ -26,7 +26,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
     private const short FirstVersionWithManyGroups = 8;
     private const short FirstVersionWithTopicIds = 10;
 
-    /// <summary>DESCRIBE on each group and topic; where all topics are asked for, others are left out.</summary>
+    /// <summary>Requires DESCRIBE on each group and topic. If all topics are requested, unauthorized ones are left out.</summary>
     public AuthorizationResult<OffsetFetchResponse> Authorize(RequestContext context, OffsetFetchRequest request) =>
         context.ApiVersion < FirstVersionWithManyGroups ? FetchOne(context, request) : FetchMany(context, request);
 
@@ -72,7 +72,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
     // Consumers before 3.9 do not know COORDINATOR_NOT_AVAILABLE here.
     private static ErrorCode ErrorOf(ErrorCode error) => error == ErrorCode.CoordinatorNotAvailable ? ErrorCode.NotCoordinator : error;
 
-    /// <summary>Gives topics their names; those whose id nobody knows leave the request and become answers.</summary>
+    /// <summary>Resolves topic ids to names. Removes topics with unknown ids from the request and returns their error results.</summary>
     private static List<OffsetFetchResponseTopics> TakeUnknown(OffsetFetchRequest.OffsetFetchRequestGroup request, MetadataImage image)
     {
         List<OffsetFetchResponseTopics> unknown = [];
@@ -180,7 +180,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
             [.. request.Groups.Select(group => Take(context, group, isById))];
         return new Action<OffsetFetchResponse>(response =>
         {
-            // The handler answers each group in its place.
+            // The handler returns the groups in request order.
             for (int at = 0; at < response.Groups.Length; at++)
                 if (response.Groups[at].ErrorCode == ErrorCode.None) completions[at](response.Groups[at]);
             response.Groups =

@@ -8,8 +8,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
 /// <summary>
-/// SyncGroup (14), v0-v5: the leader of a classic group hands in the assignment, every member gets its part of it. v3 static members
-/// (KIP-345); v5 must name protocol type and protocol (KIP-559), else INCONSISTENT_GROUP_PROTOCOL.
+/// SyncGroup (14), v0-v5: the leader of a classic group sends the assignment, and every member receives its part. v3 static members
+/// (KIP-345); v5 must name protocol type and protocol (KIP-559), otherwise INCONSISTENT_GROUP_PROTOCOL.
 /// </summary>
 public sealed class SyncGroupHandler(CoordinatorRuntime<GroupShard> groups) : IRequestHandler<SyncGroupRequest, SyncGroupResponse>
 {
@@ -17,7 +17,7 @@ public sealed class SyncGroupHandler(CoordinatorRuntime<GroupShard> groups) : IR
 
     public AuthorizationResult<SyncGroupResponse> Authorize(RequestContext context, SyncGroupRequest request)
     {
-        // Such a request is refused before anybody asks for rights.
+        // An incomplete request fails with its own error, which takes precedence over authorization.
         bool isIncomplete = context.ApiVersion >= FirstVersionWithProtocol
             && (request.ProtocolType is null || request.ProtocolName is null);
         return isIncomplete || context.MayGroup(AclOperation.Read, request.GroupId)
@@ -26,7 +26,7 @@ public sealed class SyncGroupHandler(CoordinatorRuntime<GroupShard> groups) : IR
 
     public async ValueTask<SyncGroupResponse> HandleAsync(RequestContext context, SyncGroupRequest request, CancellationToken token)
     {
-        // The group keeps the assignments, the frame goes back to its pool.
+        // The assignments are copied, because the group keeps them while the frame returns to its pool.
         foreach (SyncGroupRequest.SyncGroupRequestAssignment assignment in request.Assignments)
             assignment.Assignment = assignment.Assignment.ToArray();
         GroupClient client = context.Client();

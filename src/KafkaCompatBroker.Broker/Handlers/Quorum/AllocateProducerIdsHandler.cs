@@ -7,7 +7,7 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
 /// <summary>
-/// AllocateProducerIds (67): a block of producer ids for one broker (KIP-730); STALE_BROKER_EPOCH from an earlier start.
+/// AllocateProducerIds (67): a block of producer ids for one broker (KIP-730); STALE_BROKER_EPOCH for an earlier incarnation.
 /// </summary>
 public sealed class AllocateProducerIdsHandler(IActiveController controller)
     : IRequestHandler<AllocateProducerIdsRequest, AllocateProducerIdsResponse>

@@ -7,9 +7,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
 /// <summary>
-/// AssignReplicasToDirs (73): a broker tells in which log directories its replicas are (KIP-858). STALE_BROKER_EPOCH from an earlier start,
-/// UNSUPPORTED_VERSION at a metadata.version that keeps no directories; errors of each partition, NOT_LEADER_OR_FOLLOWER for another
-/// broker's replica.
+/// AssignReplicasToDirs (73): a broker reports the log directories of its replicas (KIP-858). STALE_BROKER_EPOCH for an earlier
+/// incarnation, UNSUPPORTED_VERSION if metadata.version does not support directories. Partitions have their own errors, such as
+/// NOT_LEADER_OR_FOLLOWER for another broker's replica.
 /// </summary>
 public sealed class AssignReplicasToDirsHandler(IActiveController controller)
     : IRequestHandler<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse>

@@ -9,10 +9,9 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
 /// <summary>
-/// BeginQuorumEpoch (53): a voter says that it leads (KIP-595). INCONSISTENT_CLUSTER_ID from another cluster, INVALID_REQUEST for anything
-/// but the metadata log, BROKER_NOT_AVAILABLE while this node starts or stops; the core's errors are the partition's,
-/// INCONSISTENT_VOTER_SET also for a node that this one does not know as a voter. v1+: directory ids, and where the leader listens
-/// (KIP-853).
+/// BeginQuorumEpoch (53): a voter announces that it is the leader (KIP-595). INCONSISTENT_CLUSTER_ID from another cluster, INVALID_REQUEST
+/// for anything but the metadata log, BROKER_NOT_AVAILABLE while this node starts or stops. Raft errors are partition errors, including
+/// INCONSISTENT_VOTER_SET for a sender that is not a known voter. v1+: directory ids and the leader's endpoints (KIP-853).
 /// </summary>
 public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster, QuorumEndpoints endpoints)
     : IRequestHandler<BeginQuorumEpochRequest, BeginQuorumEpochResponse>

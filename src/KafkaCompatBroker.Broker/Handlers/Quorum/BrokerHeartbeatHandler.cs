@@ -8,13 +8,14 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
 /// <summary>
-/// BrokerHeartbeat (63): keeps a broker's session and carries its wish to be fenced, unfenced or shut down (KIP-631). STALE_BROKER_EPOCH
-/// from an earlier start, BROKER_ID_NOT_REGISTERED from an unknown broker. v1+: failed log directories (KIP-858); v2+: cordoned ones.
+/// BrokerHeartbeat (63): renews a broker's session and carries its request to be fenced, unfenced or shut down (KIP-631).
+/// STALE_BROKER_EPOCH for an earlier incarnation, BROKER_ID_NOT_REGISTERED for an unknown broker. v1+: failed log directories (KIP-858);
+/// v2+: cordoned ones.
 /// </summary>
 public sealed class BrokerHeartbeatHandler(IActiveController controller, BrokerWatch watch)
     : IRequestHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse>
 {
-    /// <summary>A heartbeat counts when it comes, not when the one before has been answered.</summary>
+    /// <summary>A heartbeat renews the session when it arrives, without waiting for the response to the previous one.</summary>
     public bool MayOverlap => true;
 
     public AuthorizationResult<BrokerHeartbeatResponse> Authorize(RequestContext context, BrokerHeartbeatRequest request) =>

@@ -7,9 +7,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
 /// <summary>
-/// BrokerRegistration (62): a broker introduces itself at its start and gets its epoch; it stays fenced until a heartbeat (KIP-631).
-/// DUPLICATE_BROKER_REGISTRATION while an earlier start of the same id is alive. v2+: log directories (KIP-858); v3+: the epoch before a
-/// clean shutdown (KIP-966).
+/// BrokerRegistration (62): a broker registers at startup and gets its epoch; it stays fenced until a heartbeat (KIP-631).
+/// DUPLICATE_BROKER_REGISTRATION while an earlier incarnation with the same id has a session. v2+: log directories (KIP-858); v3+: the
+/// previous epoch after a clean shutdown (KIP-966).
 /// </summary>
 public sealed class BrokerRegistrationHandler(IActiveController controller)
     : IRequestHandler<BrokerRegistrationRequest, BrokerRegistrationResponse>

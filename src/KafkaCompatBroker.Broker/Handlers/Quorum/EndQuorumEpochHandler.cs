@@ -9,10 +9,9 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
 /// <summary>
-/// EndQuorumEpoch (54): the leader stops leading and names who should stand first (KIP-595). INCONSISTENT_CLUSTER_ID from another cluster,
-/// INVALID_REQUEST for anything but the metadata log, BROKER_NOT_AVAILABLE while this node starts or stops; the core's errors are the
-/// partition's, INCONSISTENT_VOTER_SET also for a node that this one does not know as a voter. v1+: directory ids of the successors
-/// (KIP-853).
+/// EndQuorumEpoch (54): the leader resigns and names its preferred successors (KIP-595). INCONSISTENT_CLUSTER_ID from another cluster,
+/// INVALID_REQUEST for anything but the metadata log, BROKER_NOT_AVAILABLE while this node starts or stops. Raft errors are partition
+/// errors, including INCONSISTENT_VOTER_SET for a sender that is not a known voter. v1+: directory ids of the successors (KIP-853).
 /// </summary>
 public sealed class EndQuorumEpochHandler(MetadataLog log, ClusterView cluster, QuorumEndpoints endpoints)
     : IRequestHandler<EndQuorumEpochRequest, EndQuorumEpochResponse>

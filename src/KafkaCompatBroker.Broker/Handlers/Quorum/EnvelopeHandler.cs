@@ -12,15 +12,15 @@ using KafkaCompatBroker.Security;
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
 /// <summary>
-/// Envelope (58): a broker passes on a request that only the active controller serves, on behalf of its client (KIP-590). The answer inside
-/// is in the version that the client asked in. INVALID_REQUEST for a request that cannot be read, closes its connection or travels in an
-/// envelope already, PRINCIPAL_DESERIALIZATION_FAILURE when nobody can tell for whom it is, UNSUPPORTED_VERSION for one that is not served
-/// here, NOT_CONTROLLER when this node is not the active controller.
+/// Envelope (58): a broker forwards a client's request that only the active controller serves (KIP-590). The inner response has the version
+/// of the client's request. INVALID_REQUEST if the inner request is malformed, is not forwardable or would close its connection,
+/// PRINCIPAL_DESERIALIZATION_FAILURE for a malformed principal, UNSUPPORTED_VERSION if it is not served here, NOT_CONTROLLER if this node
+/// is not the active controller.
 /// </summary>
 public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controller, ClientQuotas quotas)
     : IRequestHandler<EnvelopeRequest, EnvelopeResponse>
 {
-    /// <summary>What clients may have passed on for them; nodes ask for everything else in their own name.</summary>
+    /// <summary>The APIs that may be forwarded for a client; nodes send all others under their own principal.</summary>
     private static readonly ApiKey[] Forwardable =
     [
         ApiKey.CreateTopics, ApiKey.DeleteTopics, ApiKey.CreatePartitions, ApiKey.AlterConfigs, ApiKey.IncrementalAlterConfigs,

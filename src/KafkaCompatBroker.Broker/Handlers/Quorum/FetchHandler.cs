@@ -9,10 +9,10 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
 /// <summary>
-/// Fetch (1) on a controller: nodes follow the metadata log, which is the only partition here (KIP-595); INVALID_REQUEST for anything else,
-/// INCONSISTENT_CLUSTER_ID for a node of another cluster. An answer with nothing new waits for something to come. Logs that differ are
-/// told where (KIP-595), a follower below the log's start gets the snapshot's id (KIP-630). v16+: where the leader listens (KIP-853);
-/// v18+: a follower that knows a lower high watermark is answered at once (KIP-1166).
+/// Fetch (1) on a controller: nodes replicate the metadata log, the only partition here (KIP-595). INVALID_REQUEST for any other partition,
+/// INCONSISTENT_CLUSTER_ID for a node of another cluster. A fetch with no new data waits. A diverging follower gets the diverging epoch
+/// (KIP-595), and one below the log start offset gets a snapshot id (KIP-630). v16+: the leader's endpoint (KIP-853); v18+: a follower with
+/// a stale high watermark gets a response at once (KIP-1166).
 /// </summary>
 public sealed class FetchHandler(MetadataLog log, ClusterView cluster, QuorumEndpoints endpoints)
     : IRequestHandler<FetchRequest, FetchResponse>

@@ -9,9 +9,10 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
 /// <summary>
-/// FetchSnapshot (59): a node whose place in the metadata log is gone takes a snapshot piece by piece (KIP-630). INCONSISTENT_CLUSTER_ID
-/// for another cluster, INVALID_REQUEST for anything but the metadata log, BROKER_NOT_AVAILABLE while this node starts or stops;
-/// SNAPSHOT_NOT_FOUND and POSITION_OUT_OF_RANGE are the partition's. v1+: directory id of the replica, where the leader listens (KIP-853).
+/// FetchSnapshot (59): a node whose fetch offset is no longer in the metadata log fetches a snapshot in chunks (KIP-630).
+/// INCONSISTENT_CLUSTER_ID for another cluster, INVALID_REQUEST for anything but the metadata log, BROKER_NOT_AVAILABLE while this node
+/// starts or stops; SNAPSHOT_NOT_FOUND and POSITION_OUT_OF_RANGE are partition errors. v1+: the replica's directory id and the leader's
+/// endpoint (KIP-853).
 /// </summary>
 public sealed class FetchSnapshotHandler(MetadataLog log, ClusterView cluster, QuorumEndpoints endpoints)
     : IRequestHandler<FetchSnapshotRequest, FetchSnapshotResponse>

@@ -6,15 +6,15 @@ using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
-/// <summary>What the requests of other nodes to the Raft core have in common.</summary>
+/// <summary>The common part of the handlers that pass other nodes' requests to the Raft core.</summary>
 internal sealed class QuorumRequests(MetadataLog log, ClusterView cluster, QuorumEndpoints endpoints)
 {
-    /// <summary>Puts a request to the core.</summary>
+    /// <summary>Submits a request to the Raft core.</summary>
     /// <param name="clusterId">The cluster that the request names, if any.</param>
     /// <param name="request">Null when it is about anything but the metadata log.</param>
-    /// <param name="token">Gives up waiting.</param>
-    /// <param name="bytesMax">Most bytes of records in the answer.</param>
-    /// <returns>The core's answer and where its leader listens, if that is known; or no answer, and the error of the request.</returns>
+    /// <param name="token">Cancels the wait.</param>
+    /// <param name="bytesMax">The most bytes of records in the response.</param>
+    /// <returns>The core's response and the leader's endpoint, if known; or no response and a top-level error.</returns>
     public async Task<(TAnswer? Answer, DnsEndPoint? Leader, ErrorCode Error)> AskAsync<TAnswer>(
         string? clusterId, RaftMessage? request, CancellationToken token, int bytesMax = int.MaxValue)
         where TAnswer : RaftResponse

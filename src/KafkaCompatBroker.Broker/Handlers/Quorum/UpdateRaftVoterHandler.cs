@@ -9,8 +9,9 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
 /// <summary>
-/// UpdateRaftVoter (82): a voter tells where it listens now and which kraft.version it can run (KIP-853). INCONSISTENT_CLUSTER_ID for
-/// another cluster, VOTER_NOT_FOUND for another replica, the core's errors about epochs; with each the leader as this node knows it.
+/// UpdateRaftVoter (82): a voter reports its current endpoints and supported kraft.version range (KIP-853). INCONSISTENT_CLUSTER_ID for
+/// another cluster, VOTER_NOT_FOUND for a replica that is not a voter, and Raft's epoch errors. Raft's responses include the leader that
+/// this node knows.
 /// </summary>
 public sealed class UpdateRaftVoterHandler(MetadataLog log, ClusterView cluster, QuorumEndpoints endpoints)
     : IRequestHandler<UpdateRaftVoterRequest, UpdateRaftVoterResponse>

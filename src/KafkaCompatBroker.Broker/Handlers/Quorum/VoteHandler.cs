@@ -9,9 +9,9 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
 /// <summary>
-/// Vote (52): another voter wants to lead (KIP-595). INCONSISTENT_CLUSTER_ID from another cluster, INVALID_REQUEST for anything but the
-/// metadata log, BROKER_NOT_AVAILABLE while this node starts or stops; the core's errors are the partition's. v1+: directory ids, and where
-/// the leader listens (KIP-853); v2+: a pre-vote only asks (KIP-996).
+/// Vote (52): a candidate requests this node's vote (KIP-595). INCONSISTENT_CLUSTER_ID from another cluster, INVALID_REQUEST for anything
+/// but the metadata log, BROKER_NOT_AVAILABLE while this node starts or stops; Raft errors are partition errors. v1+: directory ids and the
+/// leader's endpoint (KIP-853); v2+: pre-vote (KIP-996).
 /// </summary>
 public sealed class VoteHandler(MetadataLog log, ClusterView cluster, QuorumEndpoints endpoints)
     : IRequestHandler<VoteRequest, VoteResponse>

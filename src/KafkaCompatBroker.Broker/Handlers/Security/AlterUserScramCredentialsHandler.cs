@@ -7,7 +7,7 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
 /// <summary>
-/// AlterUserScramCredentials (51): keeps and removes SCRAM credentials in the metadata log (KIP-554), each user on its own.
+/// AlterUserScramCredentials (51): stores and removes SCRAM credentials in the metadata log (KIP-554), each user independently.
 /// RESOURCE_NOT_FOUND, DUPLICATE_RESOURCE, UNSUPPORTED_SASL_MECHANISM, and UNACCEPTABLE_CREDENTIAL for an empty name or iterations out of
 /// range.
 /// </summary>

@@ -7,9 +7,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
 /// <summary>
-/// CreateAcls (30): adds ACLs, each on its own; INVALID_REQUEST for one that says nothing, UNSUPPORTED_VERSION for a range of addresses
-/// before metadata.version 4.4-IV1. SECURITY_DISABLED for each without an authorizer. An entry with an unknown kind (0) closes the
-/// connection, as in Kafka. All versions alike.
+/// CreateAcls (30): adds ACLs, each independently. INVALID_REQUEST for an invalid ACL, UNSUPPORTED_VERSION for an address range before
+/// metadata.version 4.4-IV1, SECURITY_DISABLED for each entry without an authorizer. An entry with an UNKNOWN (0) field closes the
+/// connection, as in Kafka. All versions behave the same.
 /// </summary>
 public sealed class CreateAclsHandler(ControllerShell controller) : IRequestHandler<CreateAclsRequest, CreateAclsResponse>
 {

@@ -8,9 +8,9 @@ using KafkaCompatBroker.Security;
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
 /// <summary>
-/// CreateDelegationToken (38): a password that others may use for a while in the asker's name (KIP-48). v3: in the name of another, which
-/// takes CREATE_TOKENS on him (KIP-373). DELEGATION_TOKEN_REQUEST_NOT_ALLOWED for who has not logged in, or by a token;
-/// DELEGATION_TOKEN_AUTH_DISABLED without delegation.token.secret.key, INVALID_PRINCIPAL_TYPE for renewers that are no users.
+/// CreateDelegationToken (38): creates a temporary credential for the requester's principal (KIP-48). v3: for another owner, which needs
+/// CREATE_TOKENS on that user (KIP-373). DELEGATION_TOKEN_REQUEST_NOT_ALLOWED for a client that is anonymous or authenticated with a token,
+/// DELEGATION_TOKEN_AUTH_DISABLED without delegation.token.secret.key, INVALID_PRINCIPAL_TYPE for renewers that are not users.
 /// </summary>
 public sealed class CreateDelegationTokenHandler(ControllerShell controller)
     : IRequestHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse>

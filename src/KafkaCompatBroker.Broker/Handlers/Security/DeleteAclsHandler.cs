@@ -7,8 +7,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
 /// <summary>
-/// DeleteAcls (31): removes every ACL that one of the filters selects, and tells which. SECURITY_DISABLED for each filter without an
-/// authorizer. A filter with an unknown kind (0) closes the connection, as in Kafka. All versions alike.
+/// DeleteAcls (31): removes and returns every ACL that matches one of the filters. SECURITY_DISABLED for each filter without an authorizer.
+/// A filter with an UNKNOWN (0) field closes the connection, as in Kafka. All versions behave the same.
 /// </summary>
 public sealed class DeleteAclsHandler(ControllerShell controller) : IRequestHandler<DeleteAclsRequest, DeleteAclsResponse>
 {

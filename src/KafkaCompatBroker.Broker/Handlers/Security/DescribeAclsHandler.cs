@@ -10,8 +10,8 @@ using static KafkaCompatBroker.Protocol.Messages.DescribeAclsResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
 /// <summary>
-/// DescribeAcls (29): the ACLs that a filter selects, by resource. SECURITY_DISABLED without an authorizer. A filter with an unknown kind
-/// (0) closes the connection, as in Kafka. All versions alike.
+/// DescribeAcls (29): the ACLs that match a filter, by resource. SECURITY_DISABLED without an authorizer. A filter with an UNKNOWN (0)
+/// field closes the connection, as in Kafka. All versions behave the same.
 /// </summary>
 public sealed class DescribeAclsHandler(ClusterView cluster) : IRequestHandler<DescribeAclsRequest, DescribeAclsResponse>
 {

@@ -8,8 +8,8 @@ using static KafkaCompatBroker.Protocol.Messages.DescribeDelegationTokenResponse
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
 /// <summary>
-/// DescribeDelegationToken (41): the tokens that the asker owns or may renew, and those that ACLs let him see, with their secrets (KIP-48).
-/// No owners (null) means all. DELEGATION_TOKEN_REQUEST_NOT_ALLOWED for who has not logged in, or by a token. v3 names requesters.
+/// DescribeDelegationToken (41): the tokens that the client owns, may renew or is authorized to describe, with their HMACs (KIP-48). Null
+/// owners mean all. DELEGATION_TOKEN_REQUEST_NOT_ALLOWED for a client that is anonymous or authenticated with a token. v3 adds requesters.
 /// </summary>
 public sealed class DescribeDelegationTokenHandler(ClusterView cluster, TokenSecret? secret)
     : IRequestHandler<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>

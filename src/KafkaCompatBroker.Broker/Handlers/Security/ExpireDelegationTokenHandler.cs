@@ -6,8 +6,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
 /// <summary>
-/// ExpireDelegationToken (40): a token's owner or renewer ends it sooner, at once when the time is negative (KIP-48). Errors as
-/// RenewDelegationToken. All versions alike.
+/// ExpireDelegationToken (40): a token's owner or renewer shortens its lifetime; a negative period expires it at once (KIP-48). The errors
+/// are those of RenewDelegationToken. All versions behave the same.
 /// </summary>
 public sealed class ExpireDelegationTokenHandler(ControllerShell controller)
     : IRequestHandler<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>

@@ -6,8 +6,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
 /// <summary>
-/// RenewDelegationToken (39): a token's owner or renewer lets it live longer, up to its latest end (KIP-48). DELEGATION_TOKEN_NOT_FOUND,
-/// DELEGATION_TOKEN_EXPIRED, DELEGATION_TOKEN_OWNER_MISMATCH. All versions alike.
+/// RenewDelegationToken (39): a token's owner or renewer extends its expiry, up to its maximum lifetime (KIP-48).
+/// DELEGATION_TOKEN_NOT_FOUND, DELEGATION_TOKEN_EXPIRED, DELEGATION_TOKEN_OWNER_MISMATCH. All versions behave the same.
 /// </summary>
 public sealed class RenewDelegationTokenHandler(ControllerShell controller)
     : IRequestHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse>

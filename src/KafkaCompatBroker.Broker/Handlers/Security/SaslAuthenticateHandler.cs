@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
 /// <summary>
-/// SaslAuthenticate (36) where authentication is not wanted or done: ILLEGAL_SASL_STATE, the connection stays open (KIP-152).
-/// All versions alike.
+/// SaslAuthenticate (36) on a listener without SASL, or after authentication: ILLEGAL_SASL_STATE, and the connection stays open (KIP-152).
+/// All versions behave the same.
 /// </summary>
 public sealed class SaslAuthenticateHandler : IRequestHandler<SaslAuthenticateRequest, SaslAuthenticateResponse>
 {

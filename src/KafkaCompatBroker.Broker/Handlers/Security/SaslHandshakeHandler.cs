@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
 /// <summary>
-/// SaslHandshake (17) where authentication is not wanted: ILLEGAL_SASL_STATE, the connection stays open. Listeners with SASL take
-/// these requests before any handler sees them. All versions alike.
+/// SaslHandshake (17) when no authentication is expected: ILLEGAL_SASL_STATE, and the connection stays open. During SASL authentication the
+/// authenticator consumes these requests before any handler. All versions behave the same.
 /// </summary>
 public sealed class SaslHandshakeHandler : IRequestHandler<SaslHandshakeRequest, SaslHandshakeResponse>
 {

@@ -4,19 +4,19 @@ using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
-/// <summary>Who may deal with delegation tokens at all: who has logged in, and not by a token.</summary>
+/// <summary>Delegation token requests are allowed only for clients that have authenticated, and not with a token.</summary>
 internal static class TokenRequests
 {
     public static bool MayAsk(RequestContext context) => !context.Principal.IsByToken && context.Principal != Principal.Anonymous;
 
-    /// <summary>A principal from its text in a token.</summary>
+    /// <summary>Parses a principal as it is stored in a token.</summary>
     public static (string Type, string Name) Parse(string principal)
     {
         int colon = principal.IndexOf(':', StringComparison.Ordinal);
         return (principal[..colon], principal[(colon + 1)..]);
     }
 
-    /// <summary>The refusal of a broker before it passes the request on; null when there is nothing against it.</summary>
+    /// <summary>The broker's check before forwarding: returns an error response, or null to forward the request.</summary>
     public static CreateDelegationTokenResponse? RefuseCreation(RequestContext context) =>
         MayAsk(context) ? null : CreateDelegationTokenHandler.Refuse(context, ErrorCode.DelegationTokenRequestNotAllowed);
 

@@ -16,8 +16,8 @@ using static KafkaCompatBroker.Protocol.Messages.AlterShareGroupOffsetsResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
 /// <summary>
-/// AlterShareGroupOffsets (91), v0 (KIP-932): an operator says where a share group without members goes on; one that does not exist comes
-/// into being. NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND for a group of another kind, UNKNOWN_TOPIC_OR_PARTITION for a partition.
+/// AlterShareGroupOffsets (91), v0 (KIP-932): sets the start offsets of an empty share group, and creates the group if it does not exist.
+/// NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND for a group of another type, UNKNOWN_TOPIC_OR_PARTITION per partition.
 /// </summary>
 public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, ShareStates states)
     : IRequestHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>

@@ -16,8 +16,8 @@ using static KafkaCompatBroker.Protocol.Messages.DeleteShareGroupOffsetsResponse
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
 /// <summary>
-/// DeleteShareGroupOffsets (92), v0 (KIP-932): a share group without members forgets where it stands in topics. NON_EMPTY_GROUP,
-/// GROUP_ID_NOT_FOUND, UNKNOWN_TOPIC_OR_PARTITION for a topic, also when the group has nothing there.
+/// DeleteShareGroupOffsets (92), v0 (KIP-932): deletes an empty share group's offsets for topics. NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND;
+/// UNKNOWN_TOPIC_OR_PARTITION per topic, also when the group has no offsets for it.
 /// </summary>
 public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, ShareStates states)
     : IRequestHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>

@@ -10,8 +10,8 @@ using static KafkaCompatBroker.Protocol.Messages.DeleteShareGroupStateResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
 /// <summary>
-/// DeleteShareGroupState (86), v0 (KIP-932): a group coordinator deletes what this share coordinator keeps of a group; that there is
-/// nothing is no error. NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS.
+/// DeleteShareGroupState (86), v0 (KIP-932): a group coordinator deletes a group's state from this share coordinator; missing state is not
+/// an error. NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS.
 /// </summary>
 public sealed class DeleteShareGroupStateHandler(ShareStates states)
     : IRequestHandler<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>

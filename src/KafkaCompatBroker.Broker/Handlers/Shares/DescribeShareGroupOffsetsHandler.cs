@@ -17,9 +17,8 @@ using static KafkaCompatBroker.Protocol.Messages.DescribeShareGroupOffsetsRespon
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
 /// <summary>
-/// DescribeShareGroupOffsets (90), v0-v1 (KIP-932): where share groups stand, as their share coordinators have it; without topics, in all
-/// partitions that have state. A group or topic that does not exist has no offsets, which is no error. v1 tells how many records are left
-/// (KIP-1226).
+/// DescribeShareGroupOffsets (90), v0-v1 (KIP-932): the start offsets of share groups, read from their share coordinators. Null topics mean
+/// all partitions that have state. An unknown group or topic has no offsets and is not an error. v1 adds the lag (KIP-1226).
 /// </summary>
 public sealed class DescribeShareGroupOffsetsHandler(
     CoordinatorRuntime<GroupShard> groups, ClusterView cluster, ShareStates states, EndOffsets endOffsets)

@@ -10,7 +10,7 @@ using static KafkaCompatBroker.Protocol.Messages.InitializeShareGroupStateRespon
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
 /// <summary>
-/// InitializeShareGroupState (83), v0 (KIP-932): a group coordinator has this share coordinator begin to keep the state of partitions.
+/// InitializeShareGroupState (83), v0 (KIP-932): a group coordinator initializes share partitions in this share coordinator.
 /// NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, UNKNOWN_TOPIC_OR_PARTITION, FENCED_STATE_EPOCH.
 /// </summary>
 public sealed class InitializeShareGroupStateHandler(ShareStates states)

@@ -10,8 +10,8 @@ using static KafkaCompatBroker.Protocol.Messages.ReadShareGroupStateResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
 /// <summary>
-/// ReadShareGroupState (84), v0 (KIP-932): the leader of a shared partition asks this share coordinator for all that is known of a group's
-/// records. NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, INVALID_REQUEST without state, FENCED_LEADER_EPOCH.
+/// ReadShareGroupState (84), v0 (KIP-932): the leader of a share partition reads its full state from this share coordinator.
+/// NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, INVALID_REQUEST without state, FENCED_LEADER_EPOCH.
 /// </summary>
 public sealed class ReadShareGroupStateHandler(ShareStates states)
     : IRequestHandler<ReadShareGroupStateRequest, ReadShareGroupStateResponse>

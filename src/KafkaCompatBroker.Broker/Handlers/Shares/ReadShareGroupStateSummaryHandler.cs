@@ -10,8 +10,8 @@ using static KafkaCompatBroker.Protocol.Messages.ReadShareGroupStateSummaryRespo
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
 /// <summary>
-/// ReadShareGroupStateSummary (87), v0-v1 (KIP-932): a broker asks this share coordinator where a group stands. A partition without
-/// state has start offset -1. NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, UNKNOWN_TOPIC_OR_PARTITION.
+/// ReadShareGroupStateSummary (87), v0-v1 (KIP-932): a broker reads a group's start offsets from this share coordinator. A partition
+/// without state has start offset -1. NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, UNKNOWN_TOPIC_OR_PARTITION.
 /// </summary>
 public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
     : IRequestHandler<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>

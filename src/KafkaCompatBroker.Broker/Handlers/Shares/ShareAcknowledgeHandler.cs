@@ -12,9 +12,9 @@ using static KafkaCompatBroker.Protocol.Messages.ShareAcknowledgeResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
 /// <summary>
-/// ShareAcknowledge (79), v1-v2 (KIP-932): a member of a share group says what became of its records; answered when that is written.
-/// v2 renewals (KIP-1222). SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH; INVALID_RECORD_STATE for records that the member does
-/// not have.
+/// ShareAcknowledge (79), v1-v2 (KIP-932): a member of a share group acknowledges its records; the response is sent once the new state is
+/// written. v2 renewals (KIP-1222). SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH; INVALID_RECORD_STATE for records that the member
+/// has not acquired.
 /// </summary>
 public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHost host, ClusterView cluster)
     : IRequestHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse>
@@ -50,7 +50,7 @@ public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHos
         RequestContext context, ShareAcknowledgeRequest request, CancellationToken token)
     {
         ErrorCode error = ShareMembers.Check(cluster, request.GroupId, request.MemberId);
-        // Nobody has records before the first fetch.
+        // A member has no records to acknowledge before its first fetch.
         if (error == ErrorCode.None && request.ShareSessionEpoch == FirstEpoch) error = ErrorCode.InvalidShareSessionEpoch;
         ShareSession? session = null;
         if (error == ErrorCode.None)

@@ -12,9 +12,9 @@ using static KafkaCompatBroker.Protocol.Messages.ShareFetchResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
 /// <summary>
-/// ShareFetch (78), v1-v2 (KIP-932): gives a member of a share group records that nobody else has, and takes what it says of earlier ones.
-/// v2 strict record limits (KIP-1206) and renewals (KIP-1222). SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH,
-/// SHARE_SESSION_LIMIT_REACHED; INVALID_RECORD_STATE for records that the member does not have.
+/// ShareFetch (78), v1-v2 (KIP-932): acquires available records for a member of a share group, and applies its acknowledgements of earlier
+/// ones. v2 strict record limits (KIP-1206) and renewals (KIP-1222). SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH,
+/// SHARE_SESSION_LIMIT_REACHED; INVALID_RECORD_STATE for records that the member has not acquired.
 /// </summary>
 public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host, ClusterView cluster)
     : IRequestHandler<ShareFetchRequest, ShareFetchResponse>
@@ -29,7 +29,7 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
     {
         if (request.GroupId is not { } group) return default;
         if (!context.MayGroup(AclOperation.Read, group)) return new ShareFetchResponse { ErrorCode = GroupRefused };
-        // The handler refuses to read, partition by partition: they stay in the session, and are served once the right is given.
+        // The handler authorizes reads per partition: denied partitions stay in the session, and are served once an ACL allows them.
         List<(Uuid Topic, int Partition)> refused = [];
         foreach (ShareFetchRequest.FetchTopic topic in request.Topics)
         {
@@ -74,7 +74,10 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
         return response;
     }
 
-    /// <summary>The partitions of a session that the client may not read: it may have lost the right, or be another one.</summary>
+    /// <summary>
+    /// The partitions of a session that the client may not read: its ACLs may have changed, or it may not be the client that opened the
+    /// session.
+    /// </summary>
     private Refused[] Forbidden(RequestContext context, ShareSession session) => !context.Authorizer.IsOn ? [] :
     [
         .. from topic in session.Partitions.GroupBy(static one => one.Topic)
@@ -98,7 +101,7 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
         session = null;
         int epoch = request.ShareSessionEpoch;
 
-        // Nobody has records before the first fetch.
+        // A member has no records to acknowledge before its first fetch.
         if (epoch == FirstEpoch && request.Topics.Any(topic => topic.Partitions.Any(one => one.AcknowledgementBatches.Length > 0)))
             return ErrorCode.InvalidRequest;
         ErrorCode error = epoch == FirstEpoch ? delivery.Open(request.GroupId!, request.MemberId!, connection, out session)

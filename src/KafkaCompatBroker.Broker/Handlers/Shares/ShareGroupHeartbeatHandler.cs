@@ -9,8 +9,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
 /// <summary>
-/// ShareGroupHeartbeat (76), v1 (KIP-932): a member of a share group joins, lives, changes its subscription or leaves; the answer may carry
-/// its assignment. UNSUPPORTED_VERSION while the feature is off.
+/// ShareGroupHeartbeat (76), v1 (KIP-932): a member of a share group joins, renews its session, changes its subscription or leaves. The
+/// response may carry its assignment. UNSUPPORTED_VERSION while the feature is disabled.
 /// </summary>
 public sealed class ShareGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster)
     : IRequestHandler<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>

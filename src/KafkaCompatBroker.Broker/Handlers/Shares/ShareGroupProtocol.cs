@@ -7,7 +7,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
-/// <summary>Whether share groups (KIP-932) are known in this cluster.</summary>
+/// <summary>Whether share groups (KIP-932) are enabled in this cluster.</summary>
 internal static class ShareGroupProtocol
 {
     /// <summary>The feature share.version is at least 1.</summary>
@@ -17,13 +17,13 @@ internal static class ShareGroupProtocol
     public static ErrorCode Check(ClusterView cluster, string groupId) =>
         !IsOn(cluster) ? ErrorCode.UnsupportedVersion : groupId.Length == 0 ? ErrorCode.InvalidGroupId : ErrorCode.None;
 
-    /// <summary>Why a group coordinator told no partitions.</summary>
+    /// <summary>The error with which the group coordinator returned no partitions.</summary>
     public static ErrorCode RefusedWith(this ShardAnswer<SharePartitions> answer) => answer.Response?.Error ?? answer.Error;
 
-    /// <summary>What a response says of that.</summary>
+    /// <summary>The error message for the response.</summary>
     public static string Message(this ShardAnswer<SharePartitions> answer) => answer.Response?.Reason ?? answer.RefusedWith().Text();
 
-    /// <summary>What a response says of an error of the share coordinator; null without one.</summary>
+    /// <summary>The message for a share coordinator error; null if there is no error.</summary>
     public static string? Message(this ShareStateAnswer answer) =>
         answer.Error == ErrorCode.None ? null : answer.Reason ?? answer.Error.Text();
 }

@@ -8,11 +8,11 @@ using KafkaCompatBroker.Coordination.Groups;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
-/// <summary>The handlers of share groups, listed once.</summary>
+/// <summary>Registers the share group handlers.</summary>
 public sealed class ShareHandlers(
     ShareServices shares, CoordinatorRuntime<GroupShard> groups, ClusterView cluster, PartitionHost host)
 {
-    /// <summary>Registers what members, operators and brokers may ask.</summary>
+    /// <summary>Registers the share group APIs for members, operators and brokers.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
         .Add(new ShareGroupHeartbeatHandler(groups, cluster))
         .Add(new ShareFetchHandler(shares.Delivery, host, cluster))

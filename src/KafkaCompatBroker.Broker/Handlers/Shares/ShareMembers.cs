@@ -8,7 +8,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
-/// <summary>What came of the acknowledgements of one partition.</summary>
+/// <summary>The result of one partition's acknowledgements.</summary>
 internal readonly record struct AcknowledgedPartition(Uuid TopicId, int Partition, ErrorCode Error, string? Reason);
 
 /// <summary>What ShareFetch and ShareAcknowledge have in common.</summary>
@@ -17,7 +17,7 @@ internal static class ShareMembers
     /// <summary>As long as a UUID with its dashes.</summary>
     public const int MemberIdLengthMax = 36;
 
-    /// <summary>UNSUPPORTED_VERSION while share groups are off, INVALID_REQUEST for who does not name group and member.</summary>
+    /// <summary>UNSUPPORTED_VERSION while share groups are disabled, INVALID_REQUEST without a valid group id and member id.</summary>
     public static ErrorCode Check(ClusterView cluster, string? groupId, string? memberId) =>
         !ShareGroupProtocol.IsOn(cluster) ? ErrorCode.UnsupportedVersion
         : string.IsNullOrEmpty(groupId) || memberId is not { Length: > 0 and <= MemberIdLengthMax }
@@ -31,7 +31,7 @@ internal static class ShareMembers
         return new(topicId, partition, error, reason);
     }
 
-    /// <summary>Who leads a partition for which this broker was the wrong one.</summary>
+    /// <summary>The current leader of a partition, if the error shows that the client's leader is stale.</summary>
     public static PartitionImage? NewLeader(PartitionHost host, Uuid topicId, int partition, ErrorCode error, HashSet<int> leaders)
     {
         PartitionImage? placement = error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch

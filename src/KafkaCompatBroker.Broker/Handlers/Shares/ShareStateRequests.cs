@@ -5,7 +5,9 @@ namespace KafkaCompatBroker.Broker.Handlers.Shares;
 /// <summary>What the requests to a share coordinator have in common: a group, its topics, their partitions.</summary>
 internal static class ShareStateRequests
 {
-    /// <summary>Answers all partitions at once. As in Kafka, who names no group or no partition has no answer for it.</summary>
+    /// <summary>
+    /// Handles all partitions concurrently. As in Kafka, an empty group id or a topic without partitions produces no result.
+    /// </summary>
     public static Task<TTopic[]> AnswerEachAsync<TAsked, TAnswer, TTopic>(
         string groupId, IEnumerable<(Uuid Id, TAsked[] Partitions)> topics, Func<string, Uuid, TAsked, Task<TAnswer>> answer,
         Func<Uuid, TAnswer[], TTopic> gather) =>

@@ -10,8 +10,8 @@ using static KafkaCompatBroker.Protocol.Messages.WriteShareGroupStateResponse;
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
 /// <summary>
-/// WriteShareGroupState (85), v0-v1 (KIP-932): the leader of a shared partition has this share coordinator keep what members did with
-/// records. NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, INVALID_REQUEST without state, FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH.
+/// WriteShareGroupState (85), v0-v1 (KIP-932): the leader of a share partition writes the delivery state of records to this share
+/// coordinator. NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, INVALID_REQUEST without state, FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH.
 /// </summary>
 public sealed class WriteShareGroupStateHandler(ShareStates states)
     : IRequestHandler<WriteShareGroupStateRequest, WriteShareGroupStateResponse>

@@ -12,21 +12,21 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Handlers.Streams;
 
 /// <summary>
-/// StreamsGroupHeartbeat (88), v0-v1 (KIP-1071): a member of a streams group joins with its topology, lives, says what tasks it has, or
-/// leaves; the answer may carry its tasks. Topics that the application needs for itself are created for it. v1 tells how far tasks are to
-/// be restored (KIP-1331). UNSUPPORTED_VERSION while the protocol is off.
+/// StreamsGroupHeartbeat (88), v0-v1 (KIP-1071): a member of a streams group joins with its topology, renews its session, reports its tasks
+/// or leaves. The response may carry its assigned tasks. The application's internal topics are created automatically. v1 reports how far
+/// tasks must be restored (KIP-1331). UNSUPPORTED_VERSION while the protocol is disabled.
 /// </summary>
 public sealed class StreamsGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, TopicCreation creation)
     : IRequestHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>
 {
     private const int RefusalsTold = 3;
 
-    /// <summary>READ on the group and DESCRIBE on every topic of the topology; one refused topic refuses all.</summary>
+    /// <summary>Requires READ on the group and DESCRIBE on every topic of the topology; one denied topic fails the request.</summary>
     public AuthorizationResult<StreamsGroupHeartbeatResponse> Authorize(RequestContext context, StreamsGroupHeartbeatRequest request)
     {
         if (!StreamsGroupProtocol.IsOn(cluster)) return default;
         string[] topics = StreamsGroupProtocol.Topics(request);
-        // Topics that no application may have are refused for that, whoever asks.
+        // Prohibited topics get STREAMS_INVALID_TOPOLOGY regardless of the topic ACLs.
         ErrorCode code = GroupAuthorization.MemberError(
             context, request.GroupId, StreamsGroupProtocol.Refuse(topics) is null ? topics : []);
         return code == ErrorCode.None ? default : new StreamsGroupHeartbeatResponse { ErrorCode = code };
@@ -46,7 +46,9 @@ public sealed class StreamsGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> 
         return given.Response;
     }
 
-    /// <summary>Creates what is missing, when the member may; it sees in a later answer that it is there, or why it is not.</summary>
+    /// <summary>
+    /// Starts creating the missing internal topics if the member is authorized. A later response shows that they exist, or why not.
+    /// </summary>
     private void Create(RequestContext context, StreamsHeartbeatAnswer answer)
     {
         string[] names = [.. answer.MissingTopics.Select(static topic => topic.Name)];

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Handlers.Streams;
 
-/// <summary>Whether streams groups (KIP-1071) are served, and what topics they may have.</summary>
+/// <summary>Whether streams groups (KIP-1071) are enabled, and which topics they may use.</summary>
 internal static class StreamsGroupProtocol
 {
     private const string Name = "streams";
@@ -15,7 +15,7 @@ internal static class StreamsGroupProtocol
         cluster.Image.Features.GetValueOrDefault(FeatureNames.Streams) >= 1
         && cluster.BrokerValues().List("group.coordinator.rebalance.protocols").Contains(Name);
 
-    /// <summary>Names of all topics that a topology has to do with, each once.</summary>
+    /// <summary>The distinct names of all topics that a topology uses.</summary>
     public static string[] Topics(StreamsGroupHeartbeatRequest request) =>
     [
         .. (request.Topology?.Subtopologies ?? []).SelectMany(static part =>
@@ -23,7 +23,7 @@ internal static class StreamsGroupProtocol
                 .Concat(part.StateChangelogTopics.Select(static topic => topic.Name))).Distinct(StringComparer.Ordinal),
     ];
 
-    /// <summary>STREAMS_INVALID_TOPOLOGY for topics that no application may have; null when all are good.</summary>
+    /// <summary>STREAMS_INVALID_TOPOLOGY for internal topics and invalid names; null if all topics are allowed.</summary>
     public static StreamsGroupHeartbeatResponse? Refuse(IEnumerable<string> topics)
     {
         string[] coordinators = [.. topics.Where(TopicName.IsInternal)], wrong = [.. topics.Where(static name => !TopicName.IsValid(name))];

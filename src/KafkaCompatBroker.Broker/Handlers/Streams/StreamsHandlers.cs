@@ -6,10 +6,10 @@ using KafkaCompatBroker.Coordination.Groups;
 
 namespace KafkaCompatBroker.Broker.Handlers.Streams;
 
-/// <summary>The handlers of streams groups, listed once.</summary>
+/// <summary>Registers the streams group handlers.</summary>
 public sealed class StreamsHandlers(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, TopicCreation creation)
 {
-    /// <summary>Registers what members and operators may ask.</summary>
+    /// <summary>Registers the streams group APIs for members and operators.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
         .Add(new StreamsGroupHeartbeatHandler(groups, cluster, creation))
         .Add(new StreamsGroupDescribeHandler(groups, cluster))
