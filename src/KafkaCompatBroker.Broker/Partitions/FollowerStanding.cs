@@ -6,13 +6,15 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// <summary>What the metadata says about a broker that fetches as a follower (KIP-841, KIP-903).</summary>
 public enum FollowerStanding
 {
-    /// <summary>It may enter in-sync replicas.</summary>
+    /// <summary>The broker may join the ISR.</summary>
     Eligible,
 
-    /// <summary>It is fenced, shutting down or not yet known in this start: it may copy, no more.</summary>
+    /// <summary>
+    /// The broker is fenced or shutting down, or its current broker epoch is not known yet. It may fetch but not join the ISR.
+    /// </summary>
     Ineligible,
 
-    /// <summary>It has been started again since.</summary>
+    /// <summary>The broker has restarted since it sent the fetch.</summary>
     Outdated,
 }
 

@@ -4,8 +4,8 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// Runs the syncs of one partition, one at a time, on the threads of its log directory. All appends that come during a sync share the
-/// next one. Any thread.
+/// Runs the syncs of one partition, one at a time, on the threads of its log directory. All appends that arrive during a sync share the
+/// next one. Thread-safe.
 /// </summary>
 /// <param name="sync">Makes what is in the log durable. It must not throw.</param>
 internal sealed class GroupCommit(Func<ErrorCode> sync)
@@ -46,7 +46,7 @@ internal sealed class GroupCommit(Func<ErrorCode> sync)
             if (!_isRunning) return;
         }
 
-        // Behind the syncs of other partitions: there may be more busy partitions than threads.
+        // Queue behind the syncs of other partitions: there may be more busy partitions than threads.
         Start(disk);
     }
 }

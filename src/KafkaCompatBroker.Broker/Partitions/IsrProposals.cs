@@ -9,14 +9,14 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// Takes what the leaders of this broker propose about their in-sync replicas to the active controller (KIP-497): one request at a time,
-/// with what has been proposed since the last. A proposal is sent until the controller has decided, or the partition has
-/// another assignment. Any thread.
+/// Sends the ISR changes that this broker's leaders propose to the active controller with AlterPartition (KIP-497). One request is in
+/// flight at a time and carries the proposals made since the last. A proposal is retried until the controller has decided or the
+/// partition's assignment has changed. Thread-safe.
 /// </summary>
 public sealed class IsrProposals(IActiveController controller, int brokerId, Func<long> brokerEpoch, TimeProvider time, ILogger logger)
     : IDisposable
 {
-    // Heartbeats and other commands get their turn at the controller while a broker with very many replicas comes back.
+    // Leaves the controller time for heartbeats and other commands while a broker with very many replicas rejoins.
     private const int ProposalsMax = 5_000;
 
     private readonly Lock _lock = new();
@@ -26,7 +26,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
     private Task _sending = Task.CompletedTask;
     private bool _isSending;
 
-    /// <summary>Queues a proposal; an older one of the same partition is forgotten.</summary>
+    /// <summary>Queues a proposal, which replaces an older one of the same partition.</summary>
     public void Submit(Partition partition, IsrProposal proposal)
     {
         lock (_lock)
@@ -69,7 +69,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             }
             catch (Exception cause) when (cause is not OutOfMemoryException)
             {
-                // Whatever went wrong on the way, the proposals stand until the controller has decided.
+                // Whatever the failure, the proposals stay pending until the controller has decided.
                 BrokerLog.ProposalsFailed(logger, cause, batch.Count);
             }
 
@@ -152,7 +152,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             now.PartitionEpoch, partition.Report().IsUnderInSyncMin ? " (under-min-isr)" : "");
     }
 
-    /// <summary>Tells the partitions; an error when some must be asked about again.</summary>
+    /// <summary>Passes the results to the partitions; returns an error if some proposals must be retried.</summary>
     private ErrorCode Deliver(
         Dictionary<TopicIdPartition, (Partition Partition, IsrProposal Proposal)> batch, AlterPartitionResponse response)
     {

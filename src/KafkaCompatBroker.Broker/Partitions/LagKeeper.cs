@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
-/// <summary>Looks for followers that lag, every half of replica.lag.time.max.ms.</summary>
+/// <summary>Shrinks the ISRs that have lagging followers, every half of replica.lag.time.max.ms.</summary>
 internal sealed class LagKeeper(PartitionHost host, TimerQueue timers, TimeProvider time, ILogger logger)
     : PeriodicWork(timers, time, logger)
 {

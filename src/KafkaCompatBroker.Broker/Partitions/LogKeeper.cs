@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
-/// <summary>Gives the logs of one directory their periodic work once a second, and retries replicas that are not open.</summary>
+/// <summary>Runs the periodic tasks of one directory's logs once a second, and retries opening offline replicas.</summary>
 internal sealed class LogKeeper(
     LogStore logs, LogDirectory directory, PartitionHost host, TimerQueue timers, TimeProvider time, ILogger logger)
     : PeriodicWork(timers, time, logger)

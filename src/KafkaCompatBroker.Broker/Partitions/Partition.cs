@@ -8,9 +8,9 @@ using KafkaCompatBroker.Storage.Policies;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// A replica on this broker: its log, the pure <see cref="LocalReplica"/>, and the short lock that guards the latter. Inside the lock
-/// nothing is awaited, no request is completed and no disk is waited for. Reads of the log happen outside of it, on offsets seen inside;
-/// writes go through <see cref="PartitionWriter"/>, and their callers await <see cref="DiskActivity.SwitchIfSlow"/> first.
+/// A replica on this broker: its log, the pure <see cref="LocalReplica"/>, and the briefly held lock that guards the latter. Under the
+/// lock, code never awaits, completes a request or waits for a disk. The log is read outside the lock, at offsets obtained under it. Writes
+/// go through <see cref="PartitionWriter"/>, and their callers await <see cref="DiskActivity.SwitchIfSlow"/> first.
 /// </summary>
 public sealed class Partition
 {
@@ -50,10 +50,10 @@ public sealed class Partition
         internal set => _state.IsWithdrawn = value;
     }
 
-    /// <summary>Where the records are; another one after the replica was moved to another directory.</summary>
+    /// <summary>The replica's log. It is replaced when the replica moves to another directory.</summary>
     public PartitionLog Log => _state.Log;
 
-    /// <summary>What goes through the replicas of the topic on this broker.</summary>
+    /// <summary>The topic's metrics on this broker.</summary>
     public TopicCounts Counts { get; init; } = new();
 
     /// <summary>In which roles a throttle applies to this replica.</summary>
@@ -80,7 +80,7 @@ public sealed class Partition
         }
     }
 
-    /// <summary>Completes when the newest assignment is applied: at once, unless a write of the epoch before hangs.</summary>
+    /// <summary>Completes when the latest assignment is applied: at once, unless a write of the previous epoch is blocked.</summary>
     internal Task Assigned
     {
         get
@@ -90,10 +90,13 @@ public sealed class Partition
         }
     }
 
-    /// <summary>Completes when the syncs that flush.messages has asked for so far have ended.</summary>
+    /// <summary>Completes when the syncs that flush.messages has required so far have finished.</summary>
     internal Task Synced => _writer.Synced;
 
-    /// <summary>Whether the leader may learn <see cref="Position"/>: no earlier epoch still writes, and no sync is missing.</summary>
+    /// <summary>
+    /// Whether a fetch may report <see cref="Position"/> to the leader: no write of an earlier epoch is in progress, and no sync is
+    /// pending.
+    /// </summary>
     internal bool IsReadyToFetch
     {
         get
@@ -113,7 +116,7 @@ public sealed class Partition
         }
     }
 
-    /// <summary>What those who watch the broker see of this replica.</summary>
+    /// <summary>A snapshot of this replica's state, for monitoring.</summary>
     internal ReplicaReport Report()
     {
         lock (_lock)
@@ -124,8 +127,8 @@ public sealed class Partition
     }
 
     /// <summary>
-    /// Applies what the metadata log says about this replica. A new leader epoch begins between two writes. This never waits for a slow
-    /// disk: the replica then serves nothing until its write has ended, and takes the assignment afterwards.
+    /// Applies this replica's assignment from the metadata log. A new leader epoch begins between two writes. This method never waits for a
+    /// slow disk: the replica then serves no requests until its write has finished, and applies the assignment afterwards.
     /// </summary>
     public void Assign(in PartitionAssignment assignment, int minInSyncReplicas, long nowMs)
     {
@@ -192,15 +195,13 @@ public sealed class Partition
         ready.Complete();
     }
 
-    /// <summary>Appends the records of a producer; <paramref name="after"/> says what is committed then, and who leads.</summary>
+    /// <summary>Appends a producer's records. <paramref name="after"/> has the high watermark and the leader after the append.</summary>
     public AppendOutcome Append(
         ReadOnlyMemory<byte> records, short acks, long nowMs, bool allowsZstd, out PartitionView after, VerificationGuard? guard = null) =>
         Append(records, acks, new AppendContext(AnyEpoch, AppendOrigin.Client, nowMs, allowsZstd, guard), out after);
 
-    /// <summary>
-    /// Appends what a coordinator of this broker writes, provided that the broker still leads in the epoch in which it decided.
-    /// </summary>
-    /// <returns>NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS, or as of any append.</returns>
+    /// <summary>Appends the records of a local coordinator, if this broker still leads in the epoch in which they were generated.</summary>
+    /// <returns>NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS, or the errors of any append.</returns>
     public AppendOutcome AppendOfCoordinator(
         ReadOnlyMemory<byte> records, int leaderEpoch, long nowMs, out long highWatermark, short markerVersion = 0)
     {
@@ -210,22 +211,22 @@ public sealed class Partition
         return outcome;
     }
 
-    /// <summary>Whether <see cref="AppendOfCoordinator"/> would be refused now whatever the records are.</summary>
+    /// <summary>The error that <see cref="AppendOfCoordinator"/> would return now for any records.</summary>
     public ErrorCode CheckAppendOfCoordinator(int leaderEpoch) => _writer.Check(leaderEpoch, acks: -1);
 
-    /// <summary>Appends the marker that ends a transaction; <paramref name="after"/> says whether it is committed.</summary>
-    /// <returns>INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED, or as of any append.</returns>
+    /// <summary>Appends a transaction marker. <paramref name="after"/> shows whether it is committed.</summary>
+    /// <returns>INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED, or the errors of any append.</returns>
     public AppendOutcome AppendMarker(ReadOnlyMemory<byte> marker, short transactionVersion, long nowMs, out PartitionView after) =>
         Append(marker, acks: -1, new AppendContext(AnyEpoch, AppendOrigin.Coordinator, nowMs, MarkerVersion: transactionVersion),
             out after);
 
-    /// <summary>What a reader may see now, or why it may see nothing.</summary>
+    /// <summary>The offsets that a reader may read now, or the error that it gets.</summary>
     public PartitionView View(
         int currentLeaderEpoch, bool mustLead, ReadLimit limit, int replicaId = -1, (NearbyReader? Who, long Offset) reader = default)
     {
         lock (_lock)
         {
-            // Retention moves the start of the log by itself.
+            // Retention advances the log start offset without notifying the replica.
             if (Log.LogStartOffset > _leader.LogStartOffset)
                 _leader.MoveLogStart(Log.LogStartOffset);
             ErrorCode error = _state.Refusal != ErrorCode.None ? _state.Refusal : _leader.CheckEpoch(currentLeaderEpoch, mustLead);
@@ -235,7 +236,10 @@ public sealed class Partition
         }
     }
 
-    /// <summary>Notes how far a follower's copy reaches, wakes those who waited for it, and proposes it for the in-sync replicas.</summary>
+    /// <summary>
+    /// Records a follower's fetch position, completes the requests that waited for it, and proposes to expand the ISR if the follower has
+    /// caught up.
+    /// </summary>
     public ErrorCode FollowerFetched(in IncomingFetch fetch, out long highWatermark)
     {
         ReadyWaits ready;
@@ -260,7 +264,7 @@ public sealed class Partition
         return error;
     }
 
-    /// <summary>Proposes to leave out in-sync followers that lag, and repeats a sync that has failed.</summary>
+    /// <summary>Proposes to shrink the ISR if followers lag, and retries a failed sync.</summary>
     public void LeaveLaggards(long nowMs)
     {
         _writer.SyncIfDue();
@@ -280,14 +284,14 @@ public sealed class Partition
             _site.Propose(this, proposal);
     }
 
-    /// <summary>Whether the controller's answer to a proposal still matters.</summary>
+    /// <summary>Whether a proposal is still pending.</summary>
     internal bool IsProposed(IsrProposal proposal)
     {
         lock (_lock)
             return _state.Abandoned == ErrorCode.None && _leader.IsProposed(proposal);
     }
 
-    /// <summary>Takes the controller's answer to a proposal; true when it must be asked again.</summary>
+    /// <summary>Applies the controller's response to a proposal; true if the proposal must be retried.</summary>
     internal bool ProposalAnswered(IsrProposal proposal, AlterPartitionResponse.PartitionData answer, long nowMs)
     {
         ReadyWaits ready;
@@ -314,7 +318,7 @@ public sealed class Partition
         lowWatermark = requiredOffset = -1;
         if (_writer.Check(AnyEpoch, acks: 1) is not ErrorCode.None and var refusal) return refusal;
 
-        // The log refuses an offset above its high watermark.
+        // The log rejects an offset above its high watermark.
         long target = offset == -1 ? HighWatermark : offset;
         ErrorCode error = _writer.Exclusive(() =>
             _writer.Check(AnyEpoch, acks: 1) is not ErrorCode.None and var late ? late
@@ -336,14 +340,16 @@ public sealed class Partition
         return ErrorCode.None;
     }
 
-    /// <summary>Parks one partition of a fetch. False when bytes came since it looked: it should read again.</summary>
+    /// <summary>Parks one partition of a fetch. False if bytes arrived since its last read, so that it should read again.</summary>
     public bool TryPark(FetchWait wait, long seenBytes)
     {
         lock (_lock)
             return _leader.TryPark(wait, seenBytes);
     }
 
-    /// <summary>Parks a follower from fetch to fetch. False unless it is in sync, has everything, and the reading is still true.</summary>
+    /// <summary>
+    /// Parks a follower across fetches. False unless it is in the ISR and fully caught up, and the read is still current.
+    /// </summary>
     internal bool TryRest(FetchWait wait, in FetchRead read, int replicaId)
     {
         lock (_lock)
@@ -354,14 +360,14 @@ public sealed class Partition
         }
     }
 
-    /// <summary>Parks a produce until it is committed. False when its outcome is known.</summary>
+    /// <summary>Parks a produce until its records are committed. False if its outcome is already known.</summary>
     public bool TryPark(ProduceWait wait)
     {
         lock (_lock)
             return _leader.TryPark(wait);
     }
 
-    /// <summary>Has a DeleteRecords wait for the followers.</summary>
+    /// <summary>Parks a DeleteRecords request until the followers have advanced their log start offsets.</summary>
     internal void Park(WaitingDeletionPart wait)
     {
         ErrorCode error;
@@ -393,15 +399,15 @@ public sealed class Partition
             _leader.Unpark(wait);
     }
 
-    /// <summary>False when the produce was committed or refused in the meantime.</summary>
+    /// <summary>False if the produce was committed or has failed in the meantime.</summary>
     public bool Unpark(ProduceWait wait)
     {
         lock (_lock)
             return _leader.Unpark(wait);
     }
 
-    /// <summary>Lets another log with the same records take the place of this one; nobody appends meanwhile.</summary>
-    /// <param name="replacement">Makes it of the present log, or tells by null that it is not ready.</param>
+    /// <summary>Replaces the log with another that has the same records. Appends are blocked meanwhile.</summary>
+    /// <param name="replacement">Returns the new log, given the current one, or null if it is not ready.</param>
     internal bool TryReplaceLog(Func<PartitionLog, PartitionLog?> replacement)
     {
         bool isReplaced = _writer.Exclusive(() =>
@@ -424,7 +430,7 @@ public sealed class Partition
         return isReplaced;
     }
 
-    /// <summary>How far this copy reaches, for a fetch from the leader.</summary>
+    /// <summary>The replica's offsets and latest epoch, for a fetch from the leader.</summary>
     internal FollowerPosition Position => new(Log.LogStartOffset, Log.LogEndOffset, Log.LatestEpoch);
 
     /// <inheritdoc cref="PartitionWriter.Follow"/>
@@ -434,7 +440,9 @@ public sealed class Partition
     /// <summary>After <see cref="Abandon"/>: returns when nothing writes to the log any more.</summary>
     internal void WaitForWrite() => _writer.WaitForWrite();
 
-    /// <summary>Answers everybody who waits here or comes later with an error: the partition is deleted or its directory failed.</summary>
+    /// <summary>
+    /// Fails all waiting and future requests with an error, for example because the partition is deleted or its directory has failed.
+    /// </summary>
     public void Abandon(ErrorCode result)
     {
         ReadyWaits ready;

@@ -16,8 +16,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// The replicas of this broker. Follows the metadata image on the publisher's thread: opens, assigns, configures and deletes them
-/// before clients can see the image. Requests look replicas up without a lock.
+/// The replicas of this broker, like Kafka's ReplicaManager. Receives metadata images on the publisher's thread, and opens, assigns,
+/// configures and deletes replicas before clients can see the image. Requests look replicas up without a lock.
 /// </summary>
 public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvider time, ILogger logger)
 {
@@ -36,19 +36,19 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     private ReplicaWithdrawals? _withdrawals;
     private LeaderSite? _site;
 
-    /// <summary>Takes proposals of the leaders here to the controller.</summary>
+    /// <summary>Sends the ISR changes that local leaders propose to the controller.</summary>
     public Action<Partition, IsrProposal> Propose { get; init; } = static (_, _) => { };
 
-    /// <summary>How long a follower may lag and still count.</summary>
+    /// <summary>How long a follower may lag and stay in the ISR.</summary>
     public long LagTimeMaxMs { get; } = config.Values.Long("replica.lag.time.max.ms");
 
-    /// <summary>Copies what other brokers lead; null where nothing is copied.</summary>
+    /// <summary>The replica fetchers; null if this broker does not replicate.</summary>
     public ReplicaFetchers? Fetchers { get; init; }
 
     /// <summary>The broker whose replicas these are.</summary>
     public int BrokerId => _brokerId;
 
-    /// <summary>Replicas on their way to another directory.</summary>
+    /// <summary>Moves replicas between log directories.</summary>
     public ReplicaMoves Moves => _moves ??= new ReplicaMoves(
         logs,
         name => Find(name.Topic, name.Partition, out Partition? partition) == ErrorCode.None ? partition : null,
@@ -59,14 +59,14 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     /// <summary>Replicas that give up leadership and leave the ISR while they have a fault.</summary>
     public ReplicaWithdrawals Withdrawals => LazyInitializer.EnsureInitialized(ref _withdrawals, () => new(this, time, logger));
 
-    /// <summary>Where new replicas are made.</summary>
+    /// <summary>Chooses the log directory of new replicas.</summary>
     public DirectoryChoice Directories { get; } = new(config, logs);
 
-    /// <summary>How fast records may be copied.</summary>
+    /// <summary>The replication throttles.</summary>
     public ReplicationThrottles Throttles { get; } = new(config.Values, time);
 
     /// <summary>
-    /// Whether consumers are sent to a replica in their rack (KIP-392). Selectors other than Kafka's own cannot be loaded.
+    /// Whether consumers get a preferred read replica in their rack (KIP-392). Selectors other than Kafka's own cannot be loaded.
     /// </summary>
     public bool PrefersNearbyReplicas { get; } =
         config.Values.Text("replica.selector.class") == "org.apache.kafka.common.replica.RackAwareReplicaSelector";
@@ -74,7 +74,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     /// <summary>The image whose replicas are open.</summary>
     public MetadataImage Image => _image;
 
-    /// <summary>The directories that hold replicas; the metadata log may have one of its own beside them.</summary>
+    /// <summary>The directories that hold replicas. The metadata log may have a separate one.</summary>
     public IReadOnlyList<string> DataDirectories => config.LogDirectories;
 
     /// <summary>Whether the disk of any log directory is slow now.</summary>
@@ -82,7 +82,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     {
         get
         {
-            // By index: no enumerator for each produce.
+            // Indexed, to avoid allocating an enumerator for each produce.
             for (int index = 0; index < logs.Directories.Count; index++)
             {
                 if (logs.Directories[index].Disk.IsSlow) return true;
@@ -108,7 +108,9 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         }
     }
 
-    /// <summary>What went through the topics that have replicas here, and through all that were here since the start.</summary>
+    /// <summary>
+    /// The traffic of each topic that has replicas on this broker, and the total since the start, including deleted topics.
+    /// </summary>
     internal (IReadOnlyList<(string Topic, TopicTraffic Traffic)> ByTopic, TopicTraffic Sum) ReadTraffic()
     {
         List<(string Topic, TopicTraffic Traffic)> byTopic = [];
@@ -128,8 +130,8 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     }
 
     /// <summary>
-    /// An append was refused. Clients have to deal with some reasons (another leader, too large, damaged on the way); the others count as
-    /// failures of this broker and are logged.
+    /// Records a failed append. Clients are expected to handle some errors (not the leader, too large, corrupted in transit). The others
+    /// count as failures of this broker and are logged.
     /// </summary>
     internal void AppendFailed(Partition partition, in AppendOutcome outcome)
     {
@@ -152,7 +154,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     }
 
     /// <summary>Finds a replica by topic id.</summary>
-    /// <returns>UNKNOWN_TOPIC_ID, or as by name.</returns>
+    /// <returns>UNKNOWN_TOPIC_ID, or the same errors as the lookup by name.</returns>
     public ErrorCode Find(Uuid topicId, int index, out Partition? partition)
     {
         partition = _byId.TryGetValue(topicId, out HostedTopic? hosted) ? hosted.Find(index) : null;
@@ -163,13 +165,13 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         return topic is null ? ErrorCode.UnknownTopicId : WhyNot(topic, hosted, index);
     }
 
-    /// <summary>The placement of a partition that other brokers hold; null when it does not exist.</summary>
+    /// <summary>The metadata of a partition that other brokers host; null if it does not exist.</summary>
     public PartitionImage? Placement(string topic, int index) => _image.Topic(topic)?.Partition(index);
 
-    /// <summary>The same by topic id.</summary>
+    /// <summary>The metadata of a partition by topic id; null if it does not exist.</summary>
     public PartitionImage? Placement(Uuid topicId, int index) => _image.Topic(topicId)?.Partition(index);
 
-    /// <summary>Answers everybody who waits for a replica, because the broker stops: clients look for another leader.</summary>
+    /// <summary>Fails all waiting requests at shutdown, so that clients look for another leader.</summary>
     public void Stop()
     {
         Moves.Stop();
@@ -179,7 +181,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
             partition.WaitForWrite();
     }
 
-    /// <summary>Where clients of a listener reach some brokers; those without that listener are left out.</summary>
+    /// <summary>The endpoints of some brokers on a listener. Brokers without that listener are left out.</summary>
     public IEnumerable<BrokerEndpoint> Endpoints(IEnumerable<int> brokers, string listener)
     {
         foreach (int id in brokers)
@@ -190,20 +192,20 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     }
 
     /// <summary>
-    /// Loads the logs that are on disk, whether they still belong here or not. The image may be old: no producer is forgotten for it, and
-    /// logs get their present properties when they are opened.
+    /// Loads all logs on disk, even those that are no longer assigned to this broker. The image may be stale, so producers do not expire
+    /// under it; logs get their current configuration when their replicas are opened.
     /// </summary>
     public void Load(MetadataImage image) =>
         logs.Load(name => _settings.Of(image, name.Topic).Log with { ProducerExpirationMs = long.MaxValue });
 
-    /// <summary>Sets logs aside that the cluster does not place here any more.</summary>
+    /// <summary>Sets aside stray logs: those that are no longer assigned to this broker.</summary>
     public void SetAsideStrays(MetadataImage image) => logs.SetAside((name, id) =>
     {
         TopicImage? topic = id == Uuid.Zero ? image.Topic(name.Topic) : image.Topic(id);
         return topic?.Partition(name.Partition)?.Replicas.Contains(_brokerId) != true;
     });
 
-    /// <summary>Takes over every replica of the newest image, and follows the publisher from then on.</summary>
+    /// <summary>Opens every replica of the latest image and subscribes to metadata updates.</summary>
     public void Follow(MetadataPublisher publisher) => publisher.Follow(
         image =>
         {
@@ -215,7 +217,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         },
         (_, after, changes) => Apply(after, changes));
 
-    /// <summary>Tries again to open replicas whose logs could not be created: the disk may have room, or respond, by now.</summary>
+    /// <summary>Retries opening replicas whose logs could not be created: the disk may have space, or respond, by now.</summary>
     /// <returns>False when some still cannot be opened.</returns>
     public bool OpenOffline()
     {
@@ -256,7 +258,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         ReportFaults();
     }
 
-    // Withdrawals are decided by the image, so only once it has the replicas.
+    // Withdrawals are decided from the image, so report faults only once it contains the replicas.
     private void ReportFaults()
     {
         foreach ((TopicIdPartition id, ReplicaFaults fault) in _unreportedFaults) Withdrawals.Report(id, fault);
@@ -399,7 +401,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
 
     private LeaderSite Site => _site ??= new(id => _image.IsAlive(id), Propose, LagTimeMaxMs, Withdrawals.Report);
 
-    // Replicas come and go a moment before the image says so.
+    // Replicas are added and removed shortly before the image is updated.
     private ErrorCode WhyNot(TopicImage? topic, HostedTopic? hosted, int index)
     {
         if (topic?.Partition(index) is not { } partition)

@@ -57,7 +57,7 @@ internal static class PartitionReader
         }
     }
 
-    /// <summary>Notes the offsets; false when the response is an error or a hint instead of records.</summary>
+    /// <summary>Validates the fetch and records the offsets; false if the response is an error or a hint instead of records.</summary>
     private static bool Check(ref FetchRead read, in FetchParameters parameters, bool notesProgress, out PartitionView view)
     {
         view = default;
@@ -110,15 +110,15 @@ internal static class PartitionReader
         read.CannotGrow |= offset < view.EndOffset && log.UpperBoundAt(read.SegmentOffset.Value) < view.EndOffset;
     }
 
-    /// <summary>Replicas that are in sync stay so whatever the throttle (KIP-73).</summary>
+    /// <summary>Replicas in the ISR are never throttled, so that they stay in it (KIP-73).</summary>
     private static bool IsHeldBack(Partition partition, in PartitionView view, in FetchParameters parameters) =>
         parameters.Throttle is { } throttle && partition.Throttled.HasFlag(ThrottledRoles.Leader)
             && !view.InSync.Contains(parameters.ReplicaId) && throttle.IsExceeded;
 
-    /// <summary>Only what agrees with this log counts as a copy of it.</summary>
+    /// <summary>Only a follower whose log has not diverged counts as making progress.</summary>
     private static ErrorCode NoteProgress(ref FetchRead read, Partition partition, in FetchParameters parameters)
     {
-        // KIP-903: the fetch of an earlier start of the broker says nothing about what it has now.
+        // KIP-903: a fetch with a stale broker epoch says nothing about what the broker has now.
         if (parameters.Follower == FollowerStanding.Outdated)
             return ErrorCode.NotLeaderOrFollower;
 
@@ -170,7 +170,7 @@ internal static class PartitionReader
         ReadStatus.Corrupt when replicaId == FetchParameters.ConsumerId => ErrorCode.KafkaStorageError,
         ReadStatus.Corrupt => ErrorCode.CorruptMessage,
         ReadStatus.Failed => ErrorCode.KafkaStorageError,
-        // Retention or DeleteRecords was faster than this reading.
+        // Retention or DeleteRecords removed the offset during this read.
         _ => ErrorCode.OffsetOutOfRange,
     };
 
@@ -185,7 +185,7 @@ internal static class PartitionReader
         read.LogStartOffset = -1;
     }
 
-    /// <summary>In the order of their markers. As in Kafka, a few may begin behind the slice; clients look for those they need.</summary>
+    /// <summary>Ordered by their markers. As in Kafka, a few may begin after the slice; clients pick those they need.</summary>
     private static FetchResponse.AbortedTransaction[] AbortedIn(in FetchRead read, in LogSlice slice, in FetchParameters parameters) =>
         [.. read.Partition!.Log.AbortedTransactions(read.Asked.FetchOffset, slice.UpperBound(onlyCached: !parameters.MayBlock))
             .Select(aborted =>

@@ -29,39 +29,44 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica)
         set => _isWithdrawn = value;
     }
 
-    /// <summary>The error of every request once the partition is deleted or the broker stops; none before.</summary>
+    /// <summary>The error that every request gets once the partition is deleted or the broker stops; None before.</summary>
     public ErrorCode Abandoned { get; set; }
 
     /// <summary>The controller has replaced this broker as the leader of every epoch up to this one.</summary>
     public int EndedLeaderEpoch { get; set; } = -1;
 
-    /// <summary>A new leader epoch that cannot begin while a write of the old one is in progress; null nearly always.</summary>
+    /// <summary>A new leader epoch that cannot begin while a write of the old one is in progress; almost always null.</summary>
     public DeferredAssignment? Deferred { get; set; }
 
-    /// <summary>Whether <see cref="Replica"/> leads in an epoch that is over.</summary>
+    /// <summary>Whether <see cref="Replica"/> is the leader of an epoch that has ended.</summary>
     public bool HasLostLeadership => Replica.IsLeader && (Replica.LeaderEpoch <= EndedLeaderEpoch || Deferred is not null);
 
-    /// <summary>Why no request is served now; none when they are.</summary>
+    /// <summary>The error that every request gets now; None while requests are served.</summary>
     public ErrorCode Refusal =>
         Abandoned != ErrorCode.None ? Abandoned
         : Log.IsOffline ? ErrorCode.KafkaStorageError
         : _isWithdrawn || Deferred is not null || HasLostLeadership ? ErrorCode.NotLeaderOrFollower
         : ErrorCode.None;
 
-    /// <summary>The offsets now, and the leader unless that would send a client back to this broker in vain.</summary>
+    /// <summary>The current offsets. An error omits the leader if it would wrongly send the client back to this broker.</summary>
     public PartitionView View(ErrorCode error, ReadLimit limit, NearbyReader? reader = null, long offset = 0)
     {
         PartitionView view = PartitionView.Of(Replica, error, limit, reader, offset);
         return error != ErrorCode.None && HasLostLeadership ? view with { Leader = -1 } : view;
     }
 
-    /// <summary>Gives the log the high watermark and takes its last stable offset; on a follower only writes change them.</summary>
+    /// <summary>
+    /// On the leader, passes the high watermark to the log and reads its last stable offset. On a follower only writes change them.
+    /// </summary>
     public void PublishLeaderOffsets()
     {
         if (Replica.IsLeader) PublishOffsets();
     }
 
-    /// <summary>The same in any role. The caller keeps truncations out, during which the log's producer state waits for the disk.</summary>
+    /// <summary>
+    /// Exchanges the offsets with the log in any role. The caller must exclude truncations, during which the log's producer state waits for
+    /// the disk.
+    /// </summary>
     public void PublishOffsets()
     {
         Log.UpdateHighWatermark(Replica.HighWatermark);
@@ -69,7 +74,7 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica)
     }
 }
 
-/// <summary>The newest assignment of a partition while it waits for a write to end; its task completes when it is applied.</summary>
+/// <summary>The latest assignment of a partition while it waits for a write to finish. Its task completes when it is applied.</summary>
 internal sealed class DeferredAssignment() : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
 {
     public required PartitionAssignment Assignment { get; set; }

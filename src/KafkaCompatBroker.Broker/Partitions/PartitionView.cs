@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
-/// <summary>The offsets of a partition at one moment, seen under its lock.</summary>
+/// <summary>A snapshot of a partition's offsets, taken under its lock.</summary>
 public readonly struct PartitionView
 {
     public required ErrorCode Error { get; init; }
@@ -13,7 +13,7 @@ public readonly struct PartitionView
 
     public required int LeaderEpoch { get; init; }
 
-    /// <summary>False while a new leader does not know how far the old one had committed.</summary>
+    /// <summary>False while a new leader does not know the previous leader's high watermark.</summary>
     public required bool IsHighWatermarkKnown { get; init; }
 
     public required long LogStartOffset { get; init; }
@@ -33,13 +33,13 @@ public readonly struct PartitionView
     /// <summary>Running total of bytes that this reader may see, for parking.</summary>
     public required long ReadableBytes { get; init; }
 
-    /// <summary>Where the reader should rather read (KIP-392), -1 when here.</summary>
+    /// <summary>The preferred read replica (KIP-392); -1 if it is this one.</summary>
     public required int NearestReplica { get; init; }
 
-    /// <summary>After an append that flush.messages wants on the device: the result of its sync. Null otherwise.</summary>
+    /// <summary>The result of the sync, after an append that flush.messages requires to be synced. Null otherwise.</summary>
     public Task<ErrorCode>? Sync { get; init; }
 
-    /// <summary>Looks at a partition; called under its lock.</summary>
+    /// <summary>Takes a snapshot of a partition; called under its lock.</summary>
     public static PartitionView Of(
         LocalReplica leader, ErrorCode error, ReadLimit limit, NearbyReader? reader = null, long offset = 0) => new()
         {

@@ -6,16 +6,16 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// Changes the log of a partition, one change at a time. Its write lock is held while the disk is waited for, so only writers take it;
-/// the lock of <see cref="PartitionState"/> is taken inside it, before and after the disk is called. The leader epoch does not change in
-/// between. Waiting requests are completed, and syncs are requested, after both locks are released.
+/// Changes the log of a partition, one change at a time. Its write lock is held during disk I/O, so only writers take it. The lock of <see
+/// cref="PartitionState"/> is taken inside it, before and after the I/O, and the leader epoch does not change in between. Waiting requests
+/// are completed, and syncs are requested, after both locks are released.
 /// </summary>
 internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id, LeaderSite site)
 {
-    /// <summary>The leader epoch of an append that is content with the present one.</summary>
+    /// <summary>The leader epoch of an append that accepts any current epoch.</summary>
     public const int AnyEpoch = -1;
 
-    // How often a thread that must not wait for a slow disk looks whether it has become one.
+    // How often a thread that waits for the write lock checks whether the disk has become slow.
     private const int LockPollMs = 5;
 
     private readonly Lock _writeLock = new();
@@ -26,7 +26,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
 
     private LocalReplica Replica => state.Replica;
 
-    /// <summary>Whether an append would be refused now whatever its records are.</summary>
+    /// <summary>The error that any append would get now.</summary>
     public ErrorCode Check(int leaderEpoch, short acks)
     {
         lock (state.Lock) return LockedCheck(leaderEpoch, acks, refusesStalled: true);
@@ -48,7 +48,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         {
             lock (_writeLock)
             {
-                // An append that has waited for this lock through a stall gets it before the watcher sees that the stall is over.
+                // An append that waited for this lock during a stall gets it before the watcher notices that the stall has ended.
                 ErrorCode refusal = Admit(context.LeaderEpoch, acks, refusesStalled: false, out after);
                 if (refusal != ErrorCode.None) return Refused(refusal);
                 outcome = state.Log.Append(records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true });
@@ -69,10 +69,10 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
     }
 
     /// <summary>Changes the log as a follower, provided that it still follows in that epoch.</summary>
-    /// <param name="leaderEpoch">The epoch in which the leader was asked.</param>
+    /// <param name="leaderEpoch">The leader epoch of the fetch request.</param>
     /// <param name="change">Appends or truncates.</param>
-    /// <param name="leader">What the leader said, to be taken over when the change succeeds or only lacks space; null for nothing.</param>
-    /// <returns>FENCED_LEADER_EPOCH when it follows no more, or the error of the change.</returns>
+    /// <param name="leader">The leader's offsets, applied if the change succeeds or fails only for lack of space; may be null.</param>
+    /// <returns>FENCED_LEADER_EPOCH if the replica no longer follows in that epoch, or the error of the change.</returns>
     /// <exception cref="IOException">The change threw it.</exception>
     public ErrorCode Follow(int leaderEpoch, Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader)
     {
@@ -124,7 +124,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         }
     }
 
-    /// <summary>Keeps writers out until <see cref="Exit"/>. False, and soon, when a write is in progress on a slow disk.</summary>
+    /// <summary>Blocks writers until <see cref="Exit"/>. Returns false promptly if a write is in progress on a slow disk.</summary>
     public bool TryEnter()
     {
         while (!_writeLock.TryEnter(state.Log.Disk.IsSlow ? 0 : LockPollMs))
@@ -135,7 +135,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         return true;
     }
 
-    /// <summary>Ends what <see cref="TryEnter"/> began.</summary>
+    /// <summary>Releases the lock that <see cref="TryEnter"/> took.</summary>
     public void Exit() => _writeLock.Exit();
 
     /// <summary>Returns when the write that is in progress has ended.</summary>
@@ -145,7 +145,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         _writeLock.Exit();
     }
 
-    /// <summary>Requests a sync if flush.messages asks for one and none is under way: after a start, or after one that failed.</summary>
+    /// <summary>Requests a sync if flush.messages requires one and none is in progress: after a start, or after a failed sync.</summary>
     public void SyncIfDue()
     {
         lock (state.Lock)
@@ -157,7 +157,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         _ = RequestSync();
     }
 
-    /// <summary>Holds the high watermark back if flush.messages asks for a sync. Called under the lock of the state.</summary>
+    /// <summary>Holds the high watermark back if flush.messages requires a sync. Called under the lock of the state.</summary>
     public bool RequireSyncIfDue()
     {
         PartitionLog log = state.Log;
@@ -193,7 +193,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         }
     }
 
-    // The log says what was appended, not the outcome: an append may fail after its records are in. True when a sync must follow.
+    // Uses the log's end offset, not the outcome, because an append may fail after its records are written. True if a sync must follow.
     private bool TakeOverLogEnd(int bytes)
     {
         long logEndOffset = state.Log.LogEndOffset;
@@ -291,8 +291,8 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
     }
 }
 
-/// <summary>What a follower takes over from a fetch response.</summary>
+/// <summary>The values that a follower takes from a fetch response.</summary>
 /// <param name="HighWatermark">The leader's high watermark.</param>
 /// <param name="LogStartOffset">The leader's log start offset.</param>
-/// <param name="CopiedBytes">Size of the batches in it.</param>
+/// <param name="CopiedBytes">The size of the fetched batches.</param>
 internal readonly record struct LeaderOffsets(long HighWatermark, long LogStartOffset, int CopiedBytes);

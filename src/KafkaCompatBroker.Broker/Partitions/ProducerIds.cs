@@ -3,9 +3,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// Hands out producer ids, each once, from blocks of the controller (KIP-730). What is left of a block is lost at a restart.
+/// Hands out unique producer ids from blocks that the controller allocates (KIP-730). The unused part of a block is lost at a restart.
 /// </summary>
-/// <param name="allocate">Asks the controller for a block.</param>
+/// <param name="allocate">Requests a block from the controller.</param>
 public sealed class ProducerIds(Func<Task<AllocateProducerIdsResponse>> allocate)
 {
     private readonly Lock _lock = new();

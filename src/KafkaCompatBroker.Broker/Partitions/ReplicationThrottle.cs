@@ -4,22 +4,22 @@ using KafkaCompatBroker.Coordination.Partitions;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// One kind of copying that operators may hold back (KIP-73). What goes beyond the limit has gone already; nothing more should go until the
-/// rate is below it again. Any thread.
+/// One replication quota (KIP-73). Bytes are counted after they are transferred; once the rate exceeds the limit, callers should transfer
+/// nothing until it is below the limit again. Thread-safe.
 /// </summary>
 public sealed class ReplicationThrottle(ByteRate rate, TimeProvider time)
 {
     private readonly Lock _lock = new();
     private long _bytesPerSecondMax = long.MaxValue;
 
-    /// <summary>Most bytes a second.</summary>
+    /// <summary>The limit, in bytes per second.</summary>
     public long BytesPerSecondMax
     {
         get => Interlocked.Read(ref _bytesPerSecondMax);
         set => Interlocked.Exchange(ref _bytesPerSecondMax, value);
     }
 
-    /// <summary>Whether more has gone lately than may.</summary>
+    /// <summary>Whether the recent rate exceeds the limit.</summary>
     public bool IsExceeded
     {
         get
@@ -34,7 +34,7 @@ public sealed class ReplicationThrottle(ByteRate rate, TimeProvider time)
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Counts bytes that went, whether they were held back before or not.</summary>
+    /// <summary>Records transferred bytes, whether or not they were delayed.</summary>
     public void Count(long bytes)
     {
         if (bytes <= 0)

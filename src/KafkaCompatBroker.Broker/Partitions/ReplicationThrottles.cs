@@ -4,7 +4,7 @@ using KafkaCompatBroker.Coordination.Partitions;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
-/// <summary>The throttles of a broker, with the limits that operators set while it runs; server.properties cannot set any.</summary>
+/// <summary>The replication throttles of a broker. Their limits are dynamic configurations; server.properties cannot set them.</summary>
 public sealed class ReplicationThrottles
 {
     /// <param name="values">The broker's properties.</param>
@@ -21,16 +21,16 @@ public sealed class ReplicationThrottles
                 values.Int("alter.log.dirs.replication.quota.window.size.seconds") * 1000L), time);
     }
 
-    /// <summary>What leaders here give to followers elsewhere.</summary>
+    /// <summary>Throttles what local leaders send to followers.</summary>
     public ReplicationThrottle Leaders { get; }
 
-    /// <summary>What followers here take from leaders elsewhere.</summary>
+    /// <summary>Throttles what local followers fetch from leaders.</summary>
     public ReplicationThrottle Followers { get; }
 
-    /// <summary>What replicas copy that move between log directories.</summary>
+    /// <summary>Throttles replica moves between log directories.</summary>
     public ReplicationThrottle Moves { get; }
 
-    /// <summary>Takes over limits that may have changed.</summary>
+    /// <summary>Applies the current limits.</summary>
     public void Configure(DynamicBrokerConfigs configs)
     {
         Leaders.BytesPerSecondMax = Limit(configs, "leader.replication.throttled.rate");

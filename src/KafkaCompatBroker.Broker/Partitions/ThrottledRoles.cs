@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Broker.Partitions;
 
-/// <summary>The roles of a replica in which operators hold back its copying (KIP-73).</summary>
+/// <summary>The roles in which a replica's replication is throttled (KIP-73).</summary>
 [Flags]
 public enum ThrottledRoles
 {

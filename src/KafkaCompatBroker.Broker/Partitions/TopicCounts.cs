@@ -3,7 +3,7 @@ using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
-/// <summary>Counts what goes through the replicas of one topic on this broker, from its start on. Any thread.</summary>
+/// <summary>Counts the traffic of one topic on this broker since the broker started. Thread-safe.</summary>
 public sealed class TopicCounts
 {
     private long _recordsIn;
@@ -20,7 +20,7 @@ public sealed class TopicCounts
     private long _replicationBytesIn;
     private long _replicationBytesOut;
 
-    /// <summary>So many bytes were to be appended to one partition.</summary>
+    /// <summary>Counts an attempt to append to one partition.</summary>
     public void Produced(in AppendOutcome outcome, int bytes)
     {
         Interlocked.Increment(ref _produces);
@@ -36,13 +36,13 @@ public sealed class TopicCounts
             Interlocked.Add(ref _recordsConverted, records);
     }
 
-    /// <summary>A follower here got so many bytes from its leader.</summary>
+    /// <summary>Counts bytes that a local follower fetched from its leader.</summary>
     public void Copied(int bytes) => Interlocked.Add(ref _replicationBytesIn, bytes);
 
-    /// <summary>An append failed for a reason that the broker has to answer for.</summary>
+    /// <summary>Counts an append that failed with an error which clients are not expected to handle.</summary>
     public void ProduceFailed() => Interlocked.Increment(ref _failedProduces);
 
-    /// <summary>A fetch asked for one partition, and got so many bytes of records or an error.</summary>
+    /// <summary>Counts the fetch of one partition, with its record bytes or its error.</summary>
     public void Fetched(int bytes, ErrorCode error, bool isFollower)
     {
         Interlocked.Increment(ref _fetches);
@@ -52,10 +52,10 @@ public sealed class TopicCounts
             Interlocked.Increment(ref _failedFetches);
     }
 
-    /// <summary>The controller accepted other in-sync replicas of a partition that is led here.</summary>
+    /// <summary>Counts an ISR change that the controller accepted for a partition that this broker leads.</summary>
     public void InSyncChanged(bool areFewer) => Interlocked.Increment(ref areFewer ? ref _isrShrinks : ref _isrExpands);
 
-    /// <summary>The counts now.</summary>
+    /// <summary>The current counts.</summary>
     public TopicTraffic Read() => new(
         Interlocked.Read(ref _recordsIn), Interlocked.Read(ref _bytesIn), Interlocked.Read(ref _bytesOut), Interlocked.Read(ref _produces),
         Interlocked.Read(ref _fetches), Interlocked.Read(ref _failedProduces), Interlocked.Read(ref _isrShrinks),

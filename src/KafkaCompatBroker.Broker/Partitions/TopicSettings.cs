@@ -5,8 +5,8 @@ using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
-/// <summary>The effective properties of a topic, in the form that logs and partitions take.</summary>
-/// <param name="Log">For the log.</param>
+/// <summary>The effective configuration of a topic, in the form that logs and partitions use.</summary>
+/// <param name="Log">The configuration of the log.</param>
 /// <param name="MinInSyncReplicas">min.insync.replicas.</param>
 /// <param name="ThrottledLeaders">The replicas of this broker that are throttled while they lead.</param>
 /// <param name="ThrottledFollowers">Those that are throttled while they follow.</param>
@@ -21,7 +21,7 @@ public sealed record TopicSettings(
         | (ThrottledFollowers.Contains(partition) ? ThrottledRoles.Follower : ThrottledRoles.None);
 
     /// <param name="values">The effective properties of the topic.</param>
-    /// <param name="broker">Those of the broker.</param>
+    /// <param name="broker">The effective properties of the broker.</param>
     /// <param name="brokerId">The broker.</param>
     public static TopicSettings Of(ConfigValues values, ConfigValues broker, int brokerId)
     {

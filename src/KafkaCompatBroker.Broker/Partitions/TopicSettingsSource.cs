@@ -5,8 +5,8 @@ using KafkaCompatBroker.Coordination.Image;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// The settings of topics. Those without properties of their own, most of many thousands, share one object, which is worked out again only
-/// when the broker's dynamic properties change. Any thread.
+/// Resolves the settings of topics. Topics without overrides, usually most of many thousands, share one object, which is recomputed only
+/// when the broker's dynamic properties change. Thread-safe.
 /// </summary>
 public sealed class TopicSettingsSource(ConfigResolver resolver, int brokerId)
 {

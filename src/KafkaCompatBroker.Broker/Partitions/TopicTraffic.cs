@@ -1,19 +1,19 @@
 namespace KafkaCompatBroker.Broker.Partitions;
 
-/// <summary>What went through a topic, or all of them, on this broker since it started.</summary>
+/// <summary>The traffic of one topic, or of all topics, on this broker since it started.</summary>
 /// <param name="RecordsIn">Records appended.</param>
 /// <param name="BytesIn">Their bytes, as they are in the log.</param>
-/// <param name="BytesOut">Bytes of records that consumers got; followers are left out.</param>
-/// <param name="Produces">Partitions that appends asked for.</param>
-/// <param name="Fetches">Partitions that fetches asked for, those of followers included.</param>
-/// <param name="FailedProduces">Appends that failed for a reason that the broker has to answer for.</param>
-/// <param name="IsrShrinks">How often partitions led here lost an in-sync replica.</param>
-/// <param name="IsrExpands">How often they got one.</param>
-/// <param name="FailedFetches">Reads that failed for a reason that the broker has to answer for.</param>
+/// <param name="BytesOut">Bytes of records sent to consumers, not counting followers.</param>
+/// <param name="Produces">Append attempts, counted per partition.</param>
+/// <param name="Fetches">Fetches, counted per partition, including those of followers.</param>
+/// <param name="FailedProduces">Appends that failed with an error which clients are not expected to handle.</param>
+/// <param name="IsrShrinks">How often the ISR of a partition that this broker leads has shrunk.</param>
+/// <param name="IsrExpands">How often such an ISR has expanded.</param>
+/// <param name="FailedFetches">Reads that failed because of a fault of the broker.</param>
 /// <param name="BytesRejected">Bytes of batches that were too large.</param>
-/// <param name="RecordsConverted">Records whose batch had to be made anew.</param>
+/// <param name="RecordsConverted">Records whose batch had to be rebuilt.</param>
 /// <param name="ReplicationBytesIn">Bytes copied from leaders.</param>
-/// <param name="ReplicationBytesOut">Bytes of records that followers got.</param>
+/// <param name="ReplicationBytesOut">Bytes of records sent to followers.</param>
 public readonly record struct TopicTraffic(
     long RecordsIn, long BytesIn, long BytesOut, long Produces, long Fetches, long FailedProduces, long IsrShrinks, long IsrExpands,
     long FailedFetches, long BytesRejected, long RecordsConverted, long ReplicationBytesIn, long ReplicationBytesOut)

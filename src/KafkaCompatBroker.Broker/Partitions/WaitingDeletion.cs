@@ -4,14 +4,14 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// A DeleteRecords some of whose partitions wait until the followers have moved the starts of their logs (KIP-107). Completed by
-/// whichever comes first, the last partition or the deadline.
+/// A DeleteRecords request with partitions that wait for the followers to advance their log start offsets (KIP-107). Completes with the
+/// last partition or at the deadline, whichever comes first.
 /// </summary>
 internal sealed class WaitingDeletion(TimerQueue timers) : WaitingRequest(timers)
 {
     private readonly List<WaitingDeletionPart> _parts = [];
 
-    /// <summary>Waits for one more partition; its answer becomes REQUEST_TIMED_OUT if that takes too long.</summary>
+    /// <summary>Adds a partition to wait for. Its result becomes REQUEST_TIMED_OUT if the wait times out.</summary>
     public void Add(Partition partition, long requiredOffset, DeleteRecordsResponse.DeleteRecordsPartitionResult answer)
     {
         WaitingDeletionPart part = new(this, partition, requiredOffset, answer);

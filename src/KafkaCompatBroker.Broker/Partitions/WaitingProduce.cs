@@ -5,15 +5,15 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
-/// A produce some of whose partitions wait for the high watermark (acks=-1) or for a sync (acks=1). Exists only when something waits:
-/// without followers and flush.messages an append is committed at once.
-/// Completed by whichever comes first, the last partition or the deadline.
+/// A Produce request with partitions that wait for the high watermark (acks=-1) or for a sync (acks=1). It is created only if something
+/// waits: without followers and flush.messages an append is committed at once. Completes with the last partition or at the deadline,
+/// whichever comes first.
 /// </summary>
 public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
 {
     internal List<WaitingProducePart> Parts { get; } = [];
 
-    /// <summary>Waits for one more partition; its answer gets the error if the commit fails or comes too late.</summary>
+    /// <summary>Adds a partition to wait for. Its response gets an error if the commit fails or times out.</summary>
     public void Add(Partition partition, int leaderEpoch, long requiredOffset, ProduceResponse.PartitionProduceResponse answer)
     {
         WaitingProducePart part = new(this, partition, answer) { LeaderEpoch = leaderEpoch, RequiredOffset = requiredOffset };

@@ -3,18 +3,21 @@ using KafkaCompatBroker.Broker.Timing;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
-/// <summary>A request some of whose partitions wait. Completed by whichever comes first, the last partition or the deadline.</summary>
+/// <summary>
+/// A request with partitions that wait, like a delayed operation in Kafka. Completes with the last partition or at the deadline, whichever
+/// comes first.
+/// </summary>
 public abstract class WaitingRequest(TimerQueue timers) : TimerEntry, IValueTaskSource
 {
     private ManualResetValueTaskSourceCore<bool> _source;
 
-    // One share belongs to WaitAsync, so that early partitions cannot complete the request while later ones are under way.
+    // The count includes one for WaitAsync, so that early partitions cannot complete the request while later ones are still being added.
     private int _sharesLeft = 1;
 
     /// <summary>Completes when every partition has, or after <paramref name="timeoutMs"/> milliseconds.</summary>
     public ValueTask WaitAsync(int timeoutMs)
     {
-        // Whoever waits for nothing needs no deadline.
+        // No timer is needed if no partition is waiting.
         if (Volatile.Read(ref _sharesLeft) > 1)
             timers.Add(this, timeoutMs);
         GiveUpShare();
@@ -28,7 +31,7 @@ public abstract class WaitingRequest(TimerQueue timers) : TimerEntry, IValueTask
     public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _source.OnCompleted(continuation, state, token, flags);
 
-    /// <summary>One more partition waits.</summary>
+    /// <summary>Counts one more waiting partition.</summary>
     protected void TakeShare() => Interlocked.Increment(ref _sharesLeft);
 
     internal void GiveUpShare()

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Storage.Metadata;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>What one batch of the metadata log or of a snapshot holds, decoded; nothing in it refers to the bytes it came from.</summary>
+/// <summary>The decoded contents of one batch of the metadata log or of a snapshot. They do not refer to the batch's bytes.</summary>
 /// <param name="BaseOffset">Offset of the first record.</param>
 /// <param name="NextOffset">Offset after the last record.</param>
 /// <param name="Epoch">Leader epoch.</param>
@@ -29,7 +29,7 @@ internal sealed record BatchContents(
     SnapshotHeaderRecord? Header,
     bool Footer)
 {
-    /// <summary>Decodes a batch whose checksum is known to be right.</summary>
+    /// <summary>Decodes a batch whose checksum has been verified.</summary>
     /// <exception cref="WireFormatException">A record is not one that this release knows.</exception>
     public static BatchContents Decode(RecordBatchView batch)
     {
@@ -75,7 +75,7 @@ internal sealed record BatchContents(
         return T.Read(ref reader, T.LowestVersion);
     }
 
-    /// <summary>Copies of the values of a batch, in few arrays instead of one for each of very many records.</summary>
+    /// <summary>Copies the values of a batch into a few shared arrays, to avoid an allocation for each record.</summary>
     private struct ValueCopies(int expectedBytes)
     {
         private byte[] _room = [];

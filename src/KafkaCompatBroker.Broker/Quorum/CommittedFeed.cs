@@ -4,17 +4,17 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Quorum;
 
 /// <summary>
-/// Gives committed records to the state machine, each once and in order: first a snapshot, then the log, then what this node itself
-/// proposed, which it need not read back. The driver's thread only.
+/// Passes committed records to the state machine, each once and in order: first a snapshot, then the log, then this node's own proposals,
+/// which need not be read back. Used on the driver's thread only.
 /// </summary>
 internal sealed class CommittedFeed(RaftLogAdapter log, IMetadataStateMachine machine)
 {
     private readonly Queue<(long BaseOffset, int Epoch, ProposedBatch Batch, WaitingAppend? Completes)> _proposed = new();
 
-    // Records of a transaction (KIP-868) are applied when it ends, all at once or not at all; null outside of one.
+    // The records of an open transaction (KIP-868), which are applied atomically when it ends; null outside a transaction.
     private List<IMessage>? _transaction;
 
-    /// <summary>Everything below has been applied.</summary>
+    /// <summary>All records below this offset have been applied.</summary>
     public long Applied { get; private set; }
 
     /// <summary>Epoch of the last batch applied.</summary>

@@ -6,8 +6,8 @@ using KafkaCompatBroker.Storage.Metadata;
 namespace KafkaCompatBroker.Broker.Quorum;
 
 /// <summary>
-/// Vote, BeginQuorumEpoch and EndQuorumEpoch between the wire and the Raft core (KIP-595, 853, 996). A request about anything but the
-/// metadata log reads as null.
+/// Converts Vote, BeginQuorumEpoch and EndQuorumEpoch between the wire format and the Raft core (KIP-595, 853, 996). A request for anything
+/// but the metadata log converts to null.
 /// </summary>
 internal static class ElectionMessages
 {

@@ -5,10 +5,10 @@ using KafkaCompatBroker.Storage.Metadata;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>Fetches of the metadata log between the wire and the Raft core (KIP-595).</summary>
+/// <summary>Converts fetches of the metadata log between the wire format and the Raft core (KIP-595).</summary>
 internal static class FetchMessages
 {
-    /// <summary>The first version with topic ids, which end the use of the name.</summary>
+    /// <summary>The first version that uses topic ids instead of names.</summary>
     private const short FirstVersionWithTopicIds = 13;
 
     private const short FirstVersionWithReplicaState = 15;
@@ -43,7 +43,7 @@ internal static class FetchMessages
         ],
     };
 
-    /// <summary>The fetch of the metadata log in a request; null when it asks for anything else.</summary>
+    /// <summary>Converts a fetch of the metadata log; null if the request is for anything else.</summary>
     public static RaftFetchRequest? FromWire(FetchRequest request, short version, long correlationId, int localId)
     {
         if (request.Topics is not [{ Partitions: [{ Partition: 0 } partition] } topic]) return null;
@@ -84,7 +84,7 @@ internal static class FetchMessages
         };
     }
 
-    /// <summary>Null when the answer is about another cluster or another partition.</summary>
+    /// <summary>Null if the response is for another cluster or another partition.</summary>
     public static RaftFetchResponse? FromWire(FetchResponse response, RaftFetchRequest request)
     {
         if (response.ErrorCode != ErrorCode.None || response.Responses is not [{ Partitions: [var partition] }]) return null;

@@ -3,15 +3,15 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Broker.Quorum;
 
 /// <summary>
-/// Requests that the quorum does not take from just anybody, because they would unseat a leader or wear out the epochs. Kafka does, and a
-/// forged one ends its process.
+/// Rejects quorum requests from unknown nodes, or with absurd epochs, that would depose a leader or exhaust the epochs. Kafka accepts them,
+/// and a forged one ends its process.
 /// </summary>
 internal static class ForeignRequests
 {
-    /// <summary>No quorum elects so often; an epoch beyond it is made up, and the next ones would overflow.</summary>
+    /// <summary>No quorum holds this many elections. A higher epoch is forged, and its successors would overflow.</summary>
     private const int EpochMax = int.MaxValue / 2;
 
-    /// <summary>The answer to a request that must not reach the core; null for one that may.</summary>
+    /// <summary>The response to a request that must not reach the core; null if the request may.</summary>
     public static RaftResponse? Refuse(RaftMessage request, RaftNode node) => request switch
     {
         RaftVoteRequest vote when vote.Epoch > EpochMax =>
@@ -26,13 +26,12 @@ internal static class ForeignRequests
         _ => null,
     };
 
-    // A voter that this node does not know yet may be the only one who can lead when there is no leader; while there is one, nobody needs
-    // it.
+    // Without a leader, a voter that this node does not know yet may be the only one that can lead. While there is a leader, its candidacy
+    // is not needed.
     private static bool IsDisturbance(RaftVoteRequest vote, RaftNode node) =>
         vote.Epoch > node.Epoch && node.Role is (RoleKind.Leader or RoleKind.Follower) && !node.Voters.Ids.Contains(vote.Candidate.Id);
 
-    // A voter set that is behind may lack the leader, but then another voter of it knows that leader, or this node voted for it in this
-    // epoch.
+    // A stale voter set may lack the leader, but then another voter in it knows that leader, or this node voted for it in this epoch.
     private static RaftError Check(int leaderId, int epoch, RaftNode node) =>
         epoch > EpochMax ? RaftError.InvalidRequest
         : epoch > node.Epoch && node.Voters.Count > 0 && !node.Voters.Ids.Contains(leaderId) ? RaftError.InconsistentVoterSet

@@ -3,9 +3,9 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Broker.Quorum;
 
 /// <summary>
-/// Notices that the leader's process is gone: connections that break and are refused again say so long before the fetch time-out does. It
-/// is taken for the word that a leader gives when it stops, and only makes this node sound out an election: voters that hear the leader
-/// refuse. The driver's thread only.
+/// Detects that the leader's process has died: connections that break and are then refused show this long before the fetch timeout does. It
+/// is treated like the EndQuorumEpoch that a stopping leader sends, and only starts a pre-vote, which voters that still reach the leader
+/// reject. Used on the driver's thread only.
 /// </summary>
 internal sealed class LeaderWatch(int localId)
 {
@@ -17,12 +17,12 @@ internal sealed class LeaderWatch(int localId)
     private int _alarms;
     private long _firstFailureMs;
 
-    /// <summary>Notes what became of a fetch.</summary>
+    /// <summary>Records the outcome of a fetch.</summary>
     /// <param name="fetch">The request.</param>
-    /// <param name="answer">Its answer, or that there was none.</param>
+    /// <param name="answer">Its response, or a Disconnected error if there was none.</param>
     /// <param name="node">The core.</param>
     /// <param name="nowMs">The time.</param>
-    /// <returns>What the leader would have said; null while there is hope.</returns>
+    /// <returns>An EndQuorumEpoch request on behalf of the leader; null while the leader may still be alive.</returns>
     public RaftEndQuorumEpochRequest? Note(RaftFetchRequest fetch, RaftMessage answer, RaftNode node, long nowMs)
     {
         if (answer is not RaftFetchResponse { Error: RaftError.Disconnected })
@@ -33,11 +33,11 @@ internal sealed class LeaderWatch(int localId)
 
         if (fetch.Destination != node.LeaderId) return null;
         if (_failures++ == 0) _firstFailureMs = nowMs;
-        // A node that alone cannot reach the leader must not ask for elections all the time.
+        // Back off, so that a node which alone cannot reach the leader does not keep starting elections.
         if (_failures < FailuresMin || nowMs - _firstFailureMs < PatienceMs << Math.Min(_alarms, DoublingsMax)) return null;
         _failures = 0;
         _alarms++;
-        // In one order on all nodes, so that they do not stand at once.
+        // All nodes use the same order of successors, so that they do not become candidates at the same time.
         return new RaftEndQuorumEpochRequest(0, fetch.Destination, localId, node.Epoch, node.Voters.KeysExcept(fetch.Destination));
     }
 }

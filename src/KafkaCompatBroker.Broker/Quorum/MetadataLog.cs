@@ -25,13 +25,15 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         BootstrapRecords = files.Snapshots.ReadBootstrapRecords();
     }
 
-    /// <summary>What formatting left for the first leader of a cluster to write; empty when the directory has nothing.</summary>
+    /// <summary>
+    /// The bootstrap records that formatting stored for the cluster's first leader to write; empty if the directory has none.
+    /// </summary>
     public IReadOnlyList<IMessage> BootstrapRecords { get; }
 
     /// <summary>kraft.version: 0 with configured voters, 1 with voters in the log (KIP-853).</summary>
     public short KRaftVersion => _driver is { AreVotersRecorded: true } ? MetadataBatches.DynamicVotersVersion : (short)0;
 
-    /// <summary>Completes when this node takes part in the quorum; faults when it cannot with what is on its disk.</summary>
+    /// <summary>Completes when this node has joined the quorum; faults if the state on its disk does not allow that.</summary>
     public Task Started => _driver?.Started ?? throw new InvalidOperationException("The metadata log is not started.");
 
     /// <summary>
@@ -50,13 +52,13 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         return new MetadataLog(options, files, time, logger);
     }
 
-    /// <summary>Begins to feed the state machine and to take part in the quorum.</summary>
+    /// <summary>Starts applying records to the state machine and taking part in the quorum.</summary>
     /// <param name="machine">Gets every committed record, on the log's own thread.</param>
-    /// <param name="failed">Called once when the log failed for good: the node must stop.</param>
-    /// <param name="transport">The way to the controllers; null on the only one.</param>
+    /// <param name="failed">Called once if the log fails permanently; the node must then stop.</param>
+    /// <param name="transport">The connections to the controllers; null if this node is the only controller.</param>
     public void Start(IMetadataStateMachine machine, Action<Exception> failed, RaftTransport? transport = null)
     {
-        // Only voters, and those who may become one, tell where they listen.
+        // Only voters and potential voters advertise their endpoints.
         var options = _options.IsController && transport is not null
             ? _options with { Raft = _options.Raft with { Endpoints = transport.OwnEndpoints } } : _options;
         _driver = new RaftDriver(options, _files, machine, failed, new QuorumClock(_time), _logger) { Transport = transport };
@@ -66,10 +68,11 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
     /// <summary>Appends records and completes when they are committed, which means durable, and applied here.</summary>
     /// <param name="records">Records in order, at least one, each with the version to write it in.</param>
     /// <param name="atomic">True when a reader must see all of them or none.</param>
-    /// <param name="epoch">The epoch of this node's leadership in which they were decided.</param>
+    /// <param name="epoch">The leader epoch in which this node generated the records.</param>
     /// <returns>Offset of the last record.</returns>
-    /// <exception cref="NotLeaderException">This node does not lead in that epoch; or it ceased to, and the outcome is not
-    /// known.</exception>
+    /// <exception cref="NotLeaderException">
+    /// This node does not lead in that epoch, or it lost leadership and the outcome is unknown.
+    /// </exception>
     public Task<long> AppendAsync(IReadOnlyList<(IMessage Record, short Version)> records, bool atomic, int epoch)
     {
         ArgumentOutOfRangeException.ThrowIfZero(records.Count, nameof(records));
@@ -80,19 +83,19 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         return append.Task;
     }
 
-    /// <summary>This node in the quorum; null until it takes part. Any thread.</summary>
+    /// <summary>This node's quorum metrics; null until it has joined the quorum. Thread-safe.</summary>
     internal QuorumStanding? Standing => _driver?.Measures.Standing;
 
     /// <summary>First offset of the log; any thread.</summary>
     public long StartOffset => _files.Log.StartOffset;
 
-    /// <summary>Answers a request of another node; any thread.</summary>
-    /// <exception cref="NotLeaderException">The log is not running: the node starts or stops.</exception>
+    /// <summary>Handles a request from another node. Thread-safe.</summary>
+    /// <exception cref="NotLeaderException">The log is not running, because the node is starting or stopping.</exception>
     internal Task<RaftResponse> AskAsync(Func<long, RaftMessage> request, int bytesMax = int.MaxValue) =>
         _driver is { } driver && !_isClosed ? driver.AskAsync(request, bytesMax)
             : Task.FromException<RaftResponse>(new NotLeaderException("The metadata log is not running."));
 
-    /// <summary>Who leads, as this node sees it; any thread.</summary>
+    /// <summary>The leader and its epoch, as this node sees them. Thread-safe.</summary>
     public Leadership Leadership => _driver?.Leadership ?? new Leadership(0, QuorumStateRecord.NoLeader);
 
     /// <inheritdoc cref="RaftNode.InitialHighWatermark"/>
@@ -106,7 +109,7 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
     /// <summary>The quorum as its leader sees it; null when this node does not lead. Any thread.</summary>
     public QuorumDescription? Describe() => _driver?.Describe();
 
-    /// <summary>Stops taking part and closes the files; after a clean close the next start needs no recovery.</summary>
+    /// <summary>Stops the driver and closes the files. After a clean close the next start needs no recovery.</summary>
     public void Close(bool clean)
     {
         if (_isClosed) return;
@@ -115,6 +118,6 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         _files.Log.Close(clean);
     }
 
-    /// <summary>Closes in order.</summary>
+    /// <summary>Closes the log cleanly.</summary>
     public void Dispose() => Close(clean: true);
 }

@@ -2,10 +2,12 @@ using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>What the metadata log consists of on disk.</summary>
+/// <summary>The files of the metadata log.</summary>
 internal sealed record MetadataLogFiles(RaftLogAdapter Log, SnapshotStore Snapshots, QuorumStateFile QuorumState)
 {
-    /// <summary>An answer as it leaves: it holds what was appended while it waited.</summary>
+    /// <summary>
+    /// Adds the records or snapshot bytes to a response just before it is sent, so that it includes what was appended while it waited.
+    /// </summary>
     public RaftResponse WithBytes(RaftResponse response, int bytesMax, MetadataLogOptions options)
     {
         switch (response)

@@ -7,7 +7,7 @@ using KafkaCompatBroker.Storage.Metadata;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>How a node keeps the metadata log; names of Kafka's properties where they have one.</summary>
+/// <summary>The configuration of a node's metadata log. The comments name Kafka's property where there is one.</summary>
 public sealed record MetadataLogOptions
 {
     /// <summary>The node and its directory, and the quorum's timing.</summary>
@@ -34,16 +34,16 @@ public sealed record MetadataLogOptions
     /// <summary>metadata.max.retention.ms; -1 = no limit</summary>
     public long RetentionMs { get; init; } = 7 * 24 * 3_600_000L;
 
-    /// <summary>Most bytes of a snapshot in one answer: controller.quorum.fetch.snapshot.max.bytes</summary>
+    /// <summary>The maximum bytes of a snapshot in one response: controller.quorum.fetch.snapshot.max.bytes</summary>
     public int SnapshotPieceBytesMax { get; init; } = 8 * 1024 * 1024;
 
-    /// <summary>How often retention is looked at.</summary>
+    /// <summary>How often retention is checked.</summary>
     public long CleanIntervalMs { get; init; } = 60_000;
 
-    /// <summary>The options that a node's properties give.</summary>
+    /// <summary>Builds the options from a node's properties.</summary>
     /// <param name="values">The node's properties.</param>
     /// <param name="directoryId">Id of the log directory that holds the metadata log.</param>
-    /// <exception cref="FormatException">controller.quorum.voters cannot be understood.</exception>
+    /// <exception cref="FormatException">controller.quorum.voters cannot be parsed.</exception>
     public static MetadataLogOptions From(ConfigValues values, Uuid directoryId)
     {
         var standard =

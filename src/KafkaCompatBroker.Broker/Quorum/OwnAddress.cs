@@ -6,14 +6,14 @@ using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>Where the other controllers reach this one.</summary>
+/// <summary>Determines the endpoints at which the other controllers reach this one.</summary>
 internal static class OwnAddress
 {
     private const string Loopback = "localhost";
 
     /// <summary>
-    /// The listeners for controllers, the one that they use among themselves first: as controller.quorum.voters says, then as the
-    /// listener's own properties do; without a host where neither names one.
+    /// The controller listeners, with the one that controllers use among themselves first. Addresses come from controller.quorum.voters,
+    /// else from the listener's own properties. The host is empty if neither has one.
     /// </summary>
     /// <param name="config">This node's properties.</param>
     /// <param name="bound">Bound addresses by listener.</param>
@@ -36,14 +36,14 @@ internal static class OwnAddress
         return own;
     }
 
-    /// <summary>A listener as all are told of it, with the address that the other controllers use.</summary>
+    /// <summary>Replaces a listener's advertised address with the one that the other controllers use.</summary>
     public static NodeEndpoint Correct(NodeEndpoint listener, IReadOnlyList<VoterEndpoint> own) =>
         own.FirstOrDefault(one => one.Listener == listener.Listener) is { } known
             ? listener with { Host = known.Host, Port = (ushort)known.Port } : listener;
 
     /// <summary>Gives every endpoint a host.</summary>
     /// <param name="own">This node's endpoints, without a host where none is configured.</param>
-    /// <param name="recorded">What the log says of this node: an operator's word, which a guess must not replace.</param>
+    /// <param name="recorded">This node's endpoints in the log. An operator chose them, so a guess must not replace them.</param>
     /// <param name="others">Controllers that this node is to reach.</param>
     public static IReadOnlyList<VoterEndpoint> Complete(
         IReadOnlyList<VoterEndpoint> own, IReadOnlyList<VoterEndpoint> recorded, IReadOnlyList<DnsEndPoint> others)
@@ -63,7 +63,9 @@ internal static class OwnAddress
     private static bool IsOfUse(IPAddress address) =>
         !IPAddress.IsLoopback(address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
 
-    /// <summary>This machine's full name if others may know it, which a name that means only the machine itself does not show.</summary>
+    /// <summary>
+    /// This machine's full host name; null if it resolves only to loopback addresses, since other machines may not know it then.
+    /// </summary>
     private static string? OwnName()
     {
         try
@@ -92,7 +94,7 @@ internal static class OwnAddress
             }
             catch (SocketException)
             {
-                // Not known here, or no way there: another may do.
+                // The name does not resolve or there is no route; try the next controller.
             }
         }
 

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>Time for the quorum: begins as the time of day, in ms since 1970, and then never jumps or goes back.</summary>
+/// <summary>The quorum's monotonic clock. It starts at the Unix time in milliseconds, and never jumps or goes back.</summary>
 internal sealed class QuorumClock(TimeProvider time)
 {
     private readonly long _startMs = time.GetUtcNow().ToUnixTimeMilliseconds();

@@ -7,14 +7,14 @@ using KafkaCompatBroker.Security;
 namespace KafkaCompatBroker.Broker.Quorum;
 
 /// <summary>
-/// Where a node reaches the controllers, and which of them is active. Begins with configuration and learns from the leader's answers and
-/// from the voters in the log. Any thread.
+/// The endpoints of the controllers, and which controller is active. Starts from the configuration and is updated from responses and from
+/// the voters in the log. Thread-safe.
 /// </summary>
 public sealed class QuorumEndpoints
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<int, DnsEndPoint> _byId = [];
-    // What an operator configured is not changed by what a node believes of itself, until the log records the voters.
+    // The endpoint that a node reports for itself does not override a configured one until the log records the voters.
     private readonly HashSet<int> _configured = [];
     private readonly string _listener;
     private readonly int _bootstrapServers;
@@ -25,7 +25,7 @@ public sealed class QuorumEndpoints
     /// <param name="voters">controller.quorum.voters</param>
     /// <param name="bootstrapServers">controller.quorum.bootstrap.servers as host:port</param>
     /// <param name="listener">The listener by which this node reaches controllers: the first of controller.listener.names.</param>
-    /// <exception cref="FormatException">A server cannot be understood.</exception>
+    /// <exception cref="FormatException">A server address cannot be parsed.</exception>
     public QuorumEndpoints(VoterSet voters, IReadOnlyList<string> bootstrapServers, string listener)
     {
         _listener = listener;
@@ -38,13 +38,13 @@ public sealed class QuorumEndpoints
         }
     }
 
-    /// <summary>How this node makes itself known to controllers.</summary>
+    /// <summary>How this node authenticates to controllers.</summary>
     public NodeSecurity Security { get; init; } = NodeSecurity.None;
 
     /// <inheritdoc cref="NetworkOptions.Link"/>
     public NetworkLink? Link { get; init; }
 
-    /// <summary>The voters in force; none while they are not known.</summary>
+    /// <summary>The current voters; empty while they are unknown.</summary>
     public IReadOnlyList<int> VoterIds { get; private set; } = [];
 
     /// <summary>The active controller's id; -1 while it is not known.</summary>
@@ -73,7 +73,7 @@ public sealed class QuorumEndpoints
         lock (_gate) return _byId.GetValueOrDefault(id);
     }
 
-    /// <summary>Completes when the active controller is another one than now.</summary>
+    /// <summary>Completes when the active controller changes.</summary>
     public Task LeaderChange
     {
         get
@@ -82,7 +82,7 @@ public sealed class QuorumEndpoints
         }
     }
 
-    /// <summary>The bootstrap servers in turn; null without any.</summary>
+    /// <summary>The next bootstrap server, round-robin; null if there are none.</summary>
     public DnsEndPoint? NextBootstrap()
     {
         lock (_gate) return _bootstrapServers == 0 ? null : _byId[BootstrapId(_nextBootstrap++ % _bootstrapServers)];
@@ -97,7 +97,7 @@ public sealed class QuorumEndpoints
         }
     }
 
-    /// <summary>Takes what a node says of itself or of another.</summary>
+    /// <summary>Records an endpoint that a node reported for itself or for another node.</summary>
     public void Learn(int id, string host, int port)
     {
         lock (_gate)
@@ -106,7 +106,7 @@ public sealed class QuorumEndpoints
         }
     }
 
-    /// <summary>Takes the voters in force: those of the properties, or of the log (KIP-853).</summary>
+    /// <summary>Records the current voters, from the configuration or from the log (KIP-853).</summary>
     public void Learn(VoterSet voters)
     {
         VoterIds = [.. voters.Ids];
@@ -124,7 +124,7 @@ public sealed class QuorumEndpoints
         if (Choose(endpoints) is { } found) Learn(id, found.Host, found.Port);
     }
 
-    /// <summary>Which of a node's endpoints this one uses; null when there is none.</summary>
+    /// <summary>Selects which of another node's endpoints to use; null if there is none.</summary>
     public DnsEndPoint? Choose(IReadOnlyList<VoterEndpoint> endpoints) =>
         (endpoints.FirstOrDefault(one => string.Equals(one.Listener, _listener, StringComparison.OrdinalIgnoreCase))
             ?? (endpoints.Count > 0 ? endpoints[0] : null)) is { Port: > 0 } found

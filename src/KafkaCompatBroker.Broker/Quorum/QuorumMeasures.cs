@@ -3,22 +3,22 @@ using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>This node in the quorum at one moment; counts are those since its start.</summary>
-/// <param name="Role">In Apache Kafka's word: leader, follower, observer, candidate, ...</param>
-/// <param name="VotedId">Who has its vote; -1 for nobody.</param>
+/// <summary>A snapshot of this node's quorum metrics. Counts are totals since its start.</summary>
+/// <param name="Role">Apache Kafka's name of the role: leader, follower, observer, candidate, ...</param>
+/// <param name="VotedId">The node that it voted for; -1 if none.</param>
 /// <param name="HighWatermark">First offset that is not known to be committed.</param>
 /// <param name="EndOffset">Next offset of its log.</param>
 /// <param name="Appended">Records that it wrote as the leader.</param>
-/// <param name="Fetched">Records that it got from leaders.</param>
+/// <param name="Fetched">Records that it fetched from leaders.</param>
 /// <param name="Commits">Its writes that were committed.</param>
-/// <param name="CommitMs">How long those took, together.</param>
-/// <param name="ElectionMs">For how long it knew no leader, the last time.</param>
+/// <param name="CommitMs">The total latency of those commits.</param>
+/// <param name="ElectionMs">The duration of the last period in which it knew no leader.</param>
 /// <param name="AppliedLagMs">Age of the last record when it was applied; null before the first.</param>
 internal readonly record struct QuorumStanding(
     string Role, int VotedId, long HighWatermark, long EndOffset, long Appended, long Fetched, long Commits, double CommitMs,
     double ElectionMs, long? AppliedLagMs);
 
-/// <summary>Measures what the Raft driver carries out. Told on the driver's thread, read on any.</summary>
+/// <summary>Collects the metrics of the Raft driver. Updated on the driver's thread, read on any.</summary>
 internal sealed class QuorumMeasures(ReplicaKey local)
 {
     private readonly Lock _gate = new();
@@ -26,7 +26,7 @@ internal sealed class QuorumMeasures(ReplicaKey local)
     private QuorumStanding? _standing;
     private long? _leaderlessTicks;
 
-    /// <summary>Null until the node takes part.</summary>
+    /// <summary>Null until the node has joined the quorum.</summary>
     public QuorumStanding? Standing
     {
         get
@@ -36,8 +36,8 @@ internal sealed class QuorumMeasures(ReplicaKey local)
         }
     }
 
-    /// <summary>The driver is about to carry something out.</summary>
-    /// <returns>The role of the node if that is new; else null.</returns>
+    /// <summary>Updates the metrics before the driver processes a Ready.</summary>
+    /// <returns>The node's role if it has changed; otherwise null.</returns>
     public string? Note(RaftNode node, Ready ready)
     {
         QuorumStanding before = _standing.GetValueOrDefault();
@@ -71,7 +71,7 @@ internal sealed class QuorumMeasures(ReplicaKey local)
         return now.Role == before.Role ? null : now.Role;
     }
 
-    /// <summary>Records were applied, the last of this age.</summary>
+    /// <summary>Records the age of the last applied record.</summary>
     public void Applied(long ageMs)
     {
         lock (_gate)

@@ -7,8 +7,8 @@ using KafkaCompatBroker.Storage.Metadata;
 namespace KafkaCompatBroker.Broker.Quorum;
 
 /// <summary>
-/// The file quorum-state, in the JSON that Kafka writes: data_version 0 with static voters, 1 once voters stand in the log (KIP-853).
-/// Replaced atomically and synced before it counts.
+/// The quorum-state file, in the JSON format that Kafka writes: data_version 0 with static voters, 1 once the voters are in the log
+/// (KIP-853). It is replaced atomically and synced before the new state takes effect.
 /// </summary>
 internal sealed class QuorumStateFile(IFileStore store, string directory)
 {
@@ -17,12 +17,12 @@ internal sealed class QuorumStateFile(IFileStore store, string directory)
     private const int NobodyId = -1;
     private readonly string _path = Path.Combine(directory, FileName);
 
-    /// <summary>What is remembered of elections; null when there was none yet.</summary>
+    /// <summary>The persisted election state; null if there is none yet.</summary>
     /// <exception cref="FormatException">The file is damaged; guessing could mean a second vote in one epoch.</exception>
     public QuorumStateRecord? Read()
     {
         if (store.ReadAll(_path) is not { Length: > 0 } content) return null;
-        // The process before may have ended between the renaming and its sync: what is read here must not be forgotten with the power.
+        // The previous process may have ended between the rename and its sync, and the state read here must survive a power loss.
         store.SyncDirectory(directory);
         try
         {
@@ -45,8 +45,8 @@ internal sealed class QuorumStateFile(IFileStore store, string directory)
     }
 
     /// <summary>Writes the state durably.</summary>
-    /// <param name="state">What to remember.</param>
-    /// <param name="staticVoters">The configured voters, null when voters stand in the log.</param>
+    /// <param name="state">The election state.</param>
+    /// <param name="staticVoters">The configured voters; null if the voters are in the log.</param>
     public void Write(QuorumStateRecord state, VoterSet? staticVoters) => store.Replace(_path, Encode(state, staticVoters), durable: true);
 
     private static byte[] Encode(QuorumStateRecord state, VoterSet? staticVoters)

@@ -10,9 +10,9 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Quorum;
 
 /// <summary>
-/// The one thread that runs the Raft core of this node: it takes proposals from an inbox, carries out what the core decides, writing and
-/// syncing before anything is told to anybody, and hands committed records to the state machine. All proposals that wait are written with
-/// one sync. A full disk makes it start over from what is on the disk; any other failure ends the node.
+/// The single thread that runs this node's Raft core. It takes proposals from an inbox, executes what the core decides, and passes
+/// committed records to the state machine. It writes and syncs before it sends any message. All waiting proposals share one sync. After a
+/// full disk it restarts from the state on disk; any other failure stops the node.
 /// </summary>
 internal sealed class RaftDriver
 {
@@ -34,9 +34,9 @@ internal sealed class RaftDriver
     private readonly TaskCompletionSource _leading = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Thread _thread;
     private readonly QuorumClock _clock;
-    // Requests of other nodes that this one has not answered yet.
+    // Requests from other nodes that have no response yet.
     private readonly Dictionary<long, (TaskCompletionSource<RaftResponse> Answer, int BytesMax)> _asked = [];
-    // Voters that need not be told any more that this node stops leading.
+    // Voters to which EndQuorumEpoch was delivered, or that could not be reached.
     private readonly HashSet<int> _told = [];
     private long _lastAsked;
     private VoterSet? _known;
@@ -60,7 +60,7 @@ internal sealed class RaftDriver
         _thread = new Thread(Run) { Name = "raft-driver", IsBackground = true };
     }
 
-    /// <summary>The way to the other nodes; null where there are none.</summary>
+    /// <summary>The connections to the other nodes; null if there are none.</summary>
     public RaftTransport? Transport { get; init; }
 
     public QuorumMeasures Measures { get; }
@@ -68,7 +68,7 @@ internal sealed class RaftDriver
     /// <inheritdoc cref="RaftNode.InitialHighWatermark"/>
     public long? InitialHighWatermark => Volatile.Read(ref _initialHighWatermark) is >= 0 and var offset ? offset : null;
 
-    /// <summary>Who leads, as this node sees it; any thread.</summary>
+    /// <summary>The leader and its epoch, as this node sees them. Thread-safe.</summary>
     public Leadership Leadership
     {
         get
@@ -81,7 +81,7 @@ internal sealed class RaftDriver
     /// <summary>Completes when this node leads and has applied everything that was committed before.</summary>
     public Task Leading => _leading.Task;
 
-    /// <summary>Completes when this node takes part in the quorum; faults when it cannot with what is on its disk.</summary>
+    /// <summary>Completes when this node has joined the quorum; faults if the state on its disk does not allow that.</summary>
     public Task Started => _started.Task;
 
     public void Start() => _thread.Start();
@@ -89,13 +89,13 @@ internal sealed class RaftDriver
     public void Append(WaitingAppend append)
     {
         Post(() => Propose(append));
-        // Nobody else would answer what comes after the end.
+        // The driver's thread has ended, so no other thread would complete this append.
         if (_hasEnded) Drain();
     }
 
-    /// <summary>Answers a request of another node, a fetch later when there is nothing to get yet; any thread.</summary>
-    /// <param name="request">Makes the request with the correlation id that it is given.</param>
-    /// <param name="bytesMax">Most bytes that the other node wants.</param>
+    /// <summary>Handles a request from another node. A fetch waits if there are no records yet. Thread-safe.</summary>
+    /// <param name="request">Creates the request with the given correlation id.</param>
+    /// <param name="bytesMax">The maximum number of bytes that the other node accepts.</param>
     public Task<RaftResponse> AskAsync(Func<long, RaftMessage> request, int bytesMax)
     {
         var answer = new TaskCompletionSource<RaftResponse>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -135,7 +135,7 @@ internal sealed class RaftDriver
         }
     }
 
-    /// <summary>Ends the thread; what is in the inbox is carried out first, and leadership is handed over.</summary>
+    /// <summary>Stops the thread, after it has processed the inbox and handed over leadership.</summary>
     public void Stop()
     {
         _isStopping = true;
@@ -165,7 +165,7 @@ internal sealed class RaftDriver
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or QuorumException or FormatException
             or WireFormatException or RecordFormatException)
         {
-            // Whatever is half done must not be acknowledged: the node starts over from its disk. A broken invariant ends the process.
+            // Partly completed work must not be acknowledged: the node restarts from its disk. A broken invariant ends the process.
             BrokerLog.MetadataLogFailed(_logger, failure);
             _isStopping = true;
             _failed(failure);
@@ -183,7 +183,7 @@ internal sealed class RaftDriver
         while (_inbox.TryDequeue(out var action)) action();
     }
 
-    /// <summary>Tells the others that this node stops leading, so that they need not find out by waiting.</summary>
+    /// <summary>Notifies the other voters that this leader resigns, so that they need not wait for the fetch timeout.</summary>
     private void HandOver()
     {
         if (_node is not { Role: RoleKind.Leader } node || node.Voters.Ids.All(id => id == _options.Raft.Local.Id)) return;
@@ -329,7 +329,7 @@ internal sealed class RaftDriver
         if (ready.Leadership is { } leadership)
         {
             _unannounced = leadership;
-            // Another leader may have put other records in their place.
+            // Another leader may have overwritten the proposed records.
             _feed.FailProposed(new NotLeaderException("This node ceased to be the active controller."));
         }
         if (ready.HighWatermark is { } highWatermark)
@@ -357,7 +357,7 @@ internal sealed class RaftDriver
         }
     }
 
-    /// <summary>A snapshot of the leader takes the place of the log; what was older than it goes.</summary>
+    /// <summary>Replaces the log with a snapshot from the leader, and deletes older snapshots.</summary>
     private void StartAfter(LogPosition id)
     {
         _files.Log.ResetTo(id.Offset);
@@ -380,7 +380,7 @@ internal sealed class RaftDriver
 
     private void Receive(RaftMessage request, RaftMessage answer)
     {
-        // One that cannot be reached is not waited for: it has stopped too, or finds out by itself.
+        // Do not wait for an unreachable voter: it has stopped too, or will notice by itself.
         if (request is RaftEndQuorumEpochRequest) _told.Add(request.Destination);
         if (_node is not { } node) return;
         var farewell = request is RaftFetchRequest fetch ? _leaderWatch.Note(fetch, answer, node, _clock.NowMs) : null;
@@ -392,7 +392,8 @@ internal sealed class RaftDriver
     }
 
     /// <summary>
-    /// Others' leadership at once; one's own when the first batch of the epoch, and so everything before it, has been applied.
+    /// Announces another node's leadership at once. This node's own is announced when the first batch of its epoch, and so everything
+    /// before it, has been applied.
     /// </summary>
     private void AnnounceLeadership()
     {
@@ -401,7 +402,7 @@ internal sealed class RaftDriver
         if (isOwn && _feed.Epoch != leadership.Epoch) return;
         _unannounced = null;
         BrokerLog.QuorumLeadership(_logger, leadership.Epoch, leadership.LeaderId);
-        // The leader before died inside a transaction (KIP-868): what this one decides must not become a part of it.
+        // The previous leader died inside a transaction (KIP-868). Abort it, so that this leader's records do not become part of it.
         if (isOwn && _feed.IsInTransaction) Propose(WaitingAppend.AbortTransaction(leadership.Epoch, _clock.NowMs));
         _machine.LeadershipChanged(leadership);
         if (isOwn) _leading.TrySetResult();
@@ -430,7 +431,7 @@ internal sealed class RaftDriver
     {
         var nextMs = _node is { } node ? Math.Min(_cleanMs, node.DeadlineMs) : _retryMs;
         var nowMs = _clock.NowMs;
-        // A deadline may be as early as long.MinValue, from which nothing can be taken away.
+        // Compare before subtracting: a deadline may be long.MinValue, and the subtraction would overflow.
         return nextMs <= nowMs ? 0 : (int)Math.Min(nextMs - nowMs, int.MaxValue);
     }
 }

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>Errors of the quorum between the wire and the Raft core.</summary>
+/// <summary>Converts error codes between the wire format and the Raft core.</summary>
 internal static class RaftErrors
 {
     public static ErrorCode ToWire(RaftError error) => error switch

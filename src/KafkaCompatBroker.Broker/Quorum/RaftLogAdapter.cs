@@ -7,7 +7,7 @@ using KafkaCompatBroker.Storage.Metadata;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>The log of __cluster_metadata-0 as the Raft core wants it. Used by the driver's thread only.</summary>
+/// <summary>Adapts the log of __cluster_metadata-0 to the Raft core. Used on the driver's thread only.</summary>
 internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, TimeProvider time) : IRaftLog
 {
     private const int ScanBytes = 1024 * 1024;
@@ -23,10 +23,10 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
 
     public RaftLogState Load()
     {
-        // The core counts everything here as durable; the process before may have ended between an append and its sync.
+        // The core treats the whole log as durable, but the previous process may have ended between an append and its sync.
         log.Flush();
         var newest = snapshots.Newest;
-        // A log that ends below its snapshot was lost, or the snapshot was brought here without it.
+        // If the log ends below its snapshot, it was lost or the snapshot was copied here without it.
         if (newest is { } id && log.LogEndOffset < id.Id.Offset) log.TruncateFullyAndStartAt(id.Id.Offset, NowMs);
         if (newest is not null && log.Damage.IsKnown) StartAt(newest.Id);
         var voters = new List<(long, VoterSet)>();
@@ -65,7 +65,7 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
         return Entries(slice.Memory.Span);
     }
 
-    /// <summary>The whole and undamaged batches at the beginning of <paramref name="bytes"/>; they hold copies.</summary>
+    /// <summary>Copies the complete, valid batches at the beginning of <paramref name="bytes"/>.</summary>
     public static IReadOnlyList<RaftEntry> Entries(ReadOnlySpan<byte> bytes)
     {
         var entries = new List<RaftEntry>();
@@ -94,19 +94,19 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
         return contents;
     }
 
-    /// <summary>Deletes the log below a snapshot, as far as whole segments go.</summary>
+    /// <summary>Deletes the whole segments below a snapshot.</summary>
     public void DeleteBelow(long offset)
     {
         log.AdvanceLogStartOffset(offset);
         log.DeleteOldSegments(NowMs);
     }
 
-    /// <summary>Periodic work of the storage layer: files that wait for deletion.</summary>
+    /// <summary>Runs the storage layer's periodic task, which removes files that are scheduled for deletion.</summary>
     public void Tick() => log.Tick(NowMs, long.MaxValue);
 
     public void Close(bool clean) => log.Close(clean);
 
-    // Recovery keeps damage only below the newest snapshot, which replaces those records for this node and for whoever fetches from it.
+    // Recovery leaves damage only below the newest snapshot, which replaces those records for this node and for nodes that fetch from it.
     private void StartAt(LogPosition snapshot)
     {
         foreach (LogPosition older in snapshots.Ids.Where(id => id.Offset < snapshot.Offset).ToArray()) snapshots.Delete(older);
@@ -120,7 +120,7 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
             foreach (var batch in found) yield return batch;
     }
 
-    /// <summary>The control batches of the next stretch of the log; null at its end.</summary>
+    /// <summary>The control batches in the next chunk of the log; null at its end.</summary>
     private List<BatchContents>? ControlBatches(ref long offset)
     {
         var found = new List<BatchContents>();
@@ -150,7 +150,7 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
             return MetadataBatches.EpochStart(change, entry.BaseOffset, entry.Epoch, nowMs);
         if (entry.Bytes.IsEmpty && entry.Control is VotersChange voters)
             return MetadataBatches.Voters(voters, entry.BaseOffset, entry.Epoch, nowMs);
-        // Proposed before its place was known; offset and epoch are outside the checksum.
+        // The batch was encoded before its offset was known. The checksum does not cover the offset and the epoch.
         var bytes = entry.Bytes.ToArray();
         RecordBatchEdit.SetBaseOffset(bytes, entry.BaseOffset);
         RecordBatchEdit.SetPartitionLeaderEpoch(bytes, entry.Epoch);

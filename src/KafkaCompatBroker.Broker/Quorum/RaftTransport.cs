@@ -8,8 +8,8 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Broker.Quorum;
 
 /// <summary>
-/// Carries this node's requests to the other nodes of the quorum, over one connection to each that is made when it is needed. Every request
-/// is answered, if only by the news that no answer came. Send is called by the driver's thread; answers come on others.
+/// Sends this node's requests to the other quorum nodes, over one connection to each, opened on demand. Every request gets a response,
+/// which is a Disconnected error if none was received. The driver's thread calls Send; responses arrive on other threads.
 /// </summary>
 public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, int nodeId, RaftTransportOptions options) : IDisposable
 {
@@ -23,12 +23,13 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     internal PeerTraffic Traffic { get; } = new();
 
     /// <summary>
-    /// Where others reach this node; set before the first request. A host that no property names is empty until the node takes part.
+    /// This node's advertised endpoints; set before the first request. A host that is not configured is empty until the node joins the
+    /// quorum.
     /// </summary>
     public IReadOnlyList<VoterEndpoint> OwnEndpoints { get; set; } = [];
 
-    /// <summary>Fills in the hosts that no property names, and gives the endpoints.</summary>
-    /// <param name="recorded">The voters that the log names, null when it names none.</param>
+    /// <summary>Fills in the hosts that are not configured, and returns the endpoints.</summary>
+    /// <param name="recorded">The voters in the log; null if it has none.</param>
     internal IReadOnlyList<VoterEndpoint> CompleteOwnEndpoints(VoterSet? recorded) =>
         OwnEndpoints = OwnAddress.Complete(
             OwnEndpoints, recorded?.Voters.FirstOrDefault(voter => voter.Key.Id == nodeId)?.Endpoints ?? [], Endpoints.BootstrapServers);
@@ -54,7 +55,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         foreach (var connection in _connections.Values) connection.Dispose();
     }
 
-    /// <summary>What the core is told when no answer came.</summary>
+    /// <summary>The response that the core gets when none was received.</summary>
     internal static RaftResponse Unanswered(RaftMessage request)
     {
         const RaftError Error = RaftError.Disconnected;
@@ -77,7 +78,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     private DnsEndPoint? Named(RaftMessage request) => request is KRaftVersionRequest asked ? Endpoints.Choose(asked.Endpoints) : null;
 
-    // After a start the leader may be known but not where it listens; whoever is asked instead says where.
+    // After a start the leader's id may be known but not its endpoint. A bootstrap server gets the fetch instead and returns that endpoint.
     private DnsEndPoint? Substitute(RaftMessage request) => request is RaftFetchRequest ? Endpoints.NextBootstrap() : null;
 
     private async Task SendAsync(NodeConnection connection, RaftMessage request, Action<RaftMessage> answer)
@@ -89,7 +90,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         }
         catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException)
         {
-            // The core tries again after its pause; a connection that failed once may have an answer to another request on its way.
+            // The core retries after its backoff. Close the connection, because a response to another request may still be in flight on it.
             connection.Dispose();
         }
         answer(answered ?? Unanswered(request));
@@ -133,7 +134,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     private async Task<RaftResponse?> VoteAsync(NodeConnection connection, RaftVoteRequest request)
     {
-        // A controller that knows no pre-vote (KIP-996) says nothing against an election: the plain vote is what it is asked then.
+        // A controller that does not support pre-vote (KIP-996) counts as granting it, and gets the normal Vote request afterwards.
         if (request.PreVote
             && await connection.VersionOfAsync(ApiKey.Vote, _requestTimeout).ConfigureAwait(false) < FirstVersionWithPreVote)
         {

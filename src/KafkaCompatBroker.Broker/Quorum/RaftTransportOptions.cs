@@ -3,7 +3,7 @@ using KafkaCompatBroker.Coordination.Configs;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>How a node asks the other nodes of the quorum.</summary>
+/// <summary>The timeout and size limits of requests to the other quorum nodes.</summary>
 /// <param name="RequestTimeoutMs">controller.quorum.request.timeout.ms</param>
 /// <param name="FetchBytesMax">controller.quorum.fetch.max.bytes</param>
 /// <param name="SnapshotBytesMax">controller.quorum.fetch.snapshot.max.bytes</param>

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Quorum;
 
 /// <summary>
-/// Decides when a snapshot is due, has it written beside the driver, and deletes what newer snapshots have made superfluous. All but the
-/// writing happens on the driver's thread.
+/// Decides when a snapshot is due, writes it in the background, and deletes the snapshots and segments that newer snapshots have replaced.
+/// Everything but the writing happens on the driver's thread.
 /// </summary>
 internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore snapshots, RaftLogAdapter log, ILogger logger)
 {
@@ -21,9 +21,9 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
     /// <summary>Begins a snapshot when one is due.</summary>
     /// <param name="node">The core, whose high watermark the feed has reached.</param>
     /// <param name="feed">Says how much has been applied.</param>
-    /// <param name="machine">Gives the state.</param>
+    /// <param name="machine">Provides the state.</param>
     /// <param name="nowMs">The time.</param>
-    /// <param name="done">Called on another thread with the outcome; must bring it back to the driver.</param>
+    /// <param name="done">Called on another thread with the outcome; must post it to the driver's thread.</param>
     public void WriteIfDue(
         RaftNode node, CommittedFeed feed, IMetadataStateMachine machine, long nowMs, Action<LogPosition, Exception?> done)
     {
@@ -53,12 +53,12 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
         });
     }
 
-    /// <summary>Takes note of the outcome of a snapshot.</summary>
+    /// <summary>Handles the outcome of writing a snapshot.</summary>
     public void Written(RaftNode? node, LogPosition id, Exception? failure)
     {
         if (failure is not null)
         {
-            // The log still has everything; the next one is tried when it is due.
+            // The log still has all records; the next snapshot is attempted when it is due.
             BrokerLog.SnapshotFailed(logger, failure, SnapshotName.Of(id));
             return;
         }
@@ -68,7 +68,8 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
     }
 
     /// <summary>
-    /// Deletes the oldest snapshots, and the log below the next one, while they are too old or all is too big. The newest stays.
+    /// Deletes the oldest snapshot, and the log below the next one, while the retention time or size is exceeded. The newest snapshot is
+    /// kept.
     /// </summary>
     public void Clean(RaftNode node, long nowMs)
     {

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Storage.Metadata;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>FetchSnapshot between the wire and the Raft core (KIP-630).</summary>
+/// <summary>Converts FetchSnapshot between the wire format and the Raft core (KIP-630).</summary>
 internal static class SnapshotMessages
 {
     public static FetchSnapshotRequest ToWire(RaftFetchSnapshotRequest request, string clusterId, int bytesMax)
@@ -26,7 +26,7 @@ internal static class SnapshotMessages
         };
     }
 
-    /// <summary>Null when it asks for anything but the metadata log.</summary>
+    /// <summary>Null if the request is for anything but the metadata log.</summary>
     public static RaftFetchSnapshotRequest? FromWire(FetchSnapshotRequest request, long correlationId, int localId) =>
         request.Topics is [{ Name: TopicName.ClusterMetadata, Partitions: [{ Partition: 0 } partition] }]
             ? new RaftFetchSnapshotRequest(
@@ -53,7 +53,7 @@ internal static class SnapshotMessages
         return new() { Topics = [new() { Name = TopicName.ClusterMetadata, Partitions = [partition] }] };
     }
 
-    /// <summary>Null when the answer is about another cluster or another partition.</summary>
+    /// <summary>Null if the response is for another cluster or another partition.</summary>
     public static RaftFetchSnapshotResponse? FromWire(FetchSnapshotResponse response, RaftFetchSnapshotRequest request) =>
         response is { ErrorCode: ErrorCode.None, Topics: [{ Partitions: [var partition] }] }
             ? new RaftFetchSnapshotResponse(

@@ -9,20 +9,20 @@ namespace KafkaCompatBroker.Broker.Quorum;
 /// <summary>A snapshot as read from its file.</summary>
 /// <param name="Id">Where in the log it ends.</param>
 /// <param name="LastContainedTimestampMs">Time of the last record that it replaces.</param>
-/// <param name="KRaftVersion">The kraft.version in force there.</param>
-/// <param name="Voters">The voters in force there, null when the log names none.</param>
-/// <param name="Bytes">The file, whose checksums were right.</param>
+/// <param name="KRaftVersion">The kraft.version at that offset.</param>
+/// <param name="Voters">The voters at that offset; null if the log has none.</param>
+/// <param name="Bytes">The contents of the file, with verified checksums.</param>
 internal sealed record Snapshot(
     LogPosition Id, long LastContainedTimestampMs, short KRaftVersion, VoterSet? Voters, ReadOnlyMemory<byte> Bytes)
 {
     /// <summary>
-    /// The state as records, decoded as they are read: all of a large cluster at once would take several times the room of its image.
+    /// The state as records, decoded lazily: decoding a large cluster's records at once would take several times the memory of its image.
     /// </summary>
     /// <exception cref="WireFormatException">A record is not one that this release knows.</exception>
     public IEnumerable<IMessage> Records => SnapshotReader.RecordsOf(Bytes);
 }
 
-/// <summary>Reads snapshots and bootstrap files of the metadata log and refuses those that are not whole.</summary>
+/// <summary>Reads snapshots and bootstrap files of the metadata log, and rejects incomplete or corrupt ones.</summary>
 internal static class SnapshotReader
 {
     private const int HeaderBytesMax = 64 * 1024;
@@ -75,7 +75,7 @@ internal static class SnapshotReader
         return [.. RecordsOf(bytes)];
     }
 
-    /// <summary>The records of batches whose checksums are known to be right.</summary>
+    /// <summary>The records of batches whose checksums have been verified.</summary>
     public static IEnumerable<IMessage> RecordsOf(ReadOnlyMemory<byte> bytes)
     {
         while (!bytes.IsEmpty)

@@ -41,7 +41,7 @@ internal sealed class SnapshotStore
         Newest = ReadNewest();
     }
 
-    /// <summary>The newest snapshot that is whole, as it was when the store was made; later ones are not kept in memory.</summary>
+    /// <summary>The newest intact snapshot when the store was opened. Later snapshots are not kept in memory.</summary>
     public Snapshot? Newest { get; private set; }
 
     /// <summary>The oldest snapshot, null without one.</summary>
@@ -58,13 +58,13 @@ internal sealed class SnapshotStore
         if (Newest is { } newest) Newest = newest with { Bytes = default };
     }
 
-    /// <summary>Writes a snapshot durably; may run on another thread than the rest.</summary>
+    /// <summary>Writes a snapshot durably. May run on another thread than the other methods.</summary>
     public void Write(
         LogPosition id, long lastContainedTimestampMs, short kraftVersion, VoterSet? voters,
         IEnumerable<(IMessage Record, short Version)> records) =>
         _writer.Write(id, lastContainedTimestampMs, kraftVersion, voters, records);
 
-    /// <summary>A snapshot has been written.</summary>
+    /// <summary>Registers a snapshot that has been written.</summary>
     public void Added(LogPosition id)
     {
         _ids.RemoveAll(known => known.Offset == id.Offset);
@@ -80,10 +80,10 @@ internal sealed class SnapshotStore
         _store.Delete(path + ".deleted");
     }
 
-    /// <summary>A piece of a snapshot's file; null without such a snapshot.</summary>
+    /// <summary>Reads a chunk of a snapshot's file; null if there is no such snapshot.</summary>
     /// <param name="id">The snapshot.</param>
     /// <param name="position">First byte.</param>
-    /// <param name="bytesMax">Most bytes.</param>
+    /// <param name="bytesMax">The maximum number of bytes.</param>
     public (long SizeBytes, byte[] Bytes)? ReadPiece(LogPosition id, long position, int bytesMax)
     {
         if (!_ids.Contains(id)) return null;
@@ -93,7 +93,7 @@ internal sealed class SnapshotStore
         return (size, bytes[..RandomAccess.Read(file, bytes, position)]);
     }
 
-    /// <summary>Keeps a piece of a snapshot that another node sends; position 0 begins it anew.</summary>
+    /// <summary>Writes a chunk of a snapshot that is fetched from another node. Position 0 starts a new file.</summary>
     public void Keep(SnapshotChunk chunk)
     {
         _store.CreateDirectory(_directory);
@@ -102,7 +102,7 @@ internal sealed class SnapshotStore
         RandomAccess.Write(file, chunk.Bytes.Span, chunk.Position);
     }
 
-    /// <summary>Makes what was kept a snapshot, durably; null when it is not whole, and then it is thrown away.</summary>
+    /// <summary>Durably installs a fetched snapshot. If it is incomplete or corrupt, deletes it and returns null.</summary>
     public Snapshot? Install(LogPosition id)
     {
         var partial = PathOf(id) + ".part";
@@ -123,7 +123,7 @@ internal sealed class SnapshotStore
         }
     }
 
-    /// <summary>The contents of a snapshot that is known to be whole.</summary>
+    /// <summary>Reads a snapshot that is known to be intact.</summary>
     public Snapshot Read(LogPosition id) => SnapshotReader.Read(_store, PathOf(id), id);
 
     /// <summary>Time of the last record that a snapshot replaces; null when it cannot be read.</summary>
@@ -169,7 +169,7 @@ internal sealed class SnapshotStore
             }
             catch (Exception damage) when (damage is WireFormatException or RecordFormatException)
             {
-                // An older one, or the log, may still hold what is in it; if not, the core refuses the log as incomplete.
+                // An older snapshot or the log may still have its records; if not, the core rejects the log as incomplete.
                 BrokerLog.SnapshotDamaged(_logger, PathOf(id), damage.Message);
             }
         }

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Storage.Metadata;
 
 namespace KafkaCompatBroker.Broker.Quorum;
 
-/// <summary>AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter between the wire and the Raft core (KIP-853).</summary>
+/// <summary>Converts AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter between the wire format and the Raft core (KIP-853).</summary>
 internal static class VoterMessages
 {
     /// <summary>Administrators have no node id.</summary>
@@ -33,7 +33,7 @@ internal static class VoterMessages
     public static AddRaftVoterResponse ToWire(AddVoterResponse response) =>
         new() { ErrorCode = RaftErrors.ToWire(response.Error), ErrorMessage = response.Reason };
 
-    // Neither epoch nor leader travel: what this node knows stays as it is.
+    // The response has neither epoch nor leader, so this node's view of them does not change.
     public static AddVoterResponse FromWire(AddRaftVoterResponse response, AddVoterRequest request) => new(
         request.CorrelationId, request.Destination, request.Source, RaftErrors.FromWire(response.ErrorCode), 0, QuorumStateRecord.NoLeader,
         response.ErrorMessage);

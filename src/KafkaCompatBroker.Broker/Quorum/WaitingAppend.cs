@@ -5,8 +5,8 @@ using KafkaCompatBroker.Storage.Metadata;
 namespace KafkaCompatBroker.Broker.Quorum;
 
 /// <summary>
-/// Records on their way into the metadata log; the task completes when they are committed and applied. They were decided on the state of
-/// one leader's epoch and must not be written in another.
+/// A pending append to the metadata log; its task completes when the records are committed and applied. They were generated from the state
+/// in one leader epoch and must not be written in another.
 /// </summary>
 internal sealed class WaitingAppend(IReadOnlyList<ProposedBatch> batches, int epoch)
 {
@@ -16,7 +16,7 @@ internal sealed class WaitingAppend(IReadOnlyList<ProposedBatch> batches, int ep
 
     public int Epoch { get; } = epoch;
 
-    /// <summary>Takes back the records of a transaction that was left open.</summary>
+    /// <summary>Aborts a transaction that was left open.</summary>
     public static WaitingAppend AbortTransaction(int epoch, long nowMs) =>
         new(ProposedBatch.Encode([(new AbortTransactionRecord(), 0)], atomic: true, nowMs), epoch);
 
@@ -28,7 +28,7 @@ internal sealed class WaitingAppend(IReadOnlyList<ProposedBatch> batches, int ep
 }
 
 /// <summary>One batch of an append: the bytes that are written and what a reader will decode from them.</summary>
-/// <param name="Bytes">The batch, without its place in the log.</param>
+/// <param name="Bytes">The batch, without its offset and epoch.</param>
 /// <param name="Records">Its records as they will be read back.</param>
 /// <param name="TimestampMs">Time of the records.</param>
 internal sealed record ProposedBatch(byte[] Bytes, IReadOnlyList<IMessage> Records, long TimestampMs)
@@ -55,7 +55,7 @@ internal sealed record ProposedBatch(byte[] Bytes, IReadOnlyList<IMessage> Recor
 
         void Cut()
         {
-            // What is applied is what was written, not what was meant: the leader's state must be the one that a replay gives.
+            // Apply the records as decoded from the written bytes, not the originals: the leader's state must equal the result of a replay.
             batches.Add(
                 new ProposedBatch(
                     MetadataBatches.Records(frames, 0, -1, timestampMs),

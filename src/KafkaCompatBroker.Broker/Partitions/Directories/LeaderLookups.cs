@@ -8,12 +8,13 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// The metadata log usually shares its disk with the replicas, so a broker that withdraws them may be unable to learn who leads them now,
-/// and would send clients back to itself. While its metadata lags behind a withdrawal, it asks the other brokers and tells clients that.
+/// Finds the new leaders of withdrawn replicas. The metadata log usually shares its disk with the replicas, so a broker that withdraws them
+/// may be unable to learn their new leaders, and would send clients back to itself. While its metadata lags behind a withdrawal, it sends
+/// Metadata requests to the other brokers and gives clients the leaders from those responses.
 /// </summary>
 internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, PeerConnections peers, TimeProvider time) : IDisposable
 {
-    // The response names every partition of the cluster: where that takes long, it is asked for more rarely.
+    // The response lists every partition of the cluster, so the longer a request takes, the less often it is sent.
     private const int PausePerRequestTime = 5;
 
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
@@ -24,7 +25,7 @@ internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, Pee
     private bool _isRunning;
     private int _turn;
 
-    /// <summary>Starts the lookups unless they run; they end when the metadata shows every withdrawal.</summary>
+    /// <summary>Starts the lookups unless they are running. They end when the metadata shows every withdrawal.</summary>
     public void Start()
     {
         lock (_lock)
@@ -75,7 +76,7 @@ internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, Pee
         }
         catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
         {
-            // The next broker is asked next.
+            // The next lookup tries the next broker.
             return false;
         }
     }

@@ -15,13 +15,13 @@ internal sealed class ReplicaLogs(LogStore logs)
 
     /// <summary>The log of a replica, created if it is not there; null when its directory does not respond.</summary>
     /// <exception cref="StorageException">The directory has failed.</exception>
-    /// <exception cref="DiskFullException">There is no room for another log.</exception>
+    /// <exception cref="DiskFullException">The disk has no space for another log.</exception>
     public PartitionLog? Open(MetadataImage image, TopicImage topic, int index, LogConfig config, DirectoryChoice choice)
     {
         TopicPartition name = new(topic.Name, index);
         if (_undeleted.Contains(name) && !TryDelete(name)) return null;
 
-        // A log of that name which belongs to another topic, or to none, is deleted or changed.
+        // A log with the same name and another topic id, or none, will be deleted or modified.
         PartitionLog? present = logs.Find(name);
         if (present is not null && present.TopicId != topic.Id && !logs.DirectoryOf(present).IsResponsive()) return null;
 
@@ -34,7 +34,7 @@ internal sealed class ReplicaLogs(LogStore logs)
         return log;
     }
 
-    /// <summary>Deletes a log, now or with a later <see cref="DeleteLeftovers"/>; false in that case.</summary>
+    /// <summary>Deletes a log. Returns false if that is deferred to a later <see cref="DeleteLeftovers"/>.</summary>
     public bool TryDelete(TopicPartition name)
     {
         if (logs.Find(name) is { } log && !logs.DirectoryOf(log).IsResponsive())

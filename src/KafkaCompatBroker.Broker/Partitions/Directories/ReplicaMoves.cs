@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// Moves replicas between the log directories of this broker (KIP-113): fills a copy while the replica goes on serving, and exchanges the
-/// two when the copy has everything. One thread, only while there is something to move. After a restart it goes on where it was.
+/// Moves replicas between this broker's log directories (KIP-113). Fills a future log while the replica keeps serving, and swaps the two
+/// when the future log has caught up. Uses one thread, which exists only while there is something to move. Moves resume after a restart.
 /// </summary>
 public sealed class ReplicaMoves(
     LogStore logs, Func<TopicPartition, Partition?> find, ReplicationThrottle throttle, TimeProvider time, ILogger logger)
@@ -24,11 +24,11 @@ public sealed class ReplicaMoves(
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Called when a replica is in another directory than before.</summary>
+    /// <summary>Called after a replica has moved to another directory.</summary>
     public Action<Partition> Moved { get; set; } = static _ => { };
 
-    /// <summary>Has a replica moved to another directory; one that is on its way there already goes on.</summary>
-    /// <exception cref="IOException">The copy cannot be created there.</exception>
+    /// <summary>Starts moving a replica to another directory. A move to that directory that is already in progress continues.</summary>
+    /// <exception cref="IOException">The future log cannot be created there.</exception>
     public void Start(Partition partition, LogDirectory directory)
     {
         lock (_lock)
@@ -42,14 +42,14 @@ public sealed class ReplicaMoves(
         Resume();
     }
 
-    /// <summary>Gives up a move: the replica is to stay where it is.</summary>
+    /// <summary>Cancels a move; the replica stays in its directory.</summary>
     public void Cancel(TopicPartition name)
     {
         lock (_lock)
             logs.Futures.Drop(name);
     }
 
-    /// <summary>Works on the copies that there are.</summary>
+    /// <summary>Starts the thread if there are future logs to fill.</summary>
     public void Resume()
     {
         lock (_lock)
@@ -61,7 +61,7 @@ public sealed class ReplicaMoves(
         }
     }
 
-    /// <summary>Ends the work; copies stay as they are for the next start.</summary>
+    /// <summary>Stops the thread. Future logs are kept for the next start.</summary>
     public void Stop()
     {
         _stopping.Set();
@@ -82,7 +82,7 @@ public sealed class ReplicaMoves(
                     hasProgress |= Work(copy);
             }
 
-            // Copies that have everything and still may not take over: the next look finds them no further.
+            // Back off when no future log made progress, for example because it has caught up but cannot be promoted yet.
             if (!hasProgress)
                 _stopping.WaitOne(IdlePauseMs);
         }
@@ -99,7 +99,7 @@ public sealed class ReplicaMoves(
         }
     }
 
-    // False when the copy is where it was.
+    // False if the future log made no progress.
     private bool Work(PartitionLog copy)
     {
         int copied = 0;
@@ -119,7 +119,7 @@ public sealed class ReplicaMoves(
             }
             catch (ObjectDisposedException)
             {
-                // The topic was deleted meanwhile, its copy with it.
+                // The topic was deleted meanwhile, together with its future log.
                 logs.Futures.Drop(copy.TopicPartition);
             }
         }
@@ -134,7 +134,7 @@ public sealed class ReplicaMoves(
         return copied > 0 || logs.Futures.Find(copy.TopicPartition) != copy;
     }
 
-    // False when the copy is of no use any more.
+    // False if the future log must be dropped.
     private bool TryCopy(Partition partition, PartitionLog copy, out int copied)
     {
         PartitionLog source = partition.Log;
@@ -154,10 +154,10 @@ public sealed class ReplicaMoves(
         return true;
     }
 
-    // A log that was cut may go on differently from what was copied; one that was trimmed leaves the copy behind.
+    // A truncated log may diverge from what was copied, and a log whose start offset has advanced may have left the copy behind.
     private bool IsStale(PartitionLog source, PartitionLog copy)
     {
-        // A copy that the last run left behind has seen none of this run's truncations.
+        // A future log from before the restart has seen none of the truncations since the restart.
         bool isCut = _truncationsSeen.GetValueOrDefault(source.TopicPartition) != source.Truncations;
         _truncationsSeen[source.TopicPartition] = source.Truncations;
         return isCut || copy.LogEndOffset < source.LogStartOffset || copy.LogEndOffset > source.LogEndOffset;
@@ -171,12 +171,12 @@ public sealed class ReplicaMoves(
             if (slice.Status is ReadStatus.Corrupt or ReadStatus.Failed)
                 throw new IOException($"{source.DirectoryPath} cannot be read at offset {copy.LogEndOffset}");
             copied = slice.Memory.Length;
-            // Nothing, or out of range, means that the log was changed meanwhile: the next turn sees how.
+            // An empty or out-of-range read means that the log changed meanwhile; the next iteration handles that.
             return copied == 0 || copy.AppendFromLeader(slice.Memory, NowMs).Error == ErrorCode.None;
         }
     }
 
-    // Called while nobody can append.
+    // Called while appends are blocked.
     private PartitionLog? Promoted(PartitionLog source, PartitionLog copy)
     {
         while (copy.LogEndOffset < source.LogEndOffset)

@@ -6,9 +6,9 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// The replicas of this broker that have a fault. <see cref="DirectoryAssignments"/> assigns one that should withdraw to the directory
-/// LOST (KIP-858): a controller, Apache Kafka's too, then takes it out of the ISR and elects another leader. The replica does not fetch
-/// until it is assigned to its real directory again. Any thread; no method waits for a disk, and nothing outlives the process.
+/// Tracks this broker's faulty replicas. <see cref="DirectoryAssignments"/> assigns a replica that should withdraw to the directory LOST
+/// (KIP-858). The controller, including Apache Kafka's, then removes it from the ISR and elects another leader. The replica does not fetch
+/// until it is assigned to its real directory again. Thread-safe. No method waits for a disk, and nothing is persisted.
 /// </summary>
 public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, ILogger logger)
 {
@@ -35,7 +35,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
     /// <summary>Reports a fault. The replica withdraws at once if the partition can do without it, otherwise as soon as it can.</summary>
     public void Report(TopicIdPartition id, ReplicaFaults fault) => Report([id], fault);
 
-    /// <summary>The same for several replicas.</summary>
+    /// <summary>Reports a fault of several replicas.</summary>
     public void Report(IReadOnlyList<TopicIdPartition> ids, ReplicaFaults fault)
     {
         List<TopicIdPartition>? changed = null;
@@ -72,7 +72,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
         lock (_lock) return _replicas.GetValueOrDefault(id) is { IsWanted: true };
     }
 
-    /// <summary>Decides again for every replica: after a change of the metadata, and about once a second.</summary>
+    /// <summary>Re-evaluates every replica. Called after a metadata change, and about once a second.</summary>
     public void Review()
     {
         List<TopicIdPartition>? changed = null;
@@ -99,13 +99,15 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
         }
     }
 
-    /// <summary>Another broker says that a partition has another leader, in an epoch which the metadata here does not have yet.</summary>
+    /// <summary>
+    /// Called when another broker reports a new leader of a partition, in an epoch that the local metadata does not have yet.
+    /// </summary>
     public void Superseded(TopicIdPartition id, int leaderEpoch)
     {
         if (Find(id) is { } partition && partition.Report().IsLeader) EndLeadership(partition, leaderEpoch - 1);
     }
 
-    /// <summary>The controller has taken a replica out of the ISR.</summary>
+    /// <summary>Called when the controller has removed a replica from the ISR.</summary>
     /// <param name="id">The replica.</param>
     /// <param name="leaderEpoch">The epoch in which this broker led when the request was sent; -1 when it did not.</param>
     public void Accepted(TopicIdPartition id, int leaderEpoch)
@@ -123,7 +125,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
         if (partition is not null && leaderEpoch >= 0) EndLeadership(partition, leaderEpoch);
     }
 
-    /// <summary>The controller keeps a replica in the ISR because no other one could lead.</summary>
+    /// <summary>Called when the controller keeps a replica in the ISR because no other replica could lead.</summary>
     public void Refused(TopicIdPartition id)
     {
         lock (_lock)

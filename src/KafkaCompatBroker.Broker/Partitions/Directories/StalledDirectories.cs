@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// What a broker does about a log directory that completes no writes: its replicas withdraw, and clients whose requests hang in it are
-/// disconnected once there is another leader to go to. <see cref="WithdrawalReviews"/> lets the replicas return.
+/// Handles log directories that complete no writes. Their replicas withdraw, and clients whose requests are blocked on them are
+/// disconnected once there is another leader. <see cref="WithdrawalReviews"/> lets the replicas return.
 /// </summary>
 internal sealed class StalledDirectories
 {
@@ -27,7 +27,7 @@ internal sealed class StalledDirectories
         host.Withdrawals.HandedOver += OnHandedOver;
     }
 
-    /// <summary>Takes the judgement of the <see cref="DiskWatcher"/>, on its thread.</summary>
+    /// <summary>Applies the state that the <see cref="DiskWatcher"/> detected; called on its thread.</summary>
     public void Update(LogDirectory directory, bool isStalled)
     {
         if (directory.Disk.IsStalled == isStalled) return;
@@ -49,7 +49,7 @@ internal sealed class StalledDirectories
         if (partition.Log.Disk.IsStalled && Interlocked.Increment(ref _disconnectionsWanted) == 1) _ = DisconnectAsync();
     }
 
-    // A write that hangs cannot be cancelled, and responses leave in order: its client would wait for request.timeout.ms.
+    // A blocked write cannot be cancelled and responses are sent in order, so its client would wait for request.timeout.ms.
     private async Task DisconnectAsync()
     {
         for (int served = 1; served > 0; served = Interlocked.Add(ref _disconnectionsWanted, -served))

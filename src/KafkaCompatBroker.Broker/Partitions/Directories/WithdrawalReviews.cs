@@ -15,7 +15,7 @@ internal sealed class WithdrawalReviews(PartitionHost host, LogStore logs, TimeP
     private readonly Lock _lock = new();
     private bool _isRunning;
 
-    /// <summary>Starts the reviews unless they run.</summary>
+    /// <summary>Starts the reviews unless they are running.</summary>
     public void Start(CancellationToken token)
     {
         lock (_lock)
@@ -27,7 +27,7 @@ internal sealed class WithdrawalReviews(PartitionHost host, LogStore logs, TimeP
         _ = RunAsync(token);
     }
 
-    /// <summary>One review; asks the file systems for their free space.</summary>
+    /// <summary>Runs one review, which queries the free space of the file systems.</summary>
     public void Review()
     {
         ClearWhere(ReplicaFaults.DiskStalled, static directory => !directory.Disk.IsStalled);

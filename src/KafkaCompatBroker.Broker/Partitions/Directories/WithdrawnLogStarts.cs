@@ -10,8 +10,8 @@ using KafkaCompatBroker.Storage;
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// A replica that has withdrawn for a full disk does not fetch, so it would never learn that the records which fill its disk were deleted.
-/// While there are such replicas, this asks their leaders where the logs start.
+/// A replica that has withdrawn because its disk is full does not fetch, so it would never learn that the records which fill the disk were
+/// deleted. While there are such replicas, this class requests the log start offsets from their leaders.
 /// </summary>
 internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections peers, TimeProvider time) : IDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections pee
     private bool _isRunning;
     private bool _isStopped;
 
-    /// <summary>Starts the requests unless they run; they end when no replica lacks space.</summary>
+    /// <summary>Starts the requests unless they are running. They end when no replica lacks space.</summary>
     public void Start()
     {
         lock (_lock)
@@ -72,7 +72,7 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections pee
     {
         try
         {
-            // In this order: an end that is not above the earlier start proves that the leader's log was empty.
+            // The order matters: an end offset that is not above the start offset read before it proves that the leader's log was empty.
             Dictionary<TopicPartition, long> starts = await ListAsync(leader, replicas, OffsetListing.Earliest).ConfigureAwait(false);
             Dictionary<TopicPartition, long> ends = await ListAsync(leader, replicas, OffsetListing.Latest).ConfigureAwait(false);
             foreach ((Partition partition, _, int leaderEpoch) in replicas)
@@ -85,7 +85,7 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections pee
         }
         catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
         {
-            // The next round tries again.
+            // The next round retries.
         }
     }
 
@@ -99,7 +99,8 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections pee
             .ToDictionary(static listed => listed.Partition, static listed => listed.Offset);
     }
 
-    // Above its own high watermark the copy may differ from the leader's log, or hold committed records; that stays for the next fetch.
+    // Above its own high watermark the replica may diverge from the leader or hold committed records, so that part is left for the next
+    // fetch.
     private ErrorCode DeleteBefore(PartitionLog log, long leaderStart, long leaderEnd)
     {
         if (leaderStart <= log.LogStartOffset) return ErrorCode.None;

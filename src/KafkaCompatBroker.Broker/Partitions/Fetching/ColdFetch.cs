@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
 /// <summary>
 /// Reads the partitions of a fetch whose records are not in the page cache, on the read threads of their directories. A fetch that also has
-/// partitions elsewhere does not depend on such a directory: it waits a second for it, and not at all when the directory has stalled.
+/// partitions in other directories waits at most a second for such a read, and not at all if the directory has stalled.
 /// </summary>
 internal sealed class ColdFetch : TimerEntry, IDisposable
 {
@@ -38,7 +38,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
         if (hasOthers) _timers.Add(this, WaitMsMax);
     }
 
-    /// <summary>Whether the fetch has given up waiting.</summary>
+    /// <summary>Whether the wait for the disk has timed out.</summary>
     public bool IsLate => _isLate;
 
     public bool IsOver => _isLate || _loads.TrueForAll(static load => load.IsCompleted);

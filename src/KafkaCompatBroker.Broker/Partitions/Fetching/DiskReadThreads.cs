@@ -3,7 +3,7 @@ using KafkaCompatBroker.Broker.Timing;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
-/// <summary>Each log directory has its own read threads. They exist only while there are reads. Any thread.</summary>
+/// <summary>Gives each log directory its own read threads, which exist only while there are reads. Thread-safe.</summary>
 internal sealed class DiskReadThreads(TimerQueue clock) : IDiskReads
 {
     private readonly ConcurrentDictionary<string, DirectoryThreads> _directories = new();
@@ -19,7 +19,7 @@ internal sealed class DiskReadThreads(TimerQueue clock) : IDiskReads
 
     private sealed class DirectoryThreads(TimerQueue clock)
     {
-        // As many reads at once as Apache Kafka's request threads make by default.
+        // As many concurrent reads as Apache Kafka's request threads make by default.
         private const int ThreadsMax = 8;
         private const int StalledMs = 1_000;
         private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(5);

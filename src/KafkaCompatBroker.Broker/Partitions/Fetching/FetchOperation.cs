@@ -3,9 +3,9 @@ using KafkaCompatBroker.Broker.Timing;
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
 /// <summary>
-/// A fetch from its first read to its response. <see cref="Read()"/> never blocks: it takes what is in the page cache. Whatever else the
-/// fetch needs, records from the disk (<see cref="ColdFetch"/>), more records (<see cref="ParkedFetch"/>) or its deadline, signals one
-/// <see cref="Wakeup"/>, and the fetch continues on the thread that signalled.
+/// A fetch from its first read to its response. <see cref="Read()"/> never blocks: it takes what is in the page cache. Every event that the
+/// fetch may wait for signals the same <see cref="Wakeup"/>: records from the disk (<see cref="ColdFetch"/>), new records (<see
+/// cref="ParkedFetch"/>), and its deadline. The fetch continues on the thread that signalled.
 /// </summary>
 public sealed class FetchOperation(WaitingFetches waiting, FetchParameters parameters, FetchRead[] reads) : TimerEntry
 {
@@ -15,20 +15,20 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
     private bool _isCold;
     private bool _isSatisfied;
 
-    /// <summary>The partitions; others may take their place while the fetch does not wait.</summary>
+    /// <summary>The partitions to read. They may be replaced while the fetch is not waiting.</summary>
     public FetchRead[] Reads { get; internal set; } = reads;
 
     /// <summary>Bytes of records found by the last read.</summary>
     public long SizeBytes { get; private set; }
 
-    /// <summary>Whether the last read is the response.</summary>
+    /// <summary>Whether the result of the last read can be sent as the response.</summary>
     /// <param name="waitMsMax">How long the client lets the fetch wait for more records.</param>
     public bool IsComplete(int waitMsMax) => !_isCold && (_isSatisfied || waitMsMax <= 0);
 
     /// <summary>Reads every partition within the limits, and releases the bytes of an earlier read.</summary>
     public void Read() => Read(loaded: null);
 
-    /// <summary>Completes when the last read is the response.</summary>
+    /// <summary>Completes when the result of the last read can be sent as the response.</summary>
     /// <param name="waitMsMax">How long to wait for more records. It does not limit the wait for records that are on the disk.</param>
     /// <param name="findChanged">For a follower: the partitions to read instead, if some that its session left out have changed.</param>
     /// <param name="closed">Cancelled when the connection ends.</param>
@@ -74,7 +74,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
         }
     }
 
-    /// <summary>Hands the leases of the bytes to whoever sends them.</summary>
+    /// <summary>Transfers the leases of the record bytes to the code that sends them.</summary>
     public void MoveLeases(Action<IDisposable> owner)
     {
         foreach (ref FetchRead read in Reads.AsSpan())
@@ -117,7 +117,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
             ReadBudget budget = ReadBudget.After(size, read.Asked, parameters);
             if (loaded?.TryTake(index, budget, ref read) != true)
             {
-                // Only the request itself tells where a follower is: by a later read it may have moved on, or restarted.
+                // Only the first read updates the follower's position: by the time of a later read it may have advanced or restarted.
                 PartitionReader.Read(ref read, parameters, budget, notesProgress: !_hasRead);
             }
 

@@ -5,11 +5,11 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
 /// <summary>The part of a fetch that is the same for all its partitions.</summary>
 /// <param name="ReplicaId">Broker id of a follower; -1 for consumers, -2 for debugging consumers.</param>
-/// <param name="Limit">How far the fetcher may see.</param>
-/// <param name="MustLead">Whether only the leader may answer: followers and consumers older than KIP-392.</param>
-/// <param name="BytesMin">Answer once this many bytes are there.</param>
-/// <param name="BytesMax">Most bytes of all partitions; the first batch may exceed it.</param>
-/// <param name="NowMs">When the request came, in milliseconds since 1970.</param>
+/// <param name="Limit">How far the fetcher may read.</param>
+/// <param name="MustLead">Whether only the leader may serve the fetch: true for followers, and for consumers older than KIP-392.</param>
+/// <param name="BytesMin">Respond once this many bytes are available.</param>
+/// <param name="BytesMax">The maximum bytes of all partitions together; the first batch may exceed it.</param>
+/// <param name="NowMs">When the request arrived, as Unix time in milliseconds.</param>
 public readonly record struct FetchParameters(int ReplicaId, ReadLimit Limit, bool MustLead, int BytesMin, int BytesMax, long NowMs)
 {
     public const int ConsumerId = -1;
@@ -19,24 +19,24 @@ public readonly record struct FetchParameters(int ReplicaId, ReadLimit Limit, bo
 
     public bool IsFollower => ReplicaId >= 0;
 
-    /// <summary>The broker epoch that a follower names, -1 when it does not (KIP-903).</summary>
+    /// <summary>The broker epoch in a follower's request, or -1 (KIP-903).</summary>
     public long ReplicaEpoch { get; init; } = -1;
 
-    /// <summary>Holds back followers that lag; null for consumers.</summary>
+    /// <summary>Throttles followers that lag; null for consumers.</summary>
     public ReplicationThrottle? Throttle { get; init; }
 
-    /// <summary>A consumer that may be sent to a replica in its rack; null for others.</summary>
+    /// <summary>A consumer that may get a preferred read replica in its rack; null for others.</summary>
     public NearbyReader? Nearby { get; init; }
 
-    /// <summary>Whether the broker looks at the batches before it sends them; they are all whole then, and in memory.</summary>
+    /// <summary>Whether the broker parses the batches before it sends them. If so, they are all complete and in memory.</summary>
     public bool LooksInside { get; init; }
 
     /// <summary>True on the threads of <see cref="IDiskReads"/>; all others read only from the page cache.</summary>
     public bool MayBlock { get; init; }
 
-    /// <summary>What the metadata says about a follower.</summary>
+    /// <summary>The follower's state according to the metadata.</summary>
     public FollowerStanding Follower { get; init; }
 
-    /// <summary>A high watermark above this one is worth a response without records; that holds for followers only.</summary>
+    /// <summary>A high watermark above this value triggers a response even without records. Applies to followers only.</summary>
     public long KnownHighWatermark(FetchedPartition asked) => IsFollower ? asked.KnownHighWatermark : long.MaxValue;
 }

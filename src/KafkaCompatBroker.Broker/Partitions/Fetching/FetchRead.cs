@@ -4,19 +4,19 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
-/// <summary>One partition of a fetch: what is asked, where it is, and what the last reading found.</summary>
+/// <summary>One partition of a fetch: what was requested, its replica, and the result of the last read.</summary>
 public struct FetchRead
 {
-    /// <summary>What the fetcher asks.</summary>
+    /// <summary>What the fetcher requested.</summary>
     public FetchedPartition Asked;
 
-    /// <summary>The replica here, or null with <see cref="LookupError"/>.</summary>
+    /// <summary>The local replica, or null if <see cref="LookupError"/> is set.</summary>
     public Partition? Partition;
 
     /// <summary>Why there is no replica to read.</summary>
     public ErrorCode LookupError;
 
-    /// <summary>For NOT_LEADER_OR_FOLLOWER in <see cref="LookupError"/>: which brokers have it.</summary>
+    /// <summary>The partition's metadata, if <see cref="LookupError"/> is NOT_LEADER_OR_FOLLOWER.</summary>
     public PartitionImage? Elsewhere;
 
     public ErrorCode Error;
@@ -24,12 +24,12 @@ public struct FetchRead
     public long LastStableOffset;
     public long LogStartOffset;
 
-    /// <summary>Bytes of the log, in memory or still in the file, kept there by <see cref="Lease"/>.</summary>
+    /// <summary>Log bytes, in memory or still in the file; <see cref="Lease"/> keeps them valid.</summary>
     public ReadOnlyMemory<byte> Records;
 
     public IDisposable? Lease;
 
-    /// <summary>There are records, but on the disk only.</summary>
+    /// <summary>There are records, but they are not in the page cache.</summary>
     public bool IsCold;
 
     /// <summary>Aborted transactions in <see cref="Records"/>, by first offset; null unless the fetcher reads committed data.</summary>
@@ -40,15 +40,15 @@ public struct FetchRead
 
     public long DivergingEndOffset;
 
-    /// <summary>For NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH: who leads (KIP-951); -1 when unknown.</summary>
+    /// <summary>The current leader, for NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH (KIP-951); -1 if unknown.</summary>
     public int Leader;
 
     public int LeaderEpoch;
 
-    /// <summary>Where the fetcher is sent instead (KIP-392), -1 when it is served here.</summary>
+    /// <summary>The preferred read replica (KIP-392); -1 if this broker serves the fetch.</summary>
     public int PreferredReplica;
 
-    /// <summary>Running total of readable bytes at the reading, for parking.</summary>
+    /// <summary>The running total of readable bytes at the last read, for parking.</summary>
     public long ReadableBytes;
 
     /// <summary>What counts towards the minimum size of the fetch: the bytes that are there, up to the limit of the partition.</summary>
@@ -57,7 +57,7 @@ public struct FetchRead
     /// <summary>An offset in the segment where the first read of a fetch with a minimum size began; null before.</summary>
     public long? SegmentOffset;
 
-    /// <summary>Waiting would add nothing: the segment that is read has ended, or the offset is above what the fetcher may see.</summary>
+    /// <summary>Waiting would add nothing: the segment being read has ended, or the offset is beyond what the fetcher may read.</summary>
     public bool CannotGrow;
 
     public readonly FetchedPartitionAnswer Answer =>
@@ -70,7 +70,7 @@ public struct FetchRead
         Error != ErrorCode.None || DivergingEpoch >= 0 || PreferredReplica >= 0 || CannotGrow
         || parameters.KnownHighWatermark(Asked) < HighWatermark || (parameters.IsFollower && Asked.KnownLogStartOffset < LogStartOffset);
 
-    /// <summary>Forgets the last reading; its bytes must not be touched any more.</summary>
+    /// <summary>Discards the result of the last read; its bytes must not be used any more.</summary>
     public void Clear()
     {
         Lease?.Dispose();

@@ -4,19 +4,21 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
-/// <summary>What a fetch request asks for once its session is taken into account.</summary>
-/// <param name="Error">Why the session cannot go on; nothing is read then.</param>
+/// <summary>The partitions that a fetch request reads once its session is taken into account.</summary>
+/// <param name="Error">The session error, if any; nothing is read then.</param>
 /// <param name="Partitions">The partitions to read, in order.</param>
 /// <param name="Session">The session, null for a fetch without one.</param>
-/// <param name="IsIncremental">Whether the answer names changed partitions only.</param>
-/// <param name="Epoch">The session's next epoch when the request was taken; another one at the answer means that it was overtaken.</param>
+/// <param name="IsIncremental">Whether the response contains only changed partitions.</param>
+/// <param name="Epoch">
+/// The session's next epoch when the request arrived. If it differs when the response is built, a later request has overtaken this one.
+/// </param>
 public readonly record struct FetchPlan(
     ErrorCode Error, FetchedPartition[] Partitions, FetchSession? Session = null, bool IsIncremental = false, int Epoch = 0);
 
 /// <summary>The broker's fetch sessions (KIP-227): one lock around the pure cache, one around each session.</summary>
 public sealed class FetchSessions(int slots, long evictionMs, Random random)
 {
-    /// <summary>A session may lose its slot after this many milliseconds, as in Kafka.</summary>
+    /// <summary>A session may be evicted after this many milliseconds, as in Kafka.</summary>
     public const long EvictionMs = 120_000;
 
     private const int SessionlessEpoch = -1;
@@ -36,14 +38,14 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         }
     }
 
-    /// <summary>Partitions of all sessions, and how many sessions had to make room so far.</summary>
+    /// <summary>The number of partitions in all sessions, and the number of evictions so far.</summary>
     internal (long Partitions, long Evicted) Measure()
     {
         lock (_lock)
             return (_cache.PartitionCount, _cache.EvictedCount);
     }
 
-    /// <summary>Finds out what a request asks for: opens, continues or closes its session.</summary>
+    /// <summary>Opens, continues or closes a request's session and determines the partitions to read.</summary>
     public FetchPlan Plan(FetchRequest request, bool usesTopicIds, bool isFollower, long nowMs)
     {
         if (request.SessionEpoch is not (SessionlessEpoch or FullFetchEpoch))
@@ -65,7 +67,7 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
     }
 
     /// <summary>
-    /// Marks the partitions that the answer names, and remembers in the session what is told unless <paramref name="isTrial"/>.
+    /// Marks the partitions to include in the response. Records what is sent in the session, unless <paramref name="isTrial"/> is set.
     /// </summary>
     /// <returns>INVALID_FETCH_SESSION_EPOCH when another request of the session came in between.</returns>
     public static ErrorCode Select(in FetchPlan plan, FetchRead[] reads, Span<bool> isNamed, bool isTrial = false)
@@ -98,7 +100,7 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         return ErrorCode.None;
     }
 
-    /// <summary>Takes back what was opened for a fetch that is answered without it.</summary>
+    /// <summary>Closes the session that was just opened for a fetch whose response does not use it.</summary>
     public void Abandon(in FetchPlan plan)
     {
         if (plan is not { Session: { } session, IsIncremental: false })
@@ -195,7 +197,7 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         return false;
     }
 
-    /// <summary>A partition that is named again is read where it was named first, and as it was asked for last.</summary>
+    /// <summary>A partition that is listed more than once keeps its first position and the values of its last entry.</summary>
     private static FetchedPartition[] Once(FetchedPartition[] asked)
     {
         List<FetchedPartition> once = [];

@@ -3,14 +3,16 @@ using KafkaCompatBroker.Coordination.Partitions;
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
 /// <summary>
-/// What a leader keeps between the fetches of one follower. In a large session, partitions of which the follower has and knows everything
-/// rest: no fetch reads them until something happens there, so a fetch costs what has changed, not what there is. Any thread; locks are
-/// taken in the order this, session, partition.
+/// The state that a leader keeps between the fetches of one follower. In a large session, partitions on which the follower is fully up to
+/// date are parked: no fetch reads them until they change. So the cost of a fetch depends on the changed partitions, not on the size of the
+/// session. Thread-safe; the lock order is this object, session, partition.
 /// </summary>
-/// <param name="lagTimeMaxMs">replica.lag.time.max.ms: only a fetch that reads a partition tells it that the follower keeps up.</param>
+/// <param name="lagTimeMaxMs">
+/// replica.lag.time.max.ms. Only a fetch that reads a partition records that the follower is caught up on it.
+/// </param>
 internal sealed class FollowerConnection(long lagTimeMaxMs)
 {
-    // So few are read faster than they are put to rest and roused.
+    // Reading this few partitions is faster than parking and unparking them.
     private const int AwakeMax = 16;
     private const int RoundsInLagTime = 4;
 
@@ -22,7 +24,10 @@ internal sealed class FollowerConnection(long lagTimeMaxMs)
     private bool _hasRoused;
     private bool _isClosed;
 
-    /// <summary>Another fetch has come. One that still waits is answered: the follower has more to follow than it named there.</summary>
+    /// <summary>
+    /// Called when a new fetch arrives. Completes a fetch that is still waiting, because the follower now has more partitions than it
+    /// listed there.
+    /// </summary>
     public void Asks(long nowMs)
     {
         Interlocked.Exchange(ref _waiting, null)?.OnDue();
@@ -36,7 +41,7 @@ internal sealed class FollowerConnection(long lagTimeMaxMs)
         }
     }
 
-    /// <summary>Takes the partitions without news out of a fetch that has read once, and out of those to come.</summary>
+    /// <summary>Parks the unchanged partitions of a fetch after its first read, which removes them from this and later fetches.</summary>
     public void LetRest(FetchSession session, FetchOperation fetch, in FetchParameters parameters)
     {
         if (fetch.Reads.Length <= AwakeMax) return;
@@ -61,7 +66,7 @@ internal sealed class FollowerConnection(long lagTimeMaxMs)
         fetch.Reads = [.. awake];
     }
 
-    /// <summary>A fetch is about to wait; a partition that is roused ends that.</summary>
+    /// <summary>Registers a fetch that is about to wait. Unparking any partition ends the wait.</summary>
     public void Waits(FetchOperation fetch)
     {
         lock (_lock)
@@ -73,7 +78,7 @@ internal sealed class FollowerConnection(long lagTimeMaxMs)
         fetch.OnDue();
     }
 
-    /// <summary>The partitions of a session to read now; null when none was roused since the fetch came.</summary>
+    /// <summary>The partitions of a session to read now; null if none was unparked since the fetch arrived.</summary>
     public FetchedPartition[]? AwakeIfRoused(FetchSession? session)
     {
         lock (_lock)
@@ -96,7 +101,7 @@ internal sealed class FollowerConnection(long lagTimeMaxMs)
     {
         if (read.Partition is not { } partition || read.Asked.HasNews(read.Answer)) return false;
 
-        // The follower has named it while it rested.
+        // The follower listed the partition in a request while it was parked.
         if (_resting.Remove(read.Asked, out Rest? earlier)) earlier.Partition.Unpark(earlier);
 
         Rest rest = new(this, partition, read.Asked) { Limit = ReadLimit.LogEnd, KnownHighWatermark = read.HighWatermark };

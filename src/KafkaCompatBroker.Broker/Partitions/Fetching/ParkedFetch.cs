@@ -14,7 +14,7 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
     private Part? _changed;
     private long _availableBytes;
 
-    /// <summary>Waits for what comes after the last read.</summary>
+    /// <summary>Parks the fetch on its partitions, to wait for records after the last read.</summary>
     public void Park()
     {
         _availableBytes = 0;
@@ -31,7 +31,7 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
         }
     }
 
-    /// <summary>Takes in the changes since the last call; true when a read would probably complete the fetch.</summary>
+    /// <summary>Processes the changes since the last call; true if a read would probably complete the fetch.</summary>
     public bool IsWorthReading()
     {
         bool isWorthIt = false;
@@ -91,7 +91,9 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
     {
         public int Index => index;
 
-        /// <summary>It is in its partition's list, in the list of changed parts, or on the way there. It is never in both.</summary>
+        /// <summary>
+        /// Whether the part is in its partition's wait list, in the list of changed parts, or moving between them. It is never in both.
+        /// </summary>
         public bool IsParked { get; set; }
 
         public Part? NextChanged { get; set; }

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Broker.Timing;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
-/// <summary>The fetches that wait, and what they wait with: deadlines and the read threads of the directories.</summary>
+/// <summary>Counts the waiting fetches and provides their timers and disk read threads.</summary>
 public sealed class WaitingFetches(TimerQueue timers, IDiskReads disk)
 {
     private int _count;

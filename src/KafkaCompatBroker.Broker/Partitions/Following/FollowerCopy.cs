@@ -7,8 +7,8 @@ using KafkaCompatBroker.Storage.Policies;
 namespace KafkaCompatBroker.Broker.Partitions.Following;
 
 /// <summary>
-/// A replica of this broker while it follows in one leader epoch: takes the leader's batches as they are, or cuts what the leader does not
-/// have. Every change is made under the partition's write lock, and not at all once the metadata log says something newer.
+/// A local replica while it follows in one leader epoch. Appends the leader's batches unchanged, or truncates what the leader does not
+/// have. Every change is made under the partition's write lock, and none is made once the metadata has a newer epoch.
 /// </summary>
 internal sealed class FollowerCopy(Partition partition, int leaderId, int leaderEpoch, ReplicationThrottle throttle)
     : FollowingReplica(new(partition.TopicId, partition.Name.Partition), partition.Name.Topic, leaderEpoch)
@@ -20,31 +20,33 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
 
     public int LeaderId { get; } = leaderId;
 
-    /// <summary>Committed records that it lacked after the last answer of its leader.</summary>
+    /// <summary>The number of committed records that the replica lacked after the last fetch response.</summary>
     public long Lag { get; private set; }
 
     public override FollowerPosition Position => Partition.Position;
 
     /// <summary>
-    /// A fetch tells the leader what the copy holds, and may add it to the ISR. The throttle spares a copy that has all that is
-    /// committed: it would leave the ISR.
+    /// A fetch reports the replica's position to the leader, which may add it to the ISR. A replica that has all committed records is not
+    /// throttled, because it would drop out of the ISR.
     /// </summary>
     public override bool IsHeldBack =>
         !Partition.IsReadyToFetch || (!_hasCaughtUp && Partition.Throttled.HasFlag(ThrottledRoles.Follower) && throttle.IsExceeded);
 
-    /// <summary>Changes nothing any more from the next change on: another object may copy the same replica in the same epoch.</summary>
+    /// <summary>Rejects all further changes, so that another object may follow for the same replica in the same epoch.</summary>
     public void Retire() => _isRetired = true;
 
-    /// <summary>The same replica in the same epoch, for another lane.</summary>
+    /// <summary>Creates a new object for the same replica and epoch, for another fetcher.</summary>
     public FollowerCopy Again() => new(Partition, LeaderId, LeaderEpoch, throttle);
 
-    /// <summary>Appends the leader's batches and takes over its high watermark and its log start offset.</summary>
-    /// <returns>FENCED_LEADER_EPOCH when the copy follows no more; CORRUPT_MESSAGE also when there are bytes but no batch.</returns>
+    /// <summary>Appends the leader's batches and applies its high watermark and log start offset.</summary>
+    /// <returns>
+    /// FENCED_LEADER_EPOCH if the replica no longer follows in this epoch. CORRUPT_MESSAGE also if the bytes contain no batch.
+    /// </returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
     public ErrorCode Append(FetchResponse.PartitionData answer, long nowMs, out string? reason)
     {
         ReadOnlyMemory<byte> batches = FollowerTruncation.UpToEpoch(answer.Records ?? default, LeaderEpoch);
-        // The metadata log will tell this broker of the later epoch, too.
+        // This broker will learn of the later epoch from the metadata log.
         if (batches.IsEmpty && answer.Records is { IsEmpty: false })
         {
             reason = "All of it is of a later epoch.";
@@ -68,9 +70,10 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
         return error;
     }
 
-    /// <summary>Cuts the copy to where its history and the leader's part (KIP-595).</summary>
-    /// <returns>As of <see cref="Append"/>; OFFSET_OUT_OF_RANGE when nothing was cut though the leader says that the histories
-    /// differ.</returns>
+    /// <summary>Truncates the log to the offset at which it diverges from the leader's (KIP-595).</summary>
+    /// <returns>
+    /// The same errors as <see cref="Append"/>; OFFSET_OUT_OF_RANGE if nothing was truncated although the leader reported a divergence.
+    /// </returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
     public ErrorCode TruncateTo(int epoch, long endOffset, long nowMs) => Follow(log =>
     {
@@ -81,8 +84,8 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
             ? ErrorCode.OffsetOutOfRange : ErrorCode.None;
     });
 
-    /// <summary>Brings the end of the copy into the leader's log.</summary>
-    /// <returns>As of <see cref="TruncateTo"/>.</returns>
+    /// <summary>Truncates or resets the log so that its end offset is within the leader's range of offsets.</summary>
+    /// <returns>The same errors as <see cref="TruncateTo"/>.</returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
     public ErrorCode MoveInside(long leaderStartOffset, long leaderEndOffset, long nowMs) => Follow(log =>
     {
@@ -104,7 +107,7 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
         AppendOutcome outcome = log.AppendFromLeader(batches, nowMs, defersFlush: true);
         if (outcome.Error == ErrorCode.OffsetOutOfRange && log.LogEndOffset == leaderStartOffset)
         {
-            // The leader's first batch overlaps the copy, which differs where the leader has deleted its epochs.
+            // The leader's first batch overlaps the local log, which diverges in a range whose epochs the leader has deleted.
             log.TruncateFullyAndStartAt(leaderStartOffset, nowMs);
             outcome = log.AppendFromLeader(batches, nowMs, defersFlush: true);
         }

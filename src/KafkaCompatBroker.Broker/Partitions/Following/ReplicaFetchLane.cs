@@ -11,8 +11,8 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Broker.Partitions.Following;
 
 /// <summary>
-/// Copies some replicas from one leader, over a connection of its own: one fetch at a time, whose answer is in the logs before the next.
-/// It runs while there is something to follow; while it waits for the leader it holds no thread.
+/// One replica fetcher: replicates some partitions from one leader over its own connection. It sends one fetch at a time and appends the
+/// response before it sends the next. It runs while it has partitions, and holds no thread while it waits for the leader.
 /// </summary>
 internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, ReplicaFetchSite site)
 {
@@ -27,7 +27,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
     private bool _isReachable = true;
     private ReusedFrame? _frame;
 
-    /// <summary>Fetches that were answered.</summary>
+    /// <summary>The number of fetches that got a response.</summary>
     public long FetchCount { get; private set; }
 
     public void Follow(FollowerCopy copy)
@@ -56,7 +56,8 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
         lock (_lock)
         {
             _fetches.Unfollow(id);
-            // Woken for each of thousands, it would ask a dead leader for all the others each time.
+            // Wake only when none is left. If woken for each of thousands of partitions, it would fetch all the others from a dead leader
+            // each time.
             if (_fetches.Count == 0) _changed.TrySetResult();
         }
     }
@@ -80,7 +81,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
         _isWaiting = false;
     }
 
-    // Producers wait for this copy, so it must not sit out replica.fetch.backoff.ms after a write of the epoch before.
+    // Producers wait for this replica, so it must not wait out replica.fetch.backoff.ms after a write of the previous epoch.
     private async Task FetchWhenReadyAsync(Partition partition)
     {
         await partition.Assigned.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -118,7 +119,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
                 continue;
             }
 
-            // One bad answer must not end the copying of everything that this leader has.
+            // One bad response must not stop the replication of all of this leader's partitions.
             Task<bool> fetching = FetchAsync(request, changed);
             await ((Task)fetching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (fetching.Exception?.InnerException is { } cause)
@@ -133,7 +134,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
         }
     }
 
-    /// <summary>False when the leader should be left alone for a while.</summary>
+    /// <summary>False if the fetcher should back off.</summary>
     private async Task<bool> FetchAsync(FetchRequest request, Task changed)
     {
         try
@@ -179,8 +180,8 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
     }
 
     /// <summary>
-    /// The fetch that waits at the leader lacks a replica. A fetch of nothing behind it ends its wait; Apache Kafka answers both in turn.
-    /// Whatever fails here fails the other fetch too, and is dealt with there.
+    /// Interrupts a fetch that waits at the leader but lacks a new partition. An empty fetch sent after it ends its wait; Apache Kafka
+    /// responds to both in order. Any failure here also fails the other fetch and is handled there.
     /// </summary>
     private Task<FetchResponse> InterruptAsync() => peers.CallAsync<FetchRequest, FetchResponse>(
         leaderId, new() { ReplicaState = new() { ReplicaId = site.Limits.BrokerId, ReplicaEpoch = site.BrokerEpoch() }, SessionEpoch = -1 },
@@ -207,10 +208,10 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
             reason = cause.Message;
         }
 
-        // An older epoch: whatever follows now is asked for already.
+        // The response was for an older epoch, and the fetch for the new epoch is already set up.
         if (error is ErrorCode.None || (step.Kind != FollowerStepKind.Rest && error == ErrorCode.FencedLeaderEpoch))
             return;
-        // A leader that is a moment behind is not worth a line.
+        // Do not log a leader whose metadata is only briefly behind.
         if (step.Kind == FollowerStepKind.Rest && copy.EarlyRestMs > 0 && copy.EarlyRestMs < site.Limits.BackoffMs) return;
 
         if (step.Kind == FollowerStepKind.Append)
@@ -219,7 +220,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
             BrokerLog.FollowRefused(site.Logger, copy.Partition.Name, leaderId, error);
         lock (_lock)
         {
-            // A directory that failed stays so until a restart.
+            // A failed directory stays offline until a restart.
             if (copy.Partition.Log.IsOffline)
                 _fetches.Unfollow(copy.Id);
             else if (step.Kind != FollowerStepKind.Rest) _fetches.Rest(copy, site.NowMs);

@@ -3,15 +3,15 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Following;
 
-/// <summary>What all lanes of replica fetchers have in common.</summary>
-/// <param name="Limits">How to fetch.</param>
-/// <param name="Timeout">Longest wait for an answer.</param>
-/// <param name="BrokerEpoch">The broker epoch now.</param>
+/// <summary>The dependencies that all replica fetchers share.</summary>
+/// <param name="Limits">The size limits, wait time and backoff of fetches.</param>
+/// <param name="Timeout">The request timeout.</param>
+/// <param name="BrokerEpoch">Returns the current broker epoch.</param>
 /// <param name="Time">The clock.</param>
-/// <param name="Logger">Receives what operators should know.</param>
+/// <param name="Logger">The broker's logger.</param>
 internal sealed record ReplicaFetchSite(FollowerLimits Limits, TimeSpan Timeout, Func<long> BrokerEpoch, TimeProvider Time, ILogger Logger)
 {
-    /// <summary>Hears of a leader whose connection has broken.</summary>
+    /// <summary>Called when the connection to a leader has failed.</summary>
     public Action<int, TimeProvider>? LostTouchWith { get; init; }
 
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();

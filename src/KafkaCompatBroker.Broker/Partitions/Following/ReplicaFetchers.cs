@@ -9,9 +9,9 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Partitions.Following;
 
 /// <summary>
-/// Copies the replicas that this broker does not lead: <c>num.replica.fetchers</c> lanes for each leader and log directory, so that a slow
-/// disk holds up no other. They are made when there is something to follow.
-/// Told by <see cref="PartitionHost"/> what the metadata log says; any thread.
+/// Manages the replica fetchers for the replicas that this broker follows. There are <c>num.replica.fetchers</c> for each leader and log
+/// directory, so that a slow disk does not delay the others. They are created on demand. <see cref="PartitionHost"/> calls this class when
+/// the metadata changes. Thread-safe.
 /// </summary>
 public sealed class ReplicaFetchers
 {
@@ -26,11 +26,11 @@ public sealed class ReplicaFetchers
     private int _lanesPerLeader;
     private bool _isStopped;
 
-    /// <param name="cluster">Where leaders are, and this broker's properties.</param>
-    /// <param name="listener">The listener by which brokers reach each other.</param>
-    /// <param name="brokerEpoch">The broker epoch now.</param>
+    /// <param name="cluster">The leaders' endpoints, and this broker's configuration.</param>
+    /// <param name="listener">The inter-broker listener.</param>
+    /// <param name="brokerEpoch">Returns the current broker epoch.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="logger">Receives what operators should know.</param>
+    /// <param name="logger">The broker's logger.</param>
     public ReplicaFetchers(ClusterView cluster, PeerListener listener, Func<long> brokerEpoch, TimeProvider time, ILogger logger)
     {
         _cluster = cluster;
@@ -51,7 +51,7 @@ public sealed class ReplicaFetchers
         };
     }
 
-    /// <summary>Copies a replica from a leader; nothing changes when it does so already in that epoch.</summary>
+    /// <summary>Starts fetching a replica from a leader. Does nothing if it is already fetched in that epoch.</summary>
     public void Follow(Partition partition, int leaderId, int leaderEpoch, ReplicationThrottle throttle)
     {
         lock (_lock)
@@ -70,7 +70,7 @@ public sealed class ReplicaFetchers
         }
     }
 
-    /// <summary>Spreads what is copied over another number of lanes for each leader.</summary>
+    /// <summary>Redistributes the replicas over a new number of fetchers for each leader.</summary>
     public void Resize(int lanesPerLeader)
     {
         lock (_lock)
@@ -84,7 +84,7 @@ public sealed class ReplicaFetchers
         }
     }
 
-    /// <summary>Gives a replica to the lane that it belongs to now, after it has moved to another log directory.</summary>
+    /// <summary>Reassigns a replica to the right fetcher, for example after it has moved to another log directory.</summary>
     public void Relocate(Partition partition)
     {
         lock (_lock)
@@ -96,7 +96,7 @@ public sealed class ReplicaFetchers
         }
     }
 
-    /// <summary>Copies a replica no more: this broker leads it, nobody does, or it goes.</summary>
+    /// <summary>Stops fetching a replica, because this broker leads it, it has no leader, or it is being removed.</summary>
     public void Unfollow(Partition partition)
     {
         lock (_lock)
@@ -109,14 +109,14 @@ public sealed class ReplicaFetchers
         }
     }
 
-    /// <summary>What is copied now, and in which lanes.</summary>
+    /// <summary>The replicas that are being fetched, each with its fetcher.</summary>
     internal (FollowerCopy Copy, ReplicaFetchLane Lane)[] Followed()
     {
         lock (_lock)
             return [.. _followed.Values];
     }
 
-    /// <summary>Completes when no copy is written any more.</summary>
+    /// <summary>Completes when no fetcher writes to a log any more.</summary>
     public async Task StopAsync()
     {
         List<Task> stopping = [];

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Repair;
 /// <summary>Offsets of a replica on this broker that wait for a repair, or that are lost; both ends are inclusive.</summary>
 internal readonly record struct DamagedOffsets(TopicPartition Partition, long FirstOffset, long LastOffset, bool IsLost)
 {
-    /// <summary>All that this broker knows of, in order of partitions.</summary>
+    /// <summary>All ranges that this broker knows of, sorted by partition.</summary>
     public static List<DamagedOffsets> In(LogStore logs)
     {
         List<DamagedOffsets> all = [];

@@ -3,7 +3,9 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Partitions.Repair;
 
-/// <summary>One Fetch of a repair. The caller sends it and sets <see cref="Response"/>, or leaves that null when none came.</summary>
+/// <summary>
+/// One Fetch request of a repair. The caller sends it and sets <see cref="Response"/>, which stays null if none is received.
+/// </summary>
 internal sealed class RepairFetch(int brokerId, Partition partition, long offset, bool readsCommitted)
 {
     private const int BytesMax = 1024 * 1024;
@@ -12,7 +14,7 @@ internal sealed class RepairFetch(int brokerId, Partition partition, long offset
 
     public FetchRequest Request { get; } = new()
     {
-        // Every replica serves the debugging consumer, Apache Kafka's too, and none takes its offset for the progress of a follower.
+        // Every replica serves the debugging consumer, in Apache Kafka too, and none treats its offset as a follower's progress.
         ReplicaState = new() { ReplicaId = FetchParameters.DebuggingConsumerId },
         MaxBytes = BytesMax,
         IsolationLevel = readsCommitted ? (sbyte)1 : (sbyte)0,

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Repair;
 
 /// <summary>
 /// Repairs one replica, from the discovery of damage until none is left. It has neither a thread nor a connection: the caller enumerates
-/// <see cref="Attempt"/> on a thread that may wait for the disk, and sends each fetch before it asks for the next.
+/// <see cref="Attempt"/> on a thread that may wait for the disk, and sends each fetch before it moves to the next.
 /// </summary>
 internal sealed class ReplicaRepair(
     Partition partition, ReplicaWithdrawals withdrawals, int brokerId, long timeoutMs, TimeProvider time, ILogger logger)
@@ -23,7 +23,7 @@ internal sealed class ReplicaRepair(
 
     public bool IsDone => !partition.Log.Damage.IsKnown;
 
-    /// <summary>Takes the step that is due. The enumeration throws what the files of the log throw; see <see cref="Failed"/>.</summary>
+    /// <summary>Takes the step that is due. The enumeration throws the I/O exceptions of the log; see <see cref="Failed"/>.</summary>
     public IEnumerable<RepairFetch> Attempt()
     {
         partition.Log.Damage.Investigate();
@@ -55,7 +55,7 @@ internal sealed class ReplicaRepair(
         if (!IsDone) _schedule.BackOff(MonotonicMs(time));
     }
 
-    /// <summary>An attempt has thrown.</summary>
+    /// <summary>Logs the exception of an attempt and backs off.</summary>
     public void Failed(Exception cause)
     {
         if (IsNewWarning(cause.Message)) RepairLog.Failed(logger, partition.Name, cause.Message);

@@ -25,7 +25,7 @@ internal sealed class ReplicaRepairs(
     /// <summary>Damaged ranges that were replaced by a good copy since the broker started.</summary>
     public long RepairedCount => Interlocked.Read(ref _repairedCount);
 
-    /// <summary>To be called when the replicas are open: damage that recovery has found is repaired, too.</summary>
+    /// <summary>Call it when the replicas are open, so that damage which recovery has found is repaired too.</summary>
     public void Start()
     {
         foreach (LogDirectory directory in logs.Directories) directory.Damaged.Added += Wake;
