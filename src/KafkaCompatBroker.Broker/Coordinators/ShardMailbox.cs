@@ -62,7 +62,7 @@ internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<Di
             }
 
             if (!_works.TryDequeue(out IShardWork? work))
-                throw new InvalidOperationException("The mailbox counts more works than it holds.");
+                throw new InvalidOperationException("The mailbox counts more work items than it holds.");
 
             Run(work);
             if (Interlocked.Decrement(ref _count) == 0)

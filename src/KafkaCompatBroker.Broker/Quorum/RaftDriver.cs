@@ -353,7 +353,7 @@ internal sealed class RaftDriver
                 transport.Send(request, received => Post(() => Receive(request, received)));
                 break;
             default:
-                throw new InvalidOperationException($"A quorum of one has nobody to send {message.GetType().Name} to.");
+                throw new InvalidOperationException($"A quorum of one has no other node to send {message.GetType().Name} to.");
         }
     }
 

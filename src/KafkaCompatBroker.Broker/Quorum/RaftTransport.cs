@@ -72,7 +72,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
             RemoveVoterRequest => new RemoveVoterResponse(id, silent, asking, Error, 0, NoLeader),
             UpdateVoterRequest => new UpdateVoterResponse(id, silent, asking, Error, 0, NoLeader),
             KRaftVersionRequest => new KRaftVersionResponse(id, silent, asking, Error, 0, 0),
-            _ => throw new ArgumentException($"{request.GetType().Name} is no request.", nameof(request)),
+            _ => throw new ArgumentException($"{request.GetType().Name} is not a request.", nameof(request)),
         };
     }
 

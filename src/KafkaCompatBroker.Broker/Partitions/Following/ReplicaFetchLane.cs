@@ -257,7 +257,7 @@ internal sealed class ReplicaFetchLane(int leaderId, PeerConnections peers, Repl
         ListOffsetsResponse answer = await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leaderId, request, site.Timeout)
             .ConfigureAwait(false);
         return OffsetListing.Results(answer).ToList() is [var partition]
-            ? partition : throw new WireFormatException("The answer to ListOffsets is about something else.");
+            ? partition : throw new WireFormatException("The ListOffsets response does not have exactly one partition.");
     }
 
     private async Task PauseAsync(Task changed, long pauseMs) =>
