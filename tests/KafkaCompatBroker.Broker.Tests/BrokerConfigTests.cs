@@ -22,7 +22,7 @@ public sealed class BrokerConfigTests
     [InlineData("log.dirs", " /a,/b/ ")]
     [InlineData("log.dirs", "/a/../a,/b//")]
     [InlineData("log.dirs", "/a,/b,/a/")]
-    public void Directories_are_the_same_however_they_are_written(string name, string value) =>
+    public void Log_directory_paths_are_normalized(string name, string value) =>
         Assert.Equal(["/a", "/b"], With((name, value)).LogDirectories);
 
     [Theory]
@@ -30,10 +30,10 @@ public sealed class BrokerConfigTests
     [InlineData("advertised.listeners", "PLAINTEXT://127.0.0.1:9092 , CONTROLLER://127.0.0.1:9093")]
     [InlineData("process.roles", "broker , controller")]
     [InlineData("controller.quorum.bootstrap.servers", "127.0.0.1:9093 , 127.0.0.1:9094")]
-    public void Blanks_around_items_do_not_count(string name, string value) =>
+    public void Whitespace_around_list_items_is_ignored(string name, string value) =>
         Assert.Equal(["PLAINTEXT", "CONTROLLER"], With((name, value)).Listeners.Select(static listener => listener.Name));
 
-    /// <summary>Texts as those of Apache Kafka 4.4.0 for the same properties.</summary>
+    /// <summary>The messages match those of Apache Kafka 4.4.0 for the same properties.</summary>
     [Theory]
     [InlineData("`node.id` and `broker.id` must be set to the same value", "broker.id=2")]
     [InlineData("Only one of inter.broker.listener.name and security.inter.broker.protocol should be set",
@@ -73,7 +73,7 @@ public sealed class BrokerConfigTests
     [InlineData("principal.builder.class=my.Builder")]
     [InlineData("listener.name.plaintext.principal.builder.class=my.Builder")]
     [InlineData("client.quota.callback.class=my.Quotas")]
-    public void Protection_that_is_missing_refuses_the_start_and_names_itself(string property) =>
+    public void An_unsupported_security_property_fails_startup_and_is_named_in_the_error(string property) =>
         Assert.StartsWith(property.Split('=')[0], Refusal(property), StringComparison.Ordinal);
 
     [Theory]
@@ -83,10 +83,10 @@ public sealed class BrokerConfigTests
     [InlineData("listener.name.external.plain.sasl.jaas.config=secret")]
     [InlineData("ssl.keystore.location=/unused")]
     [InlineData("super.users=User:admin")]
-    public void What_changes_nothing_in_Kafka_either_is_no_reason_to_refuse(string property) => With(Split(property));
+    public void Values_that_have_no_effect_in_Kafka_are_accepted(string property) => With(Split(property));
 
     [Fact]
-    public void Whatever_a_property_holds_the_node_takes_it_or_says_what_is_wrong()
+    public void Any_property_value_is_accepted_or_rejected_with_a_config_error()
     {
         string[] values = ["", " ", "abc", "-1", "0", "99999999999999999999", ",", "a,,b", "://", ":", "*", "[", "a\0b"];
         foreach (string name in ConfigDefinitions.Broker.Definitions.Select(static definition => definition.Name))
@@ -112,7 +112,7 @@ public sealed class BrokerConfigTests
                 .Listeners.Where(static one => one is { IsAdvertised: true, IsController: false }).Select(static one => one.Name));
 
     [Fact]
-    public async Task What_was_formatted_starts()
+    public async Task A_node_starts_on_the_directories_that_were_formatted()
     {
         await using TestBroker broker = await TestBroker.StartAsync(new Dictionary<string, string>
         {

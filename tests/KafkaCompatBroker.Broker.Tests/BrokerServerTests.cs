@@ -51,7 +51,7 @@ public sealed class BrokerServerTests
     }
 
     [Fact]
-    public async Task Port_that_is_taken_is_named()
+    public async Task Port_in_use_is_named_in_the_error()
     {
         await using TestBroker running = await TestBroker.StartAsync();
 
@@ -112,7 +112,7 @@ public sealed class BrokerServerTests
     }
 
     [Fact]
-    public void Advertised_listener_is_told_to_clients()
+    public void Advertised_listener_overrides_the_bound_address()
     {
         Dictionary<string, string> properties = Properties("/tmp/not-used");
         properties["advertised.listeners"] = "PLAINTEXT://broker.example:19092";

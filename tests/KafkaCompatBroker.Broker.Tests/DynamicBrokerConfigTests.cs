@@ -4,14 +4,14 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests;
 
-/// <summary>Properties of a broker that act while it runs (KIP-226).</summary>
+/// <summary>Dynamic broker properties, which take effect while the broker runs (KIP-226).</summary>
 public sealed class DynamicBrokerConfigTests
 {
     private const sbyte Broker = 4;
     private const string Node = "1";
 
     [Fact]
-    public async Task The_limit_of_connections_from_one_address_acts_at_once()
+    public async Task The_connection_limit_per_ip_takes_effect_at_once()
     {
         await using TestBroker broker = await TestBroker.StartAsync();
         using TestClient admin = await broker.ConnectAsync();
@@ -79,7 +79,7 @@ public sealed class DynamicBrokerConfigTests
     [InlineData("config.providers", "env", "config.providers")]
     [InlineData("max.connections.per.ip", "0", "max.connections.per.ip can be set to zero only if")]
     [InlineData("log.cleanup.policy", "delete , delete", "Configuration 'log.cleanup.policy' values must not be duplicated.")]
-    public async Task What_the_broker_could_not_run_with_is_refused(string name, string value, string message)
+    public async Task Invalid_dynamic_values_are_refused(string name, string value, string message)
     {
         await using TestBroker broker = await TestBroker.StartAsync();
         using TestClient admin = await broker.ConnectAsync();
@@ -124,7 +124,7 @@ public sealed class DynamicBrokerConfigTests
     private static async Task AlterAsync(TestClient admin, string name, string value) =>
         Assert.Equal((ErrorCode.None, true), await TryAlterAsync(admin, "", (name, value)));
 
-    /// <summary>The error, and whether its text has the expected one in it.</summary>
+    /// <summary>Returns the error code, and whether the error message contains the expected text.</summary>
     private static async Task<(ErrorCode Error, bool HasText)> TryAlterAsync(
         TestClient admin, string text, params (string Name, string Value)[] configs)
     {

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests;
 
-/// <summary>Tests that each have a broker of their own and a connection to it.</summary>
+/// <summary>Base class for tests that each get their own broker and a connection to it.</summary>
 public abstract class OneBrokerTests : IAsyncLifetime
 {
     private protected TestBroker Broker { get; private set; } = null!;

@@ -7,14 +7,16 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 
-/// <summary>Nodes that end are not waited for. Sessions are so long here that none of them runs out.</summary>
+/// <summary>
+/// The controller fences a dead node without waiting for its session timeout. Sessions are so long here that none expires.
+/// </summary>
 public sealed class BrokerWatchTests
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
     private static readonly Dictionary<string, string> LongSessions = new() { ["broker.session.timeout.ms"] = "600000" };
 
     [Fact]
-    public async Task Only_a_broker_that_has_hung_up_and_ceased_to_listen_is_fenced()
+    public async Task Only_a_broker_that_disconnected_and_stopped_listening_is_fenced()
     {
         await using TestBroker node = await TestBroker.StartAsync(LongSessions);
         using PlayedFollower neverReached = await PlayedFollower.StartAsync(2, node);
@@ -61,10 +63,10 @@ public sealed class BrokerWatchTests
     }
 
     [Fact]
-    public async Task A_broker_that_dies_with_the_active_controller_is_fenced_by_the_next_and_the_rest_stop_without_a_quorum()
+    public async Task Next_controller_fences_a_broker_that_died_with_the_last_and_the_others_stop_without_quorum()
     {
         await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, PatientVoters.Properties(LongSessions));
-        // The next controller watches only those that it has seen alive.
+        // The next controller watches only the brokers that it has seen alive.
         foreach (TestBroker node in quorum.Nodes) await UntilAsync(() => BrokersAsync(node), static ids => ids.Length == 3);
         using TestClient client = await quorum.Nodes[0].ConnectAsync();
         DescribeQuorumResponse described = await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
@@ -81,7 +83,7 @@ public sealed class BrokerWatchTests
     [InlineData("librdkafka", true)]
     [InlineData("confluent-kafka-dotnet", true)]
     [InlineData("apache-kafka-java", false)]
-    public async Task A_broker_that_was_just_fenced_is_still_named_to_producers_of_librdkafka(string software, bool isNamed)
+    public async Task A_just_fenced_broker_is_still_listed_for_librdkafka_producers(string software, bool isNamed)
     {
         await using TestBroker node = await TestBroker.StartAsync(LongSessions);
         using PlayedFollower dead = await PlayedFollower.StartAsync(2, node, listens: true);

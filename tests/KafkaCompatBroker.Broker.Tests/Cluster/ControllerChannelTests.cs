@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Broker.Tests.Cluster;
 public sealed class ControllerChannelTests
 {
     [Fact]
-    public async Task A_call_that_waits_for_a_leader_goes_on_when_one_is_elected()
+    public async Task A_call_that_waits_for_a_leader_resumes_when_one_is_elected()
     {
         QuorumEndpoints endpoints = new(QuorumAddresses.ParseVoters([]), [], "CONTROLLER");
         using ControllerChannel channel = new(endpoints, nodeId: 1, "test", new StandingTime());
@@ -28,7 +28,7 @@ public sealed class ControllerChannelTests
     }
 
     [Fact]
-    public async Task A_request_is_not_repeated_to_a_controller_that_was_only_out_of_sight()
+    public async Task A_request_is_not_resent_to_a_controller_that_was_only_briefly_unknown()
     {
         using TcpListener slow = new(IPAddress.Loopback, 0);
         QuorumEndpoints endpoints = LedBy(2, slow);
@@ -45,7 +45,7 @@ public sealed class ControllerChannelTests
     }
 
     [Fact]
-    public async Task A_request_goes_to_the_successor_of_a_silent_controller()
+    public async Task A_request_goes_to_the_successor_of_an_unresponsive_controller()
     {
         using TcpListener silent = new(IPAddress.Loopback, 0);
         await using TestBroker successor = await TestBroker.StartAsync();

@@ -34,7 +34,7 @@ public sealed class DirectoryFailureTests
     }
 
     [Fact]
-    public async Task Followers_in_a_failed_directory_leave_and_come_back_with_it()
+    public async Task Followers_in_a_failed_directory_leave_the_ISR_and_rejoin_when_it_is_back()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2, TwoDirectories);
         (TestBroker leader, TestBroker follower) = (cluster.Brokers[0], cluster.Brokers[1]);
@@ -73,7 +73,7 @@ public sealed class DirectoryFailureTests
         await RefusesAsync(broker, lost[0]);
         await ProduceAsync(broker, "t", kept, ErrorCode.None);
 
-        // Its directory is still not there: no empty log takes the place of the one in it.
+        // The directory is still missing: the broker must not replace the log in it with an empty one.
         await broker.RestartAsync();
         await SeeAsync(broker, lost);
         await RefusesAsync(broker, lost[0]);
@@ -88,7 +88,7 @@ public sealed class DirectoryFailureTests
     }
 
     [Fact]
-    public async Task A_broker_without_any_directory_ends()
+    public async Task A_broker_shuts_down_when_all_its_log_directories_have_failed()
     {
         await using TestBroker broker = await TestBroker.StartAsync(new Dictionary<string, string>
         {
@@ -108,7 +108,7 @@ public sealed class DirectoryFailureTests
             : partition is { LeaderId: 1, OfflineReplicas: [] });
     }
 
-    /// <summary>Whatever is asked about a partition in a failed directory, the answer is KAFKA_STORAGE_ERROR.</summary>
+    /// <summary>Every request for a partition in a failed directory gets KAFKA_STORAGE_ERROR.</summary>
     private static async Task RefusesAsync(TestBroker broker, int partition)
     {
         using TestClient client = await broker.ConnectAsync();
@@ -149,7 +149,7 @@ public sealed class DirectoryFailureTests
         Assert.Equal(ErrorCode.KafkaStorageError, ended.Topics[0].Partitions[0].ErrorCode);
     }
 
-    // What a disk that is gone looks like: nothing can be made in it. A topic is created so that somebody looks.
+    // Simulates a lost disk: nothing can be created in the directory. Creates a topic so that the broker notices.
     private static async Task BreakAsync(TestBroker broker, string directory, bool isLast = false, int brokerId = 1)
     {
         string path = Path.Combine(broker.Directory, directory);

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 
-/// <summary>Requests of the quorum that no honest node sends, some of which end a process of Apache Kafka.</summary>
+/// <summary>Quorum requests that no correct node sends. Some of them terminate an Apache Kafka process.</summary>
 public class ForgedRequestTests
 {
     private const string Log = "__cluster_metadata";
@@ -14,7 +14,7 @@ public class ForgedRequestTests
     private static readonly Uuid OtherDirectory = new(7, 7);
 
     [Fact]
-    public async Task Nothing_that_is_forged_ends_a_node_or_changes_the_quorum()
+    public async Task Forged_requests_neither_stop_a_node_nor_change_the_quorum()
     {
         await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, PatientVoters.Properties());
         await quorum.Nodes[0].CreateTopicAsync("before");
@@ -169,7 +169,7 @@ public class ForgedRequestTests
         Assert.NotEqual(ErrorCode.None, (await client.CallAsync<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(remove, 0)).ErrorCode);
     }
 
-    /// <summary>Clients have no business with the quorum: the connection is closed.</summary>
+    /// <summary>A client listener does not serve quorum requests: it closes the connection.</summary>
     private static async Task KnockAtClientsDoorAsync(TestBroker node, string clusterId)
     {
         await RefusedAsync(new VoteRequest { ClusterId = clusterId }, 2);

@@ -9,14 +9,14 @@ public class ForwardingTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_malformed_request_for_the_controller_ends_its_connection_and_is_not_tried_again(bool isController)
+    public async Task A_malformed_controller_request_closes_its_connection_and_is_not_retried(bool isController)
     {
         await using TestCluster? cluster = isController ? null : await TestCluster.StartAsync(1);
         await using TestBroker? combined = isController ? await TestBroker.StartAsync() : null;
         TestBroker broker = combined ?? cluster!.Brokers[0];
         using TestClient client = await broker.ConnectAsync();
         await client.SendRawAsync(CreateTopicsWithoutBody());
-        // A request that is tried again ends only when its time is over, which is later than this client waits.
+        // A retried request would end only at its timeout, which is longer than this client waits.
         await Assert.ThrowsAnyAsync<IOException>(() => client.ReceiveAsync<CreateTopicsResponse>(ApiKey.CreateTopics, 7));
         await broker.CreateTopicAsync("afterwards", 1);
     }

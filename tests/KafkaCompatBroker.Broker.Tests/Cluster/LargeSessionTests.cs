@@ -4,8 +4,8 @@ using KafkaCompatBroker.Testing;
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 
 /// <summary>
-/// Partitions that rest in the session of a follower. Fetches wait, and rounds are apart, for longer than any request here does, so nothing
-/// goes on unless the partition is roused.
+/// Idle partitions that are parked in a follower's fetch session. The fetch wait and the interval between rounds are longer than any
+/// request timeout here, so nothing progresses unless the partition is unparked.
 /// </summary>
 public sealed class LargeSessionTests
 {

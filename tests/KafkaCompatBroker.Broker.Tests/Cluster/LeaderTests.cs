@@ -5,7 +5,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 
-/// <summary>The leader's side of replication, with a follower that the test plays, through the real controller.</summary>
+/// <summary>The leader's side of replication, with a fake follower that the test drives and the real controller.</summary>
 public sealed class LeaderTests : IAsyncLifetime
 {
     private const string Topic = "t";
@@ -29,7 +29,7 @@ public sealed class LeaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Produce_with_acks_all_waits_until_the_follower_asks_for_what_comes_after()
+    public async Task Produce_with_acks_all_waits_until_the_follower_fetches_past_the_records()
     {
         await StartAsync();
         Task<ProduceResponse.PartitionProduceResponse> produce = ProduceAsync(-1, "a", "b");
@@ -47,7 +47,7 @@ public sealed class LeaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Silent_follower_leaves_the_in_sync_replicas_and_enters_again_when_it_has_everything()
+    public async Task Silent_follower_leaves_the_ISR_and_rejoins_when_it_has_caught_up()
     {
         await StartAsync(lagMs: 300);
         ProduceResponse.PartitionProduceResponse produced = await ProduceAsync(-1, "a");
@@ -62,7 +62,7 @@ public sealed class LeaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Too_few_in_sync_replicas_refuse_acks_all_and_hide_what_is_written_anyhow()
+    public async Task Below_min_ISR_acks_all_is_refused_and_other_writes_stay_invisible()
     {
         await StartAsync(lagMs: 300, minInSync: 2);
         ProduceResponse.PartitionProduceResponse tooLate = await ProduceAsync(-1, 500, "a");
@@ -83,7 +83,7 @@ public sealed class LeaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Fetches_that_prove_nothing_move_nothing()
+    public async Task Invalid_follower_fetches_do_not_advance_the_high_watermark()
     {
         await StartAsync();
         Assert.Equal(ErrorCode.None, (await ProduceAsync(1, "a", "b")).ErrorCode);
@@ -100,7 +100,7 @@ public sealed class LeaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Fenced_broker_copies_but_does_not_enter()
+    public async Task Fenced_broker_replicates_but_does_not_join_the_ISR()
     {
         await StartAsync();
         await _follower.BeatAsync(wantsFence: true);
@@ -134,7 +134,7 @@ public sealed class LeaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Throttle_holds_back_followers_that_lag_and_no_others()
+    public async Task Replication_throttle_applies_only_to_lagging_followers()
     {
         await StartAsync();
         await ProduceAsync(1, "a");
@@ -180,7 +180,7 @@ public sealed class LeaderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Consumer_is_sent_to_the_replica_in_its_rack_when_that_has_what_it_asks_for()
+    public async Task Consumer_is_sent_to_the_replica_in_its_rack_when_that_has_the_requested_offset()
     {
         await StartAsync();
         Task<ProduceResponse.PartitionProduceResponse> produce = ProduceAsync(-1, "a", "b");
@@ -295,8 +295,8 @@ public sealed class LeaderTests : IAsyncLifetime
         return string.Join(',', response.Topics[0].Partitions[0].IsrNodes.Order());
     }
 
-    /// <param name="count">How many replicas are to be in sync.</param>
-    /// <param name="fetch">What a follower goes on with that would lag otherwise.</param>
+    /// <param name="count">The expected size of the ISR.</param>
+    /// <param name="fetch">Keeps a follower fetching that would otherwise lag.</param>
     private Task<string> UntilIsrAsync(int count, Func<Task>? fetch = null) => UntilAsync(
         async () =>
         {

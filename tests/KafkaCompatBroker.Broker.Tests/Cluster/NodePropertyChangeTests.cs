@@ -18,7 +18,7 @@ public sealed class NodePropertyChangeTests : IAsyncLifetime
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
-    public async Task Threads_are_doubled_and_halved_from_what_the_broker_has()
+    public async Task Thread_counts_change_by_at_most_a_factor_of_two_from_the_current_value()
     {
         await SetAsync("1", "num.replica.fetchers", "2");
         await SetAsync("1", "num.replica.fetchers", "4");
@@ -31,7 +31,7 @@ public sealed class NodePropertyChangeTests : IAsyncLifetime
         Assert.True((await SetAsync("", "listener.name.plaintext.max.connections", "500")).ReadOnly);
 
     [Fact]
-    public async Task A_controller_lifts_cordons_and_sets_none()
+    public async Task A_controller_can_uncordon_directories_but_not_cordon_them()
     {
         const string Cordons = "cordoned.log.dirs";
         Assert.Equal(ErrorCode.InvalidConfig, await AlterAsync(_cluster.ControllerPort, "1", Cordons, "/unknown"));
@@ -49,7 +49,7 @@ public sealed class NodePropertyChangeTests : IAsyncLifetime
         return (await client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(request, 1)).Responses[0].ErrorCode;
     }
 
-    /// <summary>Gives the property as the broker describes it once it knows of the change.</summary>
+    /// <summary>Returns the property as the broker describes it once it has applied the change.</summary>
     private async Task<DescribeConfigsResponse.DescribeConfigsResourceResult> SetAsync(string node, string name, string value)
     {
         Assert.Equal(ErrorCode.None, await AlterAsync(BrokerPort, node, name, value));

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 
 /// <summary>
-/// Voters that take no stall of a busy machine for the end of their leader. An election changes the epoch, and has requests repeated that
-/// were carried out already.
+/// Voters with a long fetch timeout, so that a stall on a busy machine does not start an election. An election changes the epoch and causes
+/// retries of requests that were already executed.
 /// </summary>
 internal static class PatientVoters
 {

@@ -8,7 +8,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 
-/// <summary>A broker that exists for the controller only: the test fetches in its name.</summary>
+/// <summary>A fake broker that is only registered with the controller. The test fetches on its behalf.</summary>
 internal sealed class PlayedFollower : IDisposable
 {
     private const short FetchVersion = 17;
@@ -67,7 +67,7 @@ internal sealed class PlayedFollower : IDisposable
         Epoch = answer.BrokerEpoch;
     }
 
-    /// <summary>Unfences the broker, or lets it be fenced or go.</summary>
+    /// <summary>Sends a heartbeat that unfences the broker, or requests fencing or shutdown.</summary>
     public async Task BeatAsync(bool wantsFence = false, bool wantsShutDown = false)
     {
         BrokerHeartbeatResponse answer = await _controller.CallAsync<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(
@@ -112,7 +112,7 @@ internal sealed class PlayedFollower : IDisposable
         return answer.Responses[0].Partitions[0];
     }
 
-    /// <summary>Ends the connection of its heartbeats.</summary>
+    /// <summary>Closes the heartbeat connection.</summary>
     public void HangUp() => _controller.Dispose();
 
     public void Dispose()

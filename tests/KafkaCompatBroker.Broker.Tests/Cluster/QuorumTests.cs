@@ -8,7 +8,7 @@ public class QuorumTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Three_voters_form_one_cluster_that_outlives_each_leader(bool isDynamic)
+    public async Task Three_voters_form_one_cluster_that_survives_the_loss_of_each_leader(bool isDynamic)
     {
         await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic, PatientVoters.Properties());
         for (int round = 0; round < 3; round++)
@@ -28,7 +28,7 @@ public class QuorumTests
     }
 
     [Fact]
-    public async Task Controllers_become_voters_and_cease_to_be()
+    public async Task Controllers_are_added_and_removed_as_voters()
     {
         await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, PatientVoters.Properties());
         TestBroker second = quorum.Prepare(PatientVoters.Properties());
@@ -53,7 +53,7 @@ public class QuorumTests
 
         DescribeQuorumResponse.ReplicaState first = (await DescribeAsync(second)).CurrentVoters[0];
         RemoveRaftVoterRequest remove = new() { ClusterId = quorum.ClusterId, VoterId = 1, VoterDirectoryId = first.ReplicaDirectoryId };
-        // Not through the other: that would ask again if it heard of the leader's end before the answer.
+        // Not through the other node: it would retry if it learned of the leader's resignation before the response.
         using TestClient leaving = await quorum.Nodes[0].ConnectAsync();
         Assert.Equal(ErrorCode.None, (await leaving.CallAsync<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(remove, 0)).ErrorCode);
         await second.CreateTopicAsync("of-one");
@@ -62,7 +62,7 @@ public class QuorumTests
     }
 
     [Fact]
-    public async Task Controllers_join_by_themselves_when_they_are_told_to()
+    public async Task Controllers_join_the_quorum_when_auto_join_is_enabled()
     {
         Dictionary<string, string> joins = new() { ["controller.quorum.auto.join.enable"] = "true" };
         await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, joins);
@@ -73,7 +73,7 @@ public class QuorumTests
     }
 
     [Fact]
-    public async Task A_node_that_comes_after_the_log_was_trimmed_takes_the_snapshot()
+    public async Task A_node_that_joins_after_the_log_was_trimmed_fetches_the_snapshot()
     {
         Dictionary<string, string> trimmed = new()
         {
@@ -99,7 +99,7 @@ public class QuorumTests
     }
 
     [Fact]
-    public async Task Requests_of_strangers_neither_end_a_node_nor_unseat_the_leader()
+    public async Task Requests_from_unknown_nodes_neither_stop_a_node_nor_depose_the_leader()
     {
         await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, PatientVoters.Properties());
         DescribeQuorumResponse.PartitionData before = await DescribeAsync(quorum.Nodes[0]);

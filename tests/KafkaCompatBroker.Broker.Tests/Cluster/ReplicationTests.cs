@@ -6,7 +6,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 
-/// <summary>Three brokers that copy each other's partitions, over real sockets.</summary>
+/// <summary>Three brokers that replicate each other's partitions over real sockets.</summary>
 public sealed class ReplicationTests
 {
     private static readonly string[] Values = ["a", "b", "c"];
@@ -70,7 +70,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task A_replica_that_lost_its_log_is_not_elected_before_one_that_stopped_in_order()
+    public async Task A_replica_that_lost_its_log_is_not_elected_before_one_that_shut_down_cleanly()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(2, new() { ["min.insync.replicas"] = "2" });
         await CreateAsync(cluster, "t", [1, 2]);
@@ -90,7 +90,7 @@ public sealed class ReplicationTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Topic_that_was_made_anew_while_a_broker_was_away_is_copied_to_it(bool isClean)
+    public async Task Topic_that_was_recreated_while_a_broker_was_down_is_replicated_to_it(bool isClean)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(2, new() { ["log.dirs"] = "{directory}/data,{directory}/more" });
         int[][] replicas = [[1, 2], [2, 1], [1, 2]];
@@ -117,7 +117,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task What_an_unclean_leader_does_not_have_is_cut_from_the_old_one()
+    public async Task Old_leader_truncates_the_records_that_an_unclean_leader_lacks()
     {
         LineLog log = new();
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2, WatchedNode.Properties(), loggers: log);
@@ -140,14 +140,14 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task A_follower_says_that_it_cannot_reach_its_leader()
+    public async Task A_follower_logs_that_it_cannot_reach_its_leader()
     {
         LineLog log = new();
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2, loggers: log);
         await CreateAsync(cluster, "t", [1, 2]);
         await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("a"));
 
-        // Without a controller nobody else becomes the leader first.
+        // Without a controller, no other broker becomes the leader first.
         await cluster.Controller.Server.KillAsync();
         await cluster.Brokers[0].Server.KillAsync();
         await log.FindAsync("Connection to node 1 could not be established");
@@ -155,7 +155,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task Deleted_topics_go_from_every_replica()
+    public async Task Deleted_topics_are_removed_from_every_replica()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2);
         await CreateAsync(cluster, "t", [1, 2]);
@@ -169,7 +169,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task Reassigned_partitions_are_copied_and_then_given_up()
+    public async Task Reassigned_partitions_are_replicated_and_then_removed_from_the_old_broker()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 3);
         await CreateAsync(cluster, "t", [1]);
@@ -192,7 +192,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task Committed_offsets_outlive_their_coordinator()
+    public async Task Committed_offsets_survive_the_loss_of_their_coordinator()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 3);
         await CreateAsync(cluster, "t", [3]);
@@ -222,7 +222,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task Fetchers_can_be_more_and_fewer_while_they_copy()
+    public async Task Fetcher_count_can_change_during_replication()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2);
         await CreateAsync(cluster, "t", [1, 2], [1, 2], [1, 2], [1, 2]);
@@ -326,7 +326,7 @@ public sealed class ReplicationTests
                 9);
             error = response.Responses[0].PartitionResponses[0].ErrorCode;
 
-            // Otherwise the news has not come to this broker yet.
+            // Otherwise the metadata has not reached this broker yet.
             return error is not (ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition);
         });
 
@@ -344,7 +344,7 @@ public sealed class ReplicationTests
         });
     }
 
-    /// <summary>Waits until the logs of all replicas are the same, without the room that is reserved behind their ends.</summary>
+    /// <summary>Waits until the logs of all replicas are equal, ignoring the preallocated space after their ends.</summary>
     private static async Task EqualAsync(TestCluster cluster, string partition, int records)
     {
         byte[][] logs = [];

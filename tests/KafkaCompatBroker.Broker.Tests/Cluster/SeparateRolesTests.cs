@@ -67,11 +67,11 @@ public class SeparateRolesTests
     }
 
     [Fact]
-    public async Task Brokers_find_a_controller_that_was_away_for_longer_than_they_wait()
+    public async Task Brokers_reconnect_to_a_controller_that_was_down_for_longer_than_their_timeout()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);
         await cluster.Controller.Server.StopAsync();
-        // Long enough for the brokers to give the leader up.
+        // Long enough for the brokers to time out on the leader.
         await Task.Delay(TimeSpan.FromMilliseconds(2_500));
         await cluster.Controller.RestartAsync();
         await cluster.Brokers[0].CreateTopicAsync(Topic, Partitions);

@@ -6,13 +6,13 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 
-/// <summary>A cluster that was made by an old release, before and after its metadata.version is raised.</summary>
+/// <summary>A cluster that was formatted for an old release, before and after its metadata.version is upgraded.</summary>
 public class UpgradeTests
 {
     private const sbyte Upgrade = 1;
 
     [Fact]
-    public async Task Topics_are_made_and_stay_led_while_the_broker_runs()
+    public async Task Topics_are_created_and_keep_their_leaders_during_an_online_upgrade()
     {
         await using TestBroker node = TestBroker.Prepare(
             new Dictionary<string, string> { ["metadata.log.max.record.bytes.between.snapshots"] = "1" },
@@ -29,7 +29,7 @@ public class UpgradeTests
         Assert.Equal(ErrorCode.None, raised.ErrorCode);
         await node.CreateTopicAsync("after", 2);
 
-        // The broker tells its directory, and then that all four replicas are in it.
+        // The broker registers its directory, and then assigns all four replicas to it.
         Uuid directory = MetaProperties.Read(new MappedFileStore(Path.Combine(node.Directory, "data")))!.DirectoryId!.Value;
         await UntilAsync(() => Mentions(log, directory) >= 5);
         MetadataResponse metadata = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);
@@ -38,7 +38,7 @@ public class UpgradeTests
     }
 
     [Fact]
-    public async Task Cordons_of_the_properties_file_wait_for_the_version_that_keeps_them()
+    public async Task Statically_cordoned_directories_wait_for_a_metadata_version_that_supports_them()
     {
         await using TestBroker node = TestBroker.Prepare(
             new Dictionary<string, string> { ["cordoned.log.dirs"] = "*" }, quorum: ["--standalone", "--release-version", "4.2"]);

@@ -10,12 +10,12 @@ namespace KafkaCompatBroker.Broker.Tests.Coordinators;
 /// <summary>What <c>group.coordinator.append.linger.ms</c> does: one batch for the records of several steps.</summary>
 public sealed class AppendLingerTests : CoordinatorTests
 {
-    // As good as forever: only what flushes the batch early ends it.
+    // Effectively infinite: the batch ends only if something flushes it early.
     private const int LongMs = 3_600_000;
     private const int Adaptive = -1;
 
     [Fact]
-    public async Task Answers_and_reads_behind_them_wait_until_the_batch_is_appended()
+    public async Task Responses_and_later_reads_wait_until_the_batch_is_appended()
     {
         AppendLingerMs = LongMs;
         await LeadAsync();
@@ -32,7 +32,7 @@ public sealed class AppendLingerTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Batch_is_appended_when_its_time_is_over()
+    public async Task Batch_is_appended_when_its_linger_time_expires()
     {
         AppendLingerMs = 20;
         await LeadAsync();
@@ -67,7 +67,7 @@ public sealed class AppendLingerTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Command_that_comes_alone_is_appended_at_once()
+    public async Task Single_command_is_appended_at_once()
     {
         AppendLingerMs = Adaptive;
         await LeadAsync();
@@ -101,7 +101,7 @@ public sealed class AppendLingerTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Marker_comes_behind_what_was_decided_before_it()
+    public async Task Marker_is_appended_after_the_records_of_earlier_commands()
     {
         AppendLingerMs = LongMs;
         await LeadAsync();
@@ -132,7 +132,7 @@ public sealed class AppendLingerTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task All_steps_of_a_batch_that_the_log_refuses_are_undone()
+    public async Task All_steps_of_a_batch_that_the_log_refuses_are_rolled_back()
     {
         AppendLingerMs = LongMs;
         Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other), MinInSync(2));
@@ -152,7 +152,7 @@ public sealed class AppendLingerTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Nothing_is_gathered_while_too_few_replicas_are_in_sync()
+    public async Task Nothing_is_batched_below_min_ISR()
     {
         AppendLingerMs = LongMs;
         Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other), MinInSync(2));
@@ -166,7 +166,7 @@ public sealed class AppendLingerTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Loss_of_leadership_answers_those_whose_batch_is_open()
+    public async Task Loss_of_leadership_fails_the_requests_in_the_open_batch()
     {
         AppendLingerMs = LongMs;
         await LeadAsync();

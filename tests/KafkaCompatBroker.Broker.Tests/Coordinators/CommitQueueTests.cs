@@ -12,7 +12,7 @@ public sealed class CommitQueueTests
     public CommitQueueTests() => _queue = new CommitQueue(_carriedOut.Add);
 
     [Fact]
-    public async Task Steps_are_carried_out_and_answered_in_order_as_the_log_is_committed()
+    public async Task Steps_are_executed_and_completed_in_order_as_the_log_is_committed()
     {
         (ShardStep first, WaitingReply<Seen> firstReply) = Add(endOffset: 1, deadlineMs: 10);
         (ShardStep second, WaitingReply<Seen> secondReply) = Add(endOffset: 2, deadlineMs: 10);
@@ -28,7 +28,7 @@ public sealed class CommitQueueTests
     }
 
     [Fact]
-    public async Task What_an_overdue_step_wants_done_is_done_when_it_is_committed()
+    public async Task Effects_of_a_timed_out_step_still_run_when_it_is_committed()
     {
         (ShardStep late, WaitingReply<Seen> lateReply) = Add(endOffset: 1, deadlineMs: 10);
         (ShardStep next, WaitingReply<Seen> nextReply) = Add(endOffset: 2, deadlineMs: 20);
@@ -45,7 +45,7 @@ public sealed class CommitQueueTests
     }
 
     [Fact]
-    public async Task Nothing_is_carried_out_when_the_broker_leads_no_longer()
+    public async Task Nothing_is_executed_after_the_broker_loses_leadership()
     {
         _ = Add(endOffset: 1, deadlineMs: 10);
         (_, WaitingReply<Seen> reply) = Add(endOffset: 2, deadlineMs: 20);

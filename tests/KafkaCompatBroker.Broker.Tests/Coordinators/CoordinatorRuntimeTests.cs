@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Broker.Tests.Coordinators;
 public sealed class CoordinatorRuntimeTests : CoordinatorTests
 {
     [Fact]
-    public async Task Nobody_coordinates_before_the_topic_exists()
+    public async Task There_is_no_coordinator_before_the_topic_exists()
     {
         Start();
 
@@ -30,7 +30,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task What_is_committed_is_seen_by_the_next_command()
+    public async Task Committed_state_is_visible_to_the_next_command()
     {
         await LeadAsync();
 
@@ -58,7 +58,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Transactional_records_count_when_their_marker_commits_also_after_a_reload()
+    public async Task Transactional_records_apply_when_their_marker_commits_also_after_a_reload()
     {
         await LeadAsync();
         foreach ((string group, long producerId) in ((string, long)[])[("committed", 1), ("aborted", 2), ("open", 3)])
@@ -89,7 +89,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Unknown_records_of_a_newer_broker_are_stepped_over()
+    public async Task Unknown_records_of_a_newer_broker_are_skipped()
     {
         Images.Publish(Topic(), Partition(Local, epoch: 0));
         RecordBatchBuilder builder = new(new RecordBatchOptions());
@@ -105,7 +105,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Answers_and_reads_behind_them_wait_for_the_followers()
+    public async Task Responses_and_later_reads_wait_for_the_followers()
     {
         Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other));
         await LeadAsync();
@@ -122,7 +122,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Questions_are_answered_from_what_is_committed_while_the_followers_are_behind()
+    public async Task Queries_are_served_from_committed_state_while_the_followers_lag()
     {
         Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other));
         await LeadAsync();
@@ -144,7 +144,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Answer_that_waits_too_long_is_an_error()
+    public async Task Commit_timeout_fails_the_request()
     {
         CommitTimeoutMs = 1;
         Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other));
@@ -167,7 +167,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Loss_of_leadership_answers_everybody()
+    public async Task Loss_of_leadership_fails_all_pending_requests()
     {
         Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other));
         await LeadAsync();
@@ -186,7 +186,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Deleted_topic_answers_everybody_and_may_come_back()
+    public async Task Deleted_topic_fails_all_pending_requests_and_can_be_recreated()
     {
         await LeadAsync();
         await CommitAsync("g", 5);
@@ -202,7 +202,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Deadline_of_the_shard_is_carried_out()
+    public async Task Shard_ticks_at_its_deadline()
     {
         await LeadAsync();
         await AskAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));
@@ -212,7 +212,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Batch_that_the_topic_does_not_take_is_refused_but_deadlines_split_theirs()
+    public async Task Oversized_batch_of_a_request_is_refused_but_that_of_a_tick_is_split()
     {
         Images.Publish(Topic(), Partition(Local, epoch: 0), Config("max.message.bytes", "5000"));
         await LeadAsync();
@@ -246,7 +246,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Command_that_fails_is_the_only_one_that_does()
+    public async Task Failing_command_does_not_affect_other_commands()
     {
         await LeadAsync();
         Task<ShardAnswer<Seen>> kept = AskAsync((shard, _, reply) => shard.Keep(reply));
@@ -264,7 +264,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Deadline_whose_records_are_refused_comes_again()
+    public async Task Tick_whose_records_are_refused_is_retried()
     {
         Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other), MinInSync(2));
         await LeadAsync();
@@ -283,11 +283,11 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     }
 
     [Fact]
-    public async Task Shard_goes_on_when_this_broker_leads_in_a_new_epoch()
+    public async Task Shard_stays_loaded_when_this_broker_leads_in_a_new_epoch()
     {
         OutlivesEpochs = true;
         Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other));
-        // Between the partition and the coordinator the news finds a client.
+        // A request arrives after the partition has seen the new metadata and before the coordinator has.
         Task<long>? between = null;
         Images.Publisher.Follow(static _ => { }, (_, _, _) => between ??= Runtime is null ? null : CommitAsync("h", 6));
         await LeadAsync();

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Coordinators;
 
-/// <summary>A coordinator with one partition and a real log, led here or not as the test says.</summary>
+/// <summary>A coordinator with one partition and a real log. Each test decides whether this broker is the leader.</summary>
 public abstract class CoordinatorTests : IDisposable
 {
     private protected const int Local = 1;
@@ -86,8 +86,8 @@ public abstract class CoordinatorTests : IDisposable
             Images.Publish(Topic(), Partition(Local, epoch: 0));
         Start();
 
-        // Not asked for an answer: it might wait for followers.
-        // Tests count on commands that run at once, as they do only when the thread that loaded the shard has left the mailbox.
+        // Does not await the response, which might wait for followers. Tests rely on commands running inline, which happens only after the
+        // thread that loaded the shard has left the mailbox.
         await UntilAsync(() =>
         {
             Thread? runner = null;

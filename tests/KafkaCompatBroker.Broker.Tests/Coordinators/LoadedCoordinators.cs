@@ -4,8 +4,8 @@ using KafkaCompatBroker.Testing;
 namespace KafkaCompatBroker.Broker.Tests.Coordinators;
 
 /// <summary>
-/// Has a single node make the topic of a coordinator, and waits until all its partitions are loaded. FindCoordinator itself waits only a
-/// moment for the first, and not at all for the second.
+/// Makes a single node create a coordinator's topic, and waits until all its partitions are loaded. FindCoordinator itself waits only
+/// briefly for the creation, and not at all for the loading.
 /// </summary>
 internal static class LoadedCoordinators
 {

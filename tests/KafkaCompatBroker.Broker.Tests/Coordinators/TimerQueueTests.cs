@@ -32,7 +32,7 @@ public sealed class TimerQueueTests : IDisposable
     }
 
     [Fact]
-    public void Deadline_that_is_earlier_than_the_one_waited_for_runs_first()
+    public void Earlier_deadline_that_is_added_later_runs_first()
     {
         _timers.Add(Entry(1), 3_600_000);
         _timers.Add(Entry(2), 0);

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Broker.Tests.Formatting;
 
-/// <summary>A directory that goes with the test.</summary>
+/// <summary>A directory that is deleted when the test ends.</summary>
 internal sealed class TemporaryDirectory : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("kafka-broker-test-").FullName;

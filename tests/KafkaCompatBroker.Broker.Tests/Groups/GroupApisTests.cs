@@ -48,7 +48,7 @@ public sealed class GroupApisTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Unknown_kinds_of_keys_are_refused_from_version_1_on()
+    public async Task Unknown_key_types_are_refused_since_version_1()
     {
         await FindAsync(6, "g");
         Assert.Equal(ErrorCode.None, (await CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "g" }, 0)).ErrorCode);
@@ -71,7 +71,7 @@ public sealed class GroupApisTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Answers_fit_every_version()
+    public async Task Responses_serialize_in_every_version()
     {
         await FindAsync(6, "g");
         await CheckAsync<JoinGroupRequest, JoinGroupResponse>(version =>
@@ -104,7 +104,7 @@ public sealed class GroupApisTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Commits_to_what_does_not_exist_are_refused_beside_the_others()
+    public async Task Commits_to_unknown_partitions_fail_without_affecting_the_others()
     {
         await FindAsync(6, "g");
         OffsetCommitResponse byName = await CallAsync<OffsetCommitRequest, OffsetCommitResponse>(

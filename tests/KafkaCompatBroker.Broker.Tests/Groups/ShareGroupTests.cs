@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Broker.Tests.Groups;
 public sealed class ShareGroupTests
 {
     [Fact]
-    public async Task A_member_gets_its_partitions_when_the_share_coordinator_keeps_their_state()
+    public async Task A_member_gets_its_partitions_once_the_share_coordinator_has_initialized_their_state()
     {
         await using TestBroker broker = await TestBroker.StartAsync(new Dictionary<string, string>
         {
@@ -24,7 +24,7 @@ public sealed class ShareGroupTests
         await client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = ["g"], KeyType = 0 }, 5);
 
         ShareGroupHeartbeatResponse answer = await BeatAsync(0, "t");
-        // The state of one partition may be kept before that of the other.
+        // The state of one partition may be initialized before that of the other.
         await UntilAsync(async () =>
         {
             if (answer.Assignment?.TopicPartitions is [{ Partitions.Length: 2 }]) return true;

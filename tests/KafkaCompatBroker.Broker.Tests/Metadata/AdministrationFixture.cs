@@ -55,7 +55,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
     /// <summary>Records in the order in which they were appended.</summary>
     public List<(IMessage Record, short Version)> Log { get; } = [];
 
-    /// <summary>How many records were appended at once, and whether they had to stay together.</summary>
+    /// <summary>For each append, the number of records and whether it was atomic.</summary>
     public List<(int Count, bool IsAtomic)> Appends { get; } = [];
 
     public short KRaftVersion => 0;

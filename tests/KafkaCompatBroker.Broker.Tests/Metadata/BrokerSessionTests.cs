@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
-/// <summary>Which brokers the active controller takes for dead.</summary>
+/// <summary>When the active controller considers a broker dead.</summary>
 public sealed class BrokerSessionTests : IMetadataLog, IDisposable
 {
     private const int Broker = 2;
@@ -38,7 +38,7 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
     private bool IsFenced => _publisher.Image.Brokers[Broker].IsFenced;
 
     [Fact]
-    public async Task A_start_whose_registration_was_replaced_ends_instead_of_waiting()
+    public async Task Startup_fails_instead_of_waiting_when_the_registration_was_replaced()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         using BrokerLifecycle replaced = new(fixture.Controller, fixture.Cluster, TimeProvider.System, NullLogger.Instance);
@@ -48,7 +48,7 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
     }
 
     [Fact]
-    public async Task A_broker_that_is_heard_is_alive_however_slow_the_disk_is()
+    public async Task A_broker_that_sends_heartbeats_stays_alive_however_slow_the_disk_is()
     {
         await StartAsync();
         _disk = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -69,7 +69,7 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
     [Theory]
     [InlineData(3600)]
     [InlineData(-3600)]
-    public async Task A_step_of_the_clock_neither_ends_nor_prolongs_a_session(int stepSeconds)
+    public async Task A_wall_clock_jump_neither_expires_nor_extends_a_session(int stepSeconds)
     {
         await StartAsync();
         _time.Step(TimeSpan.FromSeconds(stepSeconds));
@@ -119,12 +119,12 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
         },
         default);
 
-    /// <summary>Gives the number of records that fencing took.</summary>
+    /// <summary>Returns the number of records that fencing wrote.</summary>
     private Task<int> FenceAsync() => _shell.ExecuteAsync(
         static (active, nowMs) => active.FenceSilentBroker(nowMs) is var records ? new Decision<int>(records, records.Count) : null!,
         default);
 
-    /// <summary>A time of day that can be set without time going by.</summary>
+    /// <summary>A wall clock that can be set without advancing monotonic time.</summary>
     private sealed class SteppedTime : TimeProvider
     {
         private DateTimeOffset _now = DateTimeOffset.UnixEpoch.AddYears(50);

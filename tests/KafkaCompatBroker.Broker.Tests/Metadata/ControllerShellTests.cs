@@ -14,7 +14,7 @@ namespace KafkaCompatBroker.Broker.Tests.Metadata;
 public class ControllerShellTests
 {
     [Fact]
-    public async Task A_created_topic_is_in_the_image_and_with_every_listener_before_the_answer()
+    public async Task A_created_topic_reaches_the_image_and_every_listener_before_the_response()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         var told = new List<string>();
@@ -33,7 +33,7 @@ public class ControllerShellTests
     }
 
     [Fact]
-    public async Task A_failed_append_fails_the_command_and_the_next_one_goes_on()
+    public async Task A_failed_append_fails_its_command_and_the_next_command_runs()
     {
         var log = new BrokenLog();
         var controller = new MetadataController(
@@ -59,7 +59,7 @@ public class ControllerShellTests
     }
 
     [Fact]
-    public async Task A_controller_that_does_not_lead_refuses_commands_and_takes_them_again_when_it_does()
+    public async Task An_inactive_controller_refuses_commands_and_accepts_them_again_when_active()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         fixture.Shell.Deactivate();
@@ -70,7 +70,7 @@ public class ControllerShellTests
     }
 
     [Fact]
-    public async Task A_command_that_would_write_too_much_at_once_is_refused_and_writes_nothing()
+    public async Task A_command_that_would_write_too_many_records_is_refused_and_writes_nothing()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         int before = fixture.Log.Count;
@@ -90,7 +90,7 @@ public class ControllerShellTests
     }
 
     [Fact]
-    public async Task A_broker_with_more_partitions_than_a_batch_has_room_for_is_fenced_and_unfenced()
+    public async Task A_broker_with_more_partitions_than_fit_in_a_batch_is_fenced_and_unfenced()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         for (int topic = 0; topic < 3; topic++) await fixture.CreateAsync($"t{topic}", 9_000);
@@ -132,7 +132,7 @@ public class ControllerShellTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task What_is_too_much_to_write_is_too_much_to_check(bool validateOnly)
+    public async Task A_request_that_is_too_large_to_write_also_fails_with_validate_only(bool validateOnly)
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         CreateTopicsRequest request = new()

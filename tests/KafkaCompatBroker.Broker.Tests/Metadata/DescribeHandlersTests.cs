@@ -20,7 +20,7 @@ public class DescribeHandlersTests
     [InlineData(2, "t-b", 0, "t-b:0,1", "t-c:0")]
     [InlineData(10, "t-c", 1, "t-c:", null)]
     [InlineData(0, null, 0, "t-a:0", "t-a:1")]
-    public async Task Partitions_come_in_pages(int limit, string? cursorTopic, int cursorPartition, string expected, string? next)
+    public async Task Partitions_are_paginated(int limit, string? cursorTopic, int cursorPartition, string expected, string? next)
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         await fixture.CreateAsync("t-a", 3);
@@ -89,7 +89,7 @@ public class DescribeHandlersTests
     [InlineData(16, "", ErrorCode.InvalidRequest)]
     [InlineData(32, "", ErrorCode.InvalidRequest)]
     [InlineData(32, "any", ErrorCode.None)]
-    public async Task Properties_of_resources(sbyte type, string name, ErrorCode code)
+    public async Task Configs_of_resources_are_described(sbyte type, string name, ErrorCode code)
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         DescribeConfigsResponse response = await new DescribeConfigsHandler(fixture.Cluster, fixture.Loggers).HandleAsync(

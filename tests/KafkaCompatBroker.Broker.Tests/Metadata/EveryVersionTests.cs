@@ -9,11 +9,11 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
-/// <summary>Each answer can be written in every version that its handler serves: no field that a version lacks is set.</summary>
+/// <summary>Each response can be serialized in every version that its handler serves: it sets no field that the version lacks.</summary>
 public class EveryVersionTests
 {
     [Fact]
-    public async Task Answers_fit_every_version()
+    public async Task Responses_serialize_in_every_version()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         await fixture.CreateAsync("t", 2);

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
-/// <summary>Levels of loggers under Kafka's names (KIP-412), and what they let through.</summary>
+/// <summary>Logger levels under Kafka's logger names (KIP-412), and the events that they enable.</summary>
 public sealed class LoggerConfigsTests
 {
     private const sbyte Set = 0;
@@ -18,7 +18,7 @@ public sealed class LoggerConfigsTests
     public LoggerConfigsTests() => _configs = new LoggerConfigs(1, _levels);
 
     [Fact]
-    public void What_repeats_itself_without_end_is_left_out_and_counted()
+    public void Endlessly_repeated_events_are_suppressed_and_counted()
     {
         var time = new ManualTime();
         var inner = new Counts();

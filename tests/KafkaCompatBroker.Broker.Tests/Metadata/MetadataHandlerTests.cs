@@ -32,7 +32,7 @@ public class MetadataHandlerTests
     }
 
     [Fact]
-    public async Task Unknown_topics_are_created_when_both_sides_allow_it_and_are_there_when_the_client_asks_again()
+    public async Task Unknown_topics_are_auto_created_when_both_sides_allow_it_and_exist_on_the_next_request()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync(("num.partitions", "3"));
         MetadataResponse response = await AskAsync(fixture, 9, Named(true, "new", "bad name"));
@@ -66,7 +66,7 @@ public class MetadataHandlerTests
     }
 
     [Fact]
-    public async Task Operations_are_shown_only_when_asked_for()
+    public async Task Authorized_operations_are_included_only_when_requested()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         await fixture.CreateAsync("t");
@@ -79,7 +79,7 @@ public class MetadataHandlerTests
     }
 
     [Fact]
-    public async Task After_a_leader_is_lost_the_answer_waits_for_the_controller_but_not_for_ever()
+    public async Task After_a_leader_is_lost_the_response_waits_a_limited_time_for_the_controller()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         fixture.Cluster.LostTouchWith(1, TimeProvider.System);

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
-/// <summary>No timer is ever due: what is waited for a moment only is waited for to its end.</summary>
+/// <summary>A clock whose timers never fire, so a wait with a short timeout lasts until its operation completes.</summary>
 internal sealed class StandingTime : TimeProvider
 {
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>

@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Broker.Tests.Metadata;
 public sealed class TopicCreationTests
 {
     [Fact]
-    public async Task A_client_does_not_wait_for_a_controller_that_is_not_there_and_what_it_uses_is_asked_for_once()
+    public async Task A_client_does_not_wait_for_an_absent_controller_and_each_topic_is_requested_once()
     {
         using var fixture = await AdministrationFixture.StartAsync();
         var controller = new SilentController();
@@ -22,14 +22,14 @@ public sealed class TopicCreationTests
         Assert.Equal(["orders", "payments"], controller.Asked);
 
         controller.Answer.SetResult(new CreateTopicsResponse());
-        // The first requests may still be on their way back.
+        // The first requests may still be completing.
         do await creation.CreateAsync(["orders"], default);
         while (controller.Asked.Count == 2);
         Assert.Equal(["orders", "payments", "orders"], controller.Asked);
     }
 
     [Fact]
-    public async Task Why_a_topic_cannot_be_created_is_logged_once_as_long_as_the_reason_stays()
+    public async Task A_topic_creation_failure_is_logged_once_while_its_reason_stays_the_same()
     {
         using var fixture = await AdministrationFixture.StartAsync();
         var log = new ListLogger();

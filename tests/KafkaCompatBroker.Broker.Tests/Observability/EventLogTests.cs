@@ -3,7 +3,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Observability;
 
-/// <summary>What a node writes into its log on a day of work, in the words that operators search for.</summary>
+/// <summary>The lines that a node logs in normal operation, in the words that operators search for.</summary>
 public sealed class EventLogTests : IAsyncLifetime
 {
     private readonly LineLog _log = new();
@@ -23,7 +23,7 @@ public sealed class EventLogTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_stop_of_the_only_broker_is_no_warning()
+    public async Task Stopping_the_only_broker_logs_no_warning()
     {
         await _broker.CreateTopicAsync("orders", 3);
         await _broker.Server.StopAsync();
@@ -31,14 +31,14 @@ public sealed class EventLogTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_election_of_the_quorum_is_told()
+    public async Task A_quorum_election_is_logged()
     {
         await _log.FindAsync("Completed transition to leader of the metadata quorum in epoch 1");
         await _log.FindAsync("Becoming the active controller at epoch 1");
     }
 
     [Fact]
-    public async Task Topics_and_their_settings_are_told()
+    public async Task Topics_and_their_configs_are_logged()
     {
         await _broker.CreateTopicAsync("orders", 2, ("retention.ms", "1000"));
         await _client.CallAsync<CreatePartitionsRequest, CreatePartitionsResponse>(
@@ -53,7 +53,7 @@ public sealed class EventLogTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_failed_append_is_told_and_counted_and_a_mistake_of_the_client_is_not()
+    public async Task A_failed_append_is_logged_and_counted_and_a_client_error_is_not()
     {
         await _broker.CreateTopicAsync("orders", 1, ("max.message.bytes", "100"));
         await _broker.AppendAsync("orders", Batches.Of(new string('x', 200)));
@@ -67,7 +67,7 @@ public sealed class EventLogTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Rebalances_are_told_with_their_reason()
+    public async Task Rebalances_are_logged_with_their_reason()
     {
         JoinGroupRequest join = new()
         {

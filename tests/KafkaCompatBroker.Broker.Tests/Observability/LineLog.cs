@@ -29,7 +29,7 @@ internal sealed class LineLog : ILoggerFactory, ILogger
         Writing?.Invoke(line);
     }
 
-    /// <summary>Waits for a line that contains some words: what follows an answer may come a moment later.</summary>
+    /// <summary>Waits for a line that contains the given words: a line may be logged shortly after the response is sent.</summary>
     public async Task<string> FindAsync(string words)
     {
         await UntilAsync(() => Lines.Any(Has), () => $"'{words}' is not in the log:\n{string.Join('\n', Lines)}");

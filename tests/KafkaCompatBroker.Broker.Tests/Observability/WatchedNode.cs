@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Tests.Observability;
 
-/// <summary>What tests do to a node that has an HTTP endpoint, and how they read that.</summary>
+/// <summary>Helpers that drive a node with an HTTP endpoint and read its metrics.</summary>
 internal static class WatchedNode
 {
     private static readonly HttpClient Http = new(new HttpClientHandler { AutomaticDecompression = DecompressionMethods.GZip });
@@ -24,7 +24,7 @@ internal static class WatchedNode
         return node;
     }
 
-    /// <summary>The series of the requests of an API that wait.</summary>
+    /// <summary>The name of the series that counts an API's delayed requests (its purgatory size).</summary>
     public static string Waiting(string api) => $$"""kafka_server_delayedoperationpurgatory_purgatorysize{delayedOperation="{{api}}"}""";
 
     public static async Task<string> AskAsync(this TestBroker node, string path, string? body = null)
@@ -34,7 +34,7 @@ internal static class WatchedNode
         return await answer.Content.ReadAsStringAsync();
     }
 
-    /// <summary>Every series with its value; fails when one comes twice, or a metric is torn apart.</summary>
+    /// <summary>Returns every series with its value. Fails if a series appears twice or the lines of a metric are not contiguous.</summary>
     public static async Task<Dictionary<string, double>> ScrapeAsync(this TestBroker node, string path = "/metrics")
     {
         string[] lines = (await node.AskAsync(path)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
@@ -45,8 +45,8 @@ internal static class WatchedNode
     }
 
     /// <summary>
-    /// Scrapes until a page passes. A request is counted after its answer has left, and a page is no snapshot: one series may have
-    /// what another lacks.
+    /// Scrapes until the assertion passes. A request is counted after its response is sent, and a scrape is not atomic: one series may
+    /// already count what another does not.
     /// </summary>
     public static Task UntilShownAsync(this TestBroker node, Action<Dictionary<string, double>> assert, string path = "/metrics") =>
         UntilPassesAsync(async () => assert(await node.ScrapeAsync(path)));

@@ -48,7 +48,7 @@ public sealed class FetchTests : OneBrokerTests
     [Theory]
     [InlineData(100)]
     [InlineData(600_000)]
-    public async Task Records_that_are_on_the_disk_only_come_with_the_first_answer(int size)
+    public async Task Records_that_are_only_on_disk_are_returned_in_the_first_response(int size)
     {
         string value = string.Concat(Enumerable.Range(0, size))[..size];
         await Broker.CreateTopicAsync("t", 1, ("flush.messages", "1"));
@@ -83,7 +83,7 @@ public sealed class FetchTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task A_partition_that_is_named_again_is_answered_once_and_as_it_was_asked_last()
+    public async Task A_duplicate_partition_is_returned_once_according_to_its_last_entry()
     {
         await Broker.CreateTopicAsync("t");
         await ProduceAsync("t", 0, Batches.Of("a"));
@@ -120,7 +120,7 @@ public sealed class FetchTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task Log_that_diverges_is_told_where()
+    public async Task Diverging_fetcher_gets_the_diverging_epoch()
     {
         await Broker.CreateTopicAsync("t");
         await ProduceAsync("t", 0, Batches.Of("a", "b"));
@@ -139,7 +139,7 @@ public sealed class FetchTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task First_batch_comes_even_if_it_is_larger_than_the_limits()
+    public async Task First_batch_is_returned_even_if_it_exceeds_the_limits()
     {
         await Broker.CreateTopicAsync("t", partitions: 2);
         await ProduceAsync("t", 0, Batches.Of(new string('x', 1000)));
@@ -191,7 +191,7 @@ public sealed class FetchTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task Parked_fetch_is_answered_empty_after_its_max_wait()
+    public async Task Parked_fetch_returns_empty_after_its_max_wait()
     {
         await Broker.CreateTopicAsync("t");
         FetchRequest request = Request("t", (0, 0));
@@ -202,7 +202,7 @@ public sealed class FetchTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task Parked_fetch_goes_with_its_connection()
+    public async Task Parked_fetch_is_dropped_when_its_connection_closes()
     {
         await Broker.CreateTopicAsync("t");
         TestClient leaving = await Broker.ConnectAsync();
@@ -248,7 +248,7 @@ public sealed class FetchTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task Session_answers_only_what_changed()
+    public async Task Incremental_fetch_returns_only_changed_partitions()
     {
         await Broker.CreateTopicAsync("t", partitions: 2);
         await ProduceAsync("t", 0, Batches.Of("a"));
@@ -291,7 +291,7 @@ public sealed class FetchTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task Large_answers_come_whole()
+    public async Task Large_responses_arrive_complete()
     {
         await Broker.CreateTopicAsync("t");
         string[] values = [.. Enumerable.Range(0, 40).Select(index => new string((char)('a' + (index % 26)), 50_000))];

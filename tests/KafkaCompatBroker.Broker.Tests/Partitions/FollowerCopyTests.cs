@@ -81,7 +81,7 @@ public sealed class FollowerCopyTests : IDisposable
     }
 
     [Fact]
-    public void High_watermark_is_at_most_the_end_of_the_copy_and_the_start_at_most_that()
+    public void High_watermark_is_capped_at_the_log_end_and_the_log_start_at_the_high_watermark()
     {
         FollowerCopy copy = Follow(epoch: 0);
 
@@ -103,7 +103,7 @@ public sealed class FollowerCopyTests : IDisposable
     }
 
     [Fact]
-    public void Nothing_is_taken_after_the_metadata_log_said_something_newer()
+    public void Appends_are_fenced_after_the_metadata_has_a_newer_leader_epoch()
     {
         FollowerCopy old = Follow(epoch: 0);
         FollowerCopy next = Follow(epoch: 1);
@@ -121,7 +121,7 @@ public sealed class FollowerCopyTests : IDisposable
     }
 
     [Fact]
-    public void What_the_new_leader_does_not_have_is_cut()
+    public void Records_that_the_new_leader_lacks_are_truncated()
     {
         FollowerCopy copy = Follow(epoch: 4);
         Append(copy, [.. Batch(0, 1, "a"), .. Batch(1, 1, "b"), .. Batch(2, 4, "c")], highWatermark: 3);
@@ -149,7 +149,7 @@ public sealed class FollowerCopyTests : IDisposable
     }
 
     [Fact]
-    public void Copy_that_ends_before_the_leaders_log_starts_anew_there()
+    public void Follower_log_that_ends_before_the_leaders_start_offset_restarts_there()
     {
         FollowerCopy copy = Follow(epoch: 0);
         Append(copy, Batch(0, 0, "a"));
@@ -164,7 +164,7 @@ public sealed class FollowerCopyTests : IDisposable
     }
 
     [Fact]
-    public void Transactions_of_the_leader_are_those_of_the_copy()
+    public void Follower_tracks_the_transactions_of_the_leader()
     {
         FollowerCopy copy = Follow(epoch: 0);
         byte[] records = Batches.Transactional("a", "b");

@@ -10,7 +10,7 @@ public sealed class FrozenDirectoryTests
     private const short ProduceVersion = 9;
 
     [LoopDeviceFact]
-    public async Task Everything_else_is_served_and_the_writes_that_hung_complete_afterwards()
+    public async Task Other_requests_are_served_and_the_blocked_writes_complete_afterwards()
     {
         using PowerCutDisk disk = new();
         string frozen = Path.Combine(disk.Directory, "data");

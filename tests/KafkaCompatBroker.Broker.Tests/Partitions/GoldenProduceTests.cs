@@ -7,7 +7,7 @@ using KafkaCompatBroker.Testing;
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
 
 /// <summary>
-/// Sends each golden batch to a partition of its own, as it was sent to a running Kafka, and compares the answers field by field.
+/// Sends each golden batch to its own partition, as it was sent to a running Kafka, and compares the responses field by field.
 /// </summary>
 public sealed class GoldenProduceTests : OneBrokerTests
 {
@@ -27,7 +27,7 @@ public sealed class GoldenProduceTests : OneBrokerTests
     [InlineData("recompress-gzip")]
     [InlineData("small-messages")]
     [InlineData("recent-only")]
-    public async Task Batches_are_answered_as_by_Kafka(string topic)
+    public async Task Batches_get_the_same_responses_as_from_Kafka(string topic)
     {
         JsonElement[] cases = [.. GoldenRecords.Lines("append.jsonl")
             .Where(line => line.GetProperty("topic").GetString() == topic && line.TryGetProperty("topicConfigs", out _))];
@@ -52,7 +52,7 @@ public sealed class GoldenProduceTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task Requests_are_answered_as_by_Kafka()
+    public async Task Requests_get_the_same_responses_as_from_Kafka()
     {
         Uuid id = await Broker.CreateTopicAsync("create-time", partitions: 2);
         List<string> wrong = [];

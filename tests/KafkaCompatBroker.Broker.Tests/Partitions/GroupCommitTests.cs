@@ -65,7 +65,7 @@ public sealed class GroupCommitTests : IDisposable
     }
 
     [Fact]
-    public async Task More_partitions_sync_side_by_side_than_there_are_processors()
+    public async Task More_partitions_sync_concurrently_than_there_are_processors()
     {
         int count = Math.Min(Environment.ProcessorCount + 14, 64);
         foreach (int number in Enumerable.Range(0, count)) Append(Open($"t{number}", Local, [Local]));
@@ -106,7 +106,7 @@ public sealed class GroupCommitTests : IDisposable
     }
 
     [Fact]
-    public async Task A_sync_that_finds_the_disk_full_acknowledges_nothing_and_is_repeated()
+    public async Task A_sync_that_finds_the_disk_full_acknowledges_nothing_and_is_retried()
     {
         Partition partition = Open("t", Local, [Local]);
         PartitionView appended = Append(partition);

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
 
-/// <summary>A leader one of whose appends hangs in the disk.</summary>
+/// <summary>A leader with one append that is blocked on the disk.</summary>
 public sealed class HangingAppendTests : IDisposable
 {
     private const int Local = 1;
@@ -41,7 +41,7 @@ public sealed class HangingAppendTests : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_but_another_write_waits_for_it()
+    public async Task Only_other_writes_wait_for_a_blocked_append()
     {
         Task<AppendOutcome> append = await StartAppendAsync();
 
@@ -60,7 +60,7 @@ public sealed class HangingAppendTests : IDisposable
     }
 
     [Fact]
-    public async Task A_new_epoch_begins_behind_it()
+    public async Task A_new_leader_epoch_starts_after_the_blocked_append()
     {
         Task<AppendOutcome> append = await StartAppendAsync();
 
@@ -75,7 +75,7 @@ public sealed class HangingAppendTests : IDisposable
     }
 
     [Fact]
-    public async Task As_a_follower_the_replica_fetches_only_when_it_has_ended()
+    public async Task A_new_follower_fetches_only_after_the_blocked_append_has_ended()
     {
         Task<AppendOutcome> append = await StartAppendAsync();
 

@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Broker.Tests.Partitions;
 public sealed class IdempotentProduceTests : OneBrokerTests
 {
     [Fact]
-    public async Task A_retry_behind_five_batches_gets_its_first_offset_after_a_change_of_leader()
+    public async Task A_retry_older_than_five_batches_gets_its_original_offset_after_a_leader_change()
     {
         await Broker.CreateTopicAsync("t");
         await AppendAsync(from: 0, to: 5);

@@ -35,7 +35,7 @@ public sealed class OffsetTests : IAsyncLifetime
     [InlineData(4)]
     [InlineData(7)]
     [InlineData(11)]
-    public async Task Ends_of_a_partition(short version)
+    public async Task Earliest_and_latest_offsets_are_listed(short version)
     {
         await ProduceAsync("a", "b", "c");
 

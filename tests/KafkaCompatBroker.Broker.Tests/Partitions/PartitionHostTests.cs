@@ -51,7 +51,7 @@ public sealed class PartitionHostTests : IDisposable
     }
 
     [Fact]
-    public void Partitions_elsewhere_and_unknown_ones_are_told_apart()
+    public void Remote_and_unknown_partitions_get_different_errors()
     {
         _images.Publish(Topic("t"), Partition(0, Other));
 
@@ -79,7 +79,7 @@ public sealed class PartitionHostTests : IDisposable
     }
 
     [Fact]
-    public void Topic_properties_act_at_once()
+    public void Topic_config_changes_take_effect_at_once()
     {
         _images.Publish(Topic("t"), Partition(0, Local));
         _host.Find("t", 0, out Partition? partition);
@@ -98,7 +98,7 @@ public sealed class PartitionHostTests : IDisposable
     }
 
     [Fact]
-    public void Replica_that_found_no_room_is_offline_until_there_is_some()
+    public void Replica_on_a_full_disk_is_offline_until_there_is_space()
     {
         _files.IsFull = true;
         _images.Publish(Topic("t"), Partition(0, Local));
@@ -125,7 +125,7 @@ public sealed class PartitionHostTests : IDisposable
         Assert.Equal((ErrorCode.KafkaStorageError, -1), await SearchAsync(Batches.TimestampMs));
         Assert.Equal((ErrorCode.None, 1), await SearchAsync(-1));
 
-        // It was a read that failed: the directory goes on.
+        // Only a read failed, so the directory stays online.
         _files.FailsRead = false;
         Assert.Equal((ErrorCode.None, 0), await SearchAsync(Batches.TimestampMs));
     }

@@ -117,7 +117,7 @@ public sealed class PartitionTests : IDisposable
     }
 
     [Fact]
-    public void Too_few_replicas_in_sync_refuse_acks_all()
+    public void Acks_all_is_refused_below_min_ISR()
     {
         Partition partition = Open([Local, Follower], [Local], minInSyncReplicas: 2);
 

@@ -10,7 +10,7 @@ public sealed class ProduceTests : OneBrokerTests
     [InlineData(3)]
     [InlineData(9)]
     [InlineData(12)]
-    public async Task Offsets_count_up_by_name(short version)
+    public async Task Produce_by_topic_name_assigns_consecutive_offsets(short version)
     {
         await Broker.CreateTopicAsync("t");
 
@@ -40,7 +40,7 @@ public sealed class ProduceTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task Internal_topics_are_written_by_coordinators_and_who_repairs_their_log()
+    public async Task Internal_topics_are_written_only_by_coordinators_and_for_log_repair()
     {
         await Broker.CreateTopicAsync(TopicName.GroupMetadata);
 
@@ -61,7 +61,7 @@ public sealed class ProduceTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task A_topic_without_partitions_is_not_in_the_answer()
+    public async Task A_topic_without_partitions_is_not_in_the_response()
     {
         await Broker.CreateTopicAsync("t");
         ProduceRequest request = Request(new() { Name = "t" }, Batches.Of("a"), acks: 1);
@@ -73,7 +73,7 @@ public sealed class ProduceTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task Acks_0_is_not_answered()
+    public async Task Acks_0_gets_no_response()
     {
         await Broker.CreateTopicAsync("t");
 
@@ -139,7 +139,7 @@ public sealed class ProduceTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task Duplicate_of_an_idempotent_producer_gets_its_first_offset()
+    public async Task Duplicate_of_an_idempotent_producer_gets_its_original_offset()
     {
         await Broker.CreateTopicAsync("t");
         InitProducerIdResponse producer = await Client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(
@@ -168,7 +168,7 @@ public sealed class ProduceTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task Pipelined_requests_are_answered_in_order()
+    public async Task Pipelined_requests_get_their_responses_in_order()
     {
         await Broker.CreateTopicAsync("t");
         for (int i = 0; i < 50; i++)

@@ -4,7 +4,7 @@ using static KafkaCompatBroker.Protocol.Messages.DescribeLogDirsResponse;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
 
-/// <summary>Replicas that move to another log directory of their broker, as kafka-reassign-partitions asks for it.</summary>
+/// <summary>Replicas that move to another log directory of their broker, as kafka-reassign-partitions requests.</summary>
 public sealed class ReplicaMoveTests : IAsyncLifetime
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(30);
@@ -62,7 +62,7 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_slow_move_is_shown_survives_a_restart_and_can_be_given_up()
+    public async Task A_slow_move_is_described_survives_a_restart_and_can_be_cancelled()
     {
         for (int at = 0; at < 100; at++)
             await ProduceAsync(40_000);
@@ -83,7 +83,7 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_copy_whose_log_is_gone_becomes_the_log()
+    public async Task A_future_log_whose_current_log_is_gone_becomes_the_current_log()
     {
         await ProduceAsync(10);
         (DescribeLogDirsResult from, _) = await PlacesAsync();
@@ -98,7 +98,7 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_slow_move_is_fast_as_soon_as_the_limit_is_lifted()
+    public async Task A_slow_move_speeds_up_as_soon_as_the_throttle_is_removed()
     {
         for (int at = 0; at < 100; at++)
             await ProduceAsync(40_000);
@@ -114,7 +114,7 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_replica_that_is_not_here_yet_is_made_where_it_was_wanted()
+    public async Task A_replica_that_does_not_exist_yet_is_created_in_the_requested_directory()
     {
         foreach (DescribeLogDirsResult directory in await DescribeAsync())
         {

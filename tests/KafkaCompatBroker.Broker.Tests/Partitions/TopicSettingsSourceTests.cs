@@ -11,7 +11,7 @@ public sealed class TopicSettingsSourceTests
         new ConfigResolver(new Dictionary<string, string> { ["log.segment.bytes"] = "2000000" }), brokerId: 1);
 
     [Fact]
-    public void Topics_without_properties_share_what_the_broker_says_now()
+    public void Topics_without_overrides_share_the_current_broker_defaults()
     {
         MetadataImage image = MetadataImage.Empty;
         TopicSettings first = _source.Of(image, "a");

@@ -15,7 +15,7 @@ public class LeaderWatchTests
         nowMs: 0);
 
     [Fact]
-    public void A_leader_that_refuses_connections_is_taken_to_have_stopped()
+    public void A_leader_that_refuses_connections_is_considered_stopped()
     {
         Assert.Null(Note(isAnswered: false, 1000));
         Assert.Null(Note(isAnswered: false, 1020));
@@ -26,7 +26,7 @@ public class LeaderWatchTests
     }
 
     [Fact]
-    public void One_answer_gives_hope_again()
+    public void One_response_resets_the_failure_count()
     {
         for (int round = 0; round < 20; round++)
         {
@@ -37,7 +37,7 @@ public class LeaderWatchTests
     }
 
     [Fact]
-    public void A_node_that_cannot_reach_the_leader_asks_ever_more_seldom()
+    public void A_node_that_cannot_reach_the_leader_backs_off()
     {
         int farewells = 0;
         for (long nowMs = 0; nowMs < 20_000; nowMs += 20)

@@ -58,7 +58,7 @@ public sealed class MetadataLogFaultTests : IDisposable
     }
 
     [Fact]
-    public async Task A_full_disk_refuses_appends_until_there_is_room()
+    public async Task A_full_disk_refuses_appends_until_there_is_space()
     {
         using var node = await OpenAsync();
         await node.AppendTopicAsync("before");
@@ -80,7 +80,7 @@ public sealed class MetadataLogFaultTests : IDisposable
         return node;
     }
 
-    // The log looks for room once a second.
+    // The log checks for free space once a second.
     private static async Task<bool> TryAppendAsync(MetadataNode node)
     {
         try

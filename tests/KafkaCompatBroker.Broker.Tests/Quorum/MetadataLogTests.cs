@@ -21,7 +21,7 @@ public sealed class MetadataLogTests : IDisposable
     public void Dispose() => _root.Dispose();
 
     [Fact]
-    public async Task The_first_epoch_records_the_voters_and_then_takes_records()
+    public async Task The_first_epoch_records_the_voters_and_then_accepts_records()
     {
         using var node = await MetadataNode.LeadAsync(_properties);
         Assert.Equal(1, node.Log.KRaftVersion);
@@ -40,7 +40,7 @@ public sealed class MetadataLogTests : IDisposable
     [Theory]
     [InlineData(false, new long[] { 10_002, 20_002, 25_002 })]
     [InlineData(true, new long[] { 25_002 })]
-    public async Task Many_records_go_in_batches_unless_they_must_stay_together(bool atomic, long[] ends)
+    public async Task Many_records_are_split_into_batches_unless_the_append_is_atomic(bool atomic, long[] ends)
     {
         using var node = await MetadataNode.LeadAsync(_properties);
         (IMessage, short)[] records = [.. Enumerable.Range(0, 25_000).Select(static i => (MetadataNode.Topic($"t{i}"), (short)0))];
@@ -52,7 +52,7 @@ public sealed class MetadataLogTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_restart_finds_everything_and_begins_an_epoch(bool clean)
+    public async Task A_restart_recovers_all_records_and_begins_an_epoch(bool clean)
     {
         var node = await MetadataNode.LeadAsync(_properties);
         for (var i = 0; i < 50; i++) await node.AppendTopicAsync($"topic-{i}");
@@ -91,7 +91,7 @@ public sealed class MetadataLogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_torn_tail_is_cut_and_the_rest_kept()
+    public async Task A_torn_tail_is_truncated_and_the_rest_kept()
     {
         var node = await MetadataNode.LeadAsync(_properties);
         await node.AppendTopicAsync("whole");
@@ -136,7 +136,7 @@ public sealed class MetadataLogTests : IDisposable
         _properties["metadata.max.retention.bytes"] = "6000";
         var node = await MetadataNode.LeadAsync(_properties);
         for (var i = 0; i < 200; i++) await node.AppendTopicAsync($"topic-{i % 20:d2}");
-        // Snapshots are written aside, and one that ends after the close replaces nothing.
+        // Snapshots are written in the background, and one that finishes after the close replaces nothing.
         await UntilAsync(() => node.Log.StartOffset > 0);
         node.Close(clean: true);
         var snapshots = Directory.GetFiles(LogDirectory, "*.checkpoint").Select(path => Path.GetFileName(path)!).Order().ToArray();
@@ -151,7 +151,7 @@ public sealed class MetadataLogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_damaged_snapshot_is_passed_over_while_the_log_has_its_records()
+    public async Task A_damaged_snapshot_is_skipped_while_the_log_has_its_records()
     {
         _properties["metadata.log.max.record.bytes.between.snapshots"] = "2000";
         var node = await MetadataNode.LeadAsync(_properties);
@@ -206,7 +206,7 @@ public sealed class MetadataLogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_new_leader_ends_the_transaction_that_the_one_before_left_open()
+    public async Task A_new_leader_ends_the_transaction_that_the_previous_leader_left_open()
     {
         var node = await MetadataNode.LeadAsync(_properties);
         await node.AppendAsync([(new BeginTransactionRecord { Name = "x" }, 0), (MetadataNode.Topic("a"), 0)], atomic: true);
@@ -232,7 +232,7 @@ public sealed class MetadataLogTests : IDisposable
     }
 
     [Fact]
-    public async Task Nothing_is_taken_after_the_end()
+    public async Task Appends_are_refused_after_close()
     {
         var node = await MetadataNode.LeadAsync(_properties);
         node.Close(clean: true);
@@ -240,7 +240,7 @@ public sealed class MetadataLogTests : IDisposable
     }
 
     [Fact]
-    public async Task Another_disk_is_another_voter()
+    public async Task A_different_directory_id_is_a_different_voter()
     {
         var meta = Path.Combine(_root["data"], "meta.properties");
         File.WriteAllText(
@@ -251,7 +251,7 @@ public sealed class MetadataLogTests : IDisposable
     }
 
     [Fact]
-    public async Task Records_too_many_for_one_batch_are_split_unless_they_must_stay_together()
+    public async Task Records_too_large_for_one_batch_are_split_unless_the_append_is_atomic()
     {
         using var node = await MetadataNode.LeadAsync(_properties);
         (IMessage, short)[] records =

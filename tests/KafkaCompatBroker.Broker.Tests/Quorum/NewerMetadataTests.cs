@@ -13,7 +13,7 @@ public sealed class NewerMetadataTests
     [InlineData("metadata.version", 34)]
     [InlineData("group.version", 2)]
     [InlineData("future.version", 1)]
-    public async Task A_feature_level_that_is_newer_than_this_release_refuses_the_start(string feature, short level)
+    public async Task A_feature_level_that_is_newer_than_this_release_fails_startup(string feature, short level)
     {
         await using TestBroker broker = TestBroker.Prepare(
             new Dictionary<string, string> { ["controller.quorum.voters"] = "1@127.0.0.1:0" });

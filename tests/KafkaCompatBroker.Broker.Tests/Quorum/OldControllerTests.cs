@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Broker.Tests.Quorum;
 public class OldControllerTests
 {
     [Fact]
-    public async Task A_controller_without_pre_votes_does_not_stand_in_the_way_of_an_election()
+    public async Task A_controller_without_pre_vote_support_does_not_block_an_election()
     {
         using TcpListener old = new(IPAddress.Loopback, 0);
         old.Start();
@@ -29,7 +29,7 @@ public class OldControllerTests
         await serving;
     }
 
-    /// <summary>Answers the first request, ApiVersions.</summary>
+    /// <summary>Responds to the first request, ApiVersions.</summary>
     private static async Task OfferVotesAsync(TcpListener listener)
     {
         using TcpClient client = await listener.AcceptTcpClientAsync();

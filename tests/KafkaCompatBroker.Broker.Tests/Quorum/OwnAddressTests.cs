@@ -9,7 +9,7 @@ public class OwnAddressTests
     private static readonly VoterEndpoint[] Unnamed = [new("CONTROLLER", "", 9093)];
 
     [Fact]
-    public void What_an_operator_said_is_better_than_a_guess()
+    public void A_configured_address_is_preferred_to_a_guessed_one()
     {
         VoterEndpoint[] named = [new("CONTROLLER", "configured", 9093)];
         VoterEndpoint[] recorded = [new("CONTROLLER", "controller-1.example", 9093)];
@@ -22,7 +22,7 @@ public class OwnAddressTests
     [InlineData("127.0.0.1", 9093)]
     [InlineData("0.0.0.0", 9093)]
     [InlineData("controller-1.example", 9094)]
-    public void What_no_other_machine_can_use_is_not_kept(string host, int port)
+    public void An_address_that_no_other_machine_can_use_is_not_kept(string host, int port)
     {
         VoterEndpoint completed = Assert.Single(OwnAddress.Complete(Unnamed, [new VoterEndpoint("CONTROLLER", host, port)], []));
         Assert.NotEmpty(completed.Host);
@@ -31,7 +31,7 @@ public class OwnAddressTests
     }
 
     [Fact]
-    public void Configured_voters_are_where_the_properties_say_until_the_log_records_them()
+    public void Configured_voter_addresses_apply_until_the_log_records_the_voters()
     {
         VoterSet configured = new([new Voter(new ReplicaKey(1, DirectoryId.Zero), [new VoterEndpoint("CONTROLLER", "one", 1)], 0, 0)]);
         QuorumEndpoints endpoints = new(configured, [], "CONTROLLER");

@@ -13,13 +13,13 @@ public sealed class QuorumStateFileTests : IDisposable
     public void Dispose() => _root.Dispose();
 
     [Fact]
-    public void Is_what_Kafka_writes_with_static_voters() => RoundTrips(
+    public void Matches_the_file_of_Kafka_with_static_voters() => RoundTrips(
         """{"clusterId":"","leaderId":1,"leaderEpoch":2,"votedId":-1,"appliedOffset":0,"currentVoters":[{"voterId":1}],"data_version":0}""",
         new QuorumStateRecord(2, 1, null),
         new VoterSet([new Voter(new ReplicaKey(1, DirectoryId.Zero), [], 0, 0)]));
 
     [Fact]
-    public void Is_what_Kafka_writes_with_voters_in_the_log()
+    public void Matches_the_file_of_Kafka_with_voters_in_the_log()
     {
         RoundTrips(
             """{"leaderId":1,"leaderEpoch":1,"votedId":-1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":1}""",

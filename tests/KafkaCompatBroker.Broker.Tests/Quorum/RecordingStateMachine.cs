@@ -5,7 +5,7 @@ using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Tests.Quorum;
 
-/// <summary>Keeps what it was given; its state is the topics by name.</summary>
+/// <summary>Records what it is given. Its state is the topics by name.</summary>
 internal sealed class RecordingStateMachine : IMetadataStateMachine
 {
     private readonly SortedDictionary<string, TopicRecord> _topics = new(StringComparer.Ordinal);

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Broker.Tests.Security;
 public sealed class EarlyListenerTests
 {
     [Fact]
-    public async Task A_listener_that_is_not_early_keeps_its_clients_waiting_until_the_acls_are_known()
+    public async Task A_listener_that_is_not_early_delays_its_clients_until_the_acls_are_loaded()
     {
         int[] ports = [Ports.Next(), Ports.Next()];
         string clusterId = RandomId.Next().ToString();

@@ -14,7 +14,7 @@ public sealed class KerberosTests : IDisposable
     public void Dispose() => _realm.Dispose();
 
     [KerberosFact]
-    public async Task A_ticket_logs_in_under_the_name_that_the_rules_give()
+    public async Task A_ticket_authenticates_as_the_name_that_the_rules_map_it_to()
     {
         await using TestBroker broker = await StartAsync(_realm.Add("kafka/127.0.0.1"));
         Assert.Equal("ann", await broker.WhoIsAsync(await UserAsync(_realm.Add("ann"))));
@@ -23,7 +23,7 @@ public sealed class KerberosTests : IDisposable
     }
 
     [KerberosFact]
-    public async Task Tickets_that_are_repeated_or_for_others_and_principals_without_a_name_are_refused()
+    public async Task Replayed_tickets_tickets_for_other_services_and_unmapped_principals_are_refused()
     {
         await using TestBroker broker = await StartAsync(_realm.Add("kafka/127.0.0.1"));
         string ann = _realm.Add("ann");
@@ -59,7 +59,7 @@ public sealed class KerberosTests : IDisposable
     }
 
     [KerberosFact]
-    public async Task A_keytab_without_the_principal_refuses_the_start()
+    public async Task A_keytab_without_the_principal_fails_startup()
     {
         string module = _realm.Add("ann").Replace("\"ann@", "\"kafka@", StringComparison.Ordinal);
         BrokerConfigException refusal = await Assert.ThrowsAsync<BrokerConfigException>(() => StartAsync(module));
@@ -67,7 +67,7 @@ public sealed class KerberosTests : IDisposable
     }
 
     [KerberosFact]
-    public Task Nodes_log_in_at_each_other() => SecuredNodes.ReplicateAsync("GSSAPI", _realm.Add("node/127.0.0.1"));
+    public Task Nodes_authenticate_with_each_other() => SecuredNodes.ReplicateAsync("GSSAPI", _realm.Add("node/127.0.0.1"));
 
     private static Task<TestBroker> StartAsync(string module) => SecuredBroker.StartAsync(
         ("sasl.enabled.mechanisms", "GSSAPI"), (ServerModule, module),

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Broker.Tests.Security;
 public sealed class LogInTests
 {
     [Fact]
-    public async Task Users_log_in_by_each_mechanism_and_have_their_own_rights()
+    public async Task Users_authenticate_with_each_mechanism_and_have_their_own_permissions()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         await broker.CreateTopicAsync("orders");
@@ -40,7 +40,7 @@ public sealed class LogInTests
     [InlineData("PLAIN", "nobody", "secret")]
     [InlineData("SCRAM-SHA-256", "ann", "wrong")]
     [InlineData("SCRAM-SHA-256", "nobody", "secret")]
-    public async Task A_wrong_password_ends_the_connection(string mechanism, string user, string password)
+    public async Task A_wrong_password_closes_the_connection(string mechanism, string user, string password)
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         await broker.AddUserAsync(ScramHash.Sha256, "ann", "pencil");
@@ -73,7 +73,7 @@ public sealed class LogInTests
     [Theory]
     [InlineData("ann", ErrorCode.None)]
     [InlineData("root", ErrorCode.SaslAuthenticationFailed)]
-    public async Task A_session_is_renewed_by_its_own_user_only(string user, ErrorCode expected)
+    public async Task Reauthentication_must_keep_the_same_user(string user, ErrorCode expected)
     {
         await using TestBroker broker = await SecuredBroker.StartAsync(("connections.max.reauth.ms", "600000"));
         using TestClient client = await broker.ConnectAsync("CLIENTS");
@@ -82,7 +82,7 @@ public sealed class LogInTests
     }
 
     [Fact]
-    public async Task Nothing_is_served_before_the_log_in()
+    public async Task Nothing_is_served_before_authentication()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         using TestClient client = await broker.ConnectAsync("CLIENTS");

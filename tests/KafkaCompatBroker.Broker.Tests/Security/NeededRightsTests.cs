@@ -5,10 +5,12 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 
-/// <summary>Each request passes with exactly the rights that Kafka asks for, and is refused without any one of them.</summary>
+/// <summary>
+/// Each request is authorized with exactly the permissions that Kafka requires, and is denied if any one of them is missing.
+/// </summary>
 public sealed class NeededRightsTests : IAsyncLifetime
 {
-    /// <summary>Of the topic, the group and the transactional id as well.</summary>
+    /// <summary>Also the name of the topic, the group and the transactional id.</summary>
     private const string Name = AclNames.Cluster;
 
     private readonly HashSet<string> _users = [];
@@ -104,7 +106,7 @@ public sealed class NeededRightsTests : IAsyncLifetime
         string[] all = rights.Split(' ');
         foreach (string missing in all)
         {
-            // DESCRIBE follows from most other rights, and must not do in their place.
+            // Most other permissions imply DESCRIBE, but DESCRIBE must not substitute for them.
             string type = missing.Split('.')[0];
             await ExpectAsync($"{type}AuthorizationFailed", [.. all.Append($"{type}.Describe").Except([missing])]);
         }

@@ -27,7 +27,7 @@ public sealed class OAuthTests : IDisposable
     }
 
     [Fact]
-    public async Task Only_what_the_issuer_has_signed_for_this_listener_logs_in()
+    public async Task Only_tokens_that_the_issuer_signed_for_this_listener_authenticate()
     {
         // The first client comes before the keys do.
         _issuer.Outage = 3;
@@ -47,7 +47,7 @@ public sealed class OAuthTests : IDisposable
     }
 
     [Fact]
-    public async Task A_client_asks_once_for_all_its_connections()
+    public async Task A_client_requests_one_token_for_all_its_connections()
     {
         _issuer.Outage = 1;
         var user = User("clientId=ann clientSecret=secret scope='a b'");
@@ -58,7 +58,7 @@ public sealed class OAuthTests : IDisposable
     }
 
     [Fact]
-    public async Task An_issuer_behind_tls_is_believed_by_the_trust_store_of_the_login_module()
+    public async Task An_issuer_behind_tls_is_verified_with_the_trust_store_of_the_login_module()
     {
         using TestCertificates certificates = new();
         string address = _issuer.Secure(certificates.Issue("CN=issuer")), trust = $"ssl.truststore.location='{certificates.Authority}'";
@@ -75,7 +75,7 @@ public sealed class OAuthTests : IDisposable
     }
 
     [Fact]
-    public async Task An_old_token_is_replaced_and_serves_on_while_the_issuer_is_away()
+    public async Task An_old_token_is_refreshed_and_stays_in_use_while_the_issuer_is_down()
     {
         var user = User(
             "clientId=ann clientSecret=secret", ("sasl.login.refresh.window.factor", "0"), ("sasl.login.refresh.window.jitter", "0"),
@@ -87,7 +87,7 @@ public sealed class OAuthTests : IDisposable
     }
 
     [Fact]
-    public async Task A_refusal_of_the_issuer_is_told_without_the_secret()
+    public async Task An_error_from_the_issuer_is_reported_without_the_secret()
     {
         IOException refusal = await Assert.ThrowsAsync<IOException>(User("clientId=ann clientSecret=guess"));
         Assert.Contains("401", refusal.Message, StringComparison.Ordinal);
@@ -116,16 +116,16 @@ public sealed class OAuthTests : IDisposable
     }
 
     [Fact]
-    public Task Unsigned_tokens_are_not_taken_without_a_login_module_that_says_so() =>
+    public Task Unsigned_tokens_are_not_accepted_without_a_login_module_that_enables_them() =>
         Assert.ThrowsAsync<BrokerConfigException>(() => SecuredBroker.StartAsync(("sasl.enabled.mechanisms", "OAUTHBEARER")));
 
     [Fact]
-    public Task Nodes_log_in_with_unsigned_tokens() =>
+    public Task Nodes_authenticate_with_unsigned_tokens() =>
         SecuredNodes.ReplicateAsync("OAUTHBEARER", $"{Module} unsecuredLoginStringClaim_sub=node unsecuredLoginListClaim_scope='|a|b' "
             + "unsecuredValidatorRequiredScope=b;");
 
     [Fact]
-    public Task Nodes_log_in_with_tokens_of_the_issuer() => SecuredNodes.ReplicateAsync(
+    public Task Nodes_authenticate_with_tokens_of_the_issuer() => SecuredNodes.ReplicateAsync(
         "OAUTHBEARER", $"{Module} clientId=node clientSecret=secret;", [.. OfIssuer, ("sasl.oauthbearer.expected.audience", "kafka")]);
 
     private Task<TestBroker> StartAsync(params (string, string)[] more) => SecuredBroker.StartAsync(

@@ -19,7 +19,7 @@ public sealed class RestartedControllerTests
             .Any(static snapshot => !Path.GetFileName(snapshot).StartsWith(new string('0', 20), StringComparison.Ordinal)));
         await second.Server.StopAsync();
 
-        // The snapshot allows everybody, but without a quorum the controller cannot know whether that still holds.
+        // The snapshot allows all users, but without a quorum the controller cannot know whether that is still current.
         await first.RestartAsync();
         Assert.Equal(ErrorCode.ClusterAuthorizationFailed, await DescribeAclsAsync(first, "ann"));
         Assert.Equal(ErrorCode.None, await DescribeAclsAsync(first, "root"));

@@ -7,11 +7,11 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 
-/// <summary>The ways around a guard that odd requests and other nodes could open.</summary>
+/// <summary>Ways to bypass authorization that unusual requests and other nodes could open.</summary>
 public sealed class RightsTests
 {
     [Fact]
-    public async Task A_refusal_has_the_words_that_clients_of_kafka_look_for()
+    public async Task An_authorization_error_has_the_message_that_Kafka_clients_expect()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         using TestClient ann = await AnnAsync(broker);
@@ -22,7 +22,7 @@ public sealed class RightsTests
     }
 
     [Fact]
-    public async Task Naming_a_resource_twice_gives_no_right_to_it()
+    public async Task Naming_a_resource_twice_does_not_bypass_authorization()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         using TestClient ann = await AnnAsync(broker);
@@ -38,7 +38,7 @@ public sealed class RightsTests
     }
 
     [Fact]
-    public async Task The_oldest_election_is_refused_partition_by_partition()
+    public async Task The_oldest_ElectLeaders_version_is_denied_per_partition()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         using TestClient ann = await AnnAsync(broker);
@@ -85,7 +85,7 @@ public sealed class RightsTests
     }
 
     [Fact]
-    public async Task The_controller_judges_the_client_and_not_the_broker_between_them()
+    public async Task The_controller_authorizes_the_client_and_not_the_forwarding_broker()
     {
         Dictionary<string, string> properties = SecuredBroker.Properties(
             ("super.users", "User:ann"), ("allow.everyone.if.no.acl.found", "true"));
@@ -100,7 +100,7 @@ public sealed class RightsTests
     }
 
     [Fact]
-    public async Task The_first_change_of_a_user_is_judged_before_a_second_is_refused()
+    public async Task The_first_change_of_a_user_is_validated_before_a_duplicate_is_refused()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         await broker.AddUserAsync(ScramHash.Sha256, "ann", "secret");

@@ -8,13 +8,13 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 
-/// <summary>A node with a plain listener for its operator and one where others log in.</summary>
+/// <summary>A node with a plaintext listener for its operator and one on which other clients authenticate.</summary>
 internal static class SecuredBroker
 {
     public const string Users =
         "org.apache.kafka.common.security.plain.PlainLoginModule required user_ann=\"secret\" user_bob=\"secret\" user_root=\"secret\";";
 
-    /// <param name="properties">What differs; these win.</param>
+    /// <param name="properties">Properties that override the defaults.</param>
     public static Task<TestBroker> StartAsync(params (string Name, string Value)[] properties) =>
         TestBroker.StartAsync(Properties(properties));
 
@@ -36,11 +36,11 @@ internal static class SecuredBroker
         return all;
     }
 
-    /// <summary>Connects to the listener where clients log in.</summary>
+    /// <summary>Connects to the listener on which clients authenticate.</summary>
     public static Task<TestClient> ConnectAsync(this TestBroker broker, string listener) =>
         TestClient.ConnectAsync(broker.Server.Endpoints[listener].Port);
 
-    /// <summary>Logs in; gives the last answer.</summary>
+    /// <summary>Authenticates and returns the last response.</summary>
     public static async Task<SaslAuthenticateResponse> LogInAsync(this TestClient client, ISaslClient user)
     {
         SaslHandshakeResponse handshake = await client.CallAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
@@ -55,7 +55,7 @@ internal static class SecuredBroker
         }
     }
 
-    /// <summary>Begins log-ins as a client with these properties does; of two with one name the later counts.</summary>
+    /// <summary>Creates SASL clients as a client with these properties does. If a property is given twice, the later value wins.</summary>
     public static Func<Task<ISaslClient>> User(string mechanism, params (string Name, string Value)[] properties)
     {
         NodeSecurity security = NodeSecurity.From(
@@ -64,7 +64,10 @@ internal static class SecuredBroker
         return async () => (await security.BeginLogInAsync("127.0.0.1", CancellationToken.None))!;
     }
 
-    /// <summary>Whom the broker takes somebody for, which it says in any answer about a new token; null when it refuses him.</summary>
+    /// <summary>
+    /// Returns the principal that the broker authenticates the client as, which every CreateDelegationToken response contains; null if
+    /// authentication fails.
+    /// </summary>
     public static async Task<string?> WhoIsAsync(this TestBroker broker, ISaslClient user)
     {
         using TestClient client = await broker.ConnectAsync("CLIENTS");
@@ -72,7 +75,7 @@ internal static class SecuredBroker
             : (await client.CallAsync<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(new(), 2)).PrincipalName;
     }
 
-    /// <summary>What the client gets that asks for the topic "orders".</summary>
+    /// <summary>The error code that the client gets when it requests metadata for the topic "orders".</summary>
     public static async Task<ErrorCode> DescribeOrdersAsync(this TestClient client) => Assert.Single(
         (await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = "orders" }] }, 12)).Topics).ErrorCode;
 
@@ -84,7 +87,7 @@ internal static class SecuredBroker
             Resources = [new() { ResourceType = (sbyte)type, ResourceName = resource, Configs = [new() { Name = name, Value = value }] }],
         }, 1)).Responses[0];
 
-    /// <summary>Gives somebody a right by an ACL.</summary>
+    /// <summary>Grants a principal a permission with an ACL.</summary>
     public static async Task AllowAsync(
         this TestBroker broker, string principal, AclOperation operation, AclResourceType type, string name,
         AclPermission permission = AclPermission.Allow)

@@ -58,7 +58,7 @@ internal static class SecuredNodes
     private static async Task<ErrorCode> ProduceAsync(TestBroker broker)
     {
         using TestClient client = await broker.ConnectAsync();
-        // A broker may hear of a new topic a moment later than the one that was asked to create it.
+        // A broker may learn of a new topic slightly later than the broker that received the CreateTopics request.
         return await UntilAsync(() => ProduceAsync(client), static answer => answer != ErrorCode.UnknownTopicOrPartition);
     }
 

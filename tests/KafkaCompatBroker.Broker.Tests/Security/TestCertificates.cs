@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 
-/// <summary>An authority of its own, and certificates from it, as files in a directory that is removed.</summary>
+/// <summary>A private certificate authority and the certificates that it issues, as files in a temporary directory.</summary>
 internal sealed class TestCertificates : IDisposable
 {
     public const string Password = "changeit";
@@ -12,8 +12,8 @@ internal sealed class TestCertificates : IDisposable
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("certificates-");
     private readonly X509Certificate2 _authority;
 
-    /// <param name="parent">Who signs this authority; null for a root.</param>
-    /// <param name="isAuthority">False for one that signs without the right to.</param>
+    /// <param name="parent">The authority that signs this one; null for a root.</param>
+    /// <param name="isAuthority">False for a signer that is not a certificate authority.</param>
     public TestCertificates(TestCertificates? parent = null, bool isAuthority = true)
     {
         CertificateRequest request = Request(parent is null ? "CN=Authority,O=Example" : "CN=Branch,O=Example");

@@ -12,7 +12,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 
-/// <summary>An issuer of tokens on loopback: its key for a GET, a token for who posts the password "secret" or an assertion.</summary>
+/// <summary>A token issuer on loopback. A GET returns its key; a POST with the password "secret" or an assertion returns a token.</summary>
 internal sealed class TestIssuer : IDisposable
 {
     private readonly HttpListener _listener = new();
@@ -29,13 +29,13 @@ internal sealed class TestIssuer : IDisposable
 
     public string Address { get; } = $"http://127.0.0.1:{Ports.Next()}/";
 
-    /// <summary>Signs the assertions that are believed.</summary>
+    /// <summary>Signs the assertions that the issuer accepts.</summary>
     public ECDsa ClientKey { get; } = ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-    /// <summary>The forms for which it has given tokens.</summary>
+    /// <summary>The request forms for which it has issued tokens.</summary>
     public List<NameValueCollection> Granted { get; } = [];
 
-    /// <summary>So many of the next requests get 503.</summary>
+    /// <summary>The number of upcoming requests that get 503.</summary>
     public int Outage { get; set; }
 
     /// <summary>Serves by HTTPS as well, and gives that address.</summary>

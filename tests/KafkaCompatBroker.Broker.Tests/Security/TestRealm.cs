@@ -37,7 +37,7 @@ internal sealed class TestRealm : IDisposable
         KerberosLibrary.Configure(PathOf("krb5.conf"));
         Run("/usr/sbin/kdb5_util", "create -s -P master");
         _kdc = Start("/usr/sbin/krb5kdc", "-n");
-        // It says one line when it listens.
+        // The KDC prints one line when it is listening.
         Assert.Contains("starting", _kdc.StandardError.ReadLine(), StringComparison.Ordinal);
     }
 

@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Broker.Tests.Security;
 public sealed class TlsTests
 {
     [Fact]
-    public async Task A_client_is_who_its_certificate_says()
+    public async Task A_client_principal_comes_from_its_certificate()
     {
         using TestCertificates certificates = new();
         await using TestBroker broker = await StartAsync(certificates, certificates.IssueStore("CN=broker"));
@@ -24,7 +24,7 @@ public sealed class TlsTests
     }
 
     [Fact]
-    public async Task Frames_of_many_records_pass_whole_in_both_directions()
+    public async Task Frames_of_many_tls_records_arrive_complete_in_both_directions()
     {
         using TestCertificates certificates = new();
         await using TestBroker broker = await StartAsync(certificates, certificates.IssueStore("CN=broker"));
@@ -38,7 +38,7 @@ public sealed class TlsTests
     }
 
     [Fact]
-    public async Task Strangers_and_plain_bytes_are_sent_away()
+    public async Task Untrusted_certificates_and_plaintext_are_rejected()
     {
         using TestCertificates certificates = new();
         using TestCertificates others = new();
@@ -55,7 +55,7 @@ public sealed class TlsTests
     }
 
     [Fact]
-    public async Task A_new_store_counts_for_the_next_connection()
+    public async Task A_new_keystore_applies_to_the_next_connection()
     {
         using TestCertificates certificates = new();
         string store = certificates.IssueStore("CN=broker");
@@ -73,11 +73,11 @@ public sealed class TlsTests
     [Theory]
     [InlineData("PLAIN")]
     [InlineData("SCRAM-SHA-256")]
-    public Task Nodes_reach_each_other_by_tls_and_a_log_in(string mechanism) =>
+    public Task Nodes_connect_to_each_other_with_tls_and_sasl(string mechanism) =>
         SecuredNodes.ReplicateAsync(mechanism, "a.LoginModule required username=node password=secret user_node=secret;");
 
     [Fact]
-    public async Task A_store_that_an_operator_sets_is_tried_first()
+    public async Task A_dynamically_set_keystore_is_validated_before_it_is_applied()
     {
         const string Property = "listener.name.tls.ssl.keystore.location";
         using TestCertificates certificates = new();
@@ -104,7 +104,7 @@ public sealed class TlsTests
     }
 
     [Fact]
-    public async Task A_trusted_client_signs_for_nobody_else()
+    public async Task A_trusted_client_certificate_cannot_sign_other_certificates()
     {
         using TestCertificates root = new();
         using TestCertificates client = new(root, isAuthority: false);
@@ -113,7 +113,7 @@ public sealed class TlsTests
     }
 
     [Fact]
-    public async Task A_thousand_handshakes_that_stall_keep_nobody_out_and_are_ended()
+    public async Task A_thousand_stalled_handshakes_block_no_client_and_are_closed()
     {
         using TestCertificates certificates = new();
         await using TestBroker broker = await StartAsync(certificates, certificates.IssueStore("CN=broker"));

@@ -9,13 +9,13 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 
-/// <summary>Log-ins by something that ends: delegation tokens, and tokens of an issuer.</summary>
+/// <summary>Authentication with credentials that expire: delegation tokens and OAuth tokens.</summary>
 public sealed class TokenTests
 {
     private const string Handler = "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler";
 
     [Fact]
-    public async Task A_delegation_token_stands_for_its_owner_until_it_is_ended()
+    public async Task A_delegation_token_authenticates_as_its_owner_until_it_is_expired()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync(("delegation.token.secret.key", "of the cluster"));
         await broker.CreateTopicAsync("orders");
@@ -55,7 +55,7 @@ public sealed class TokenTests
     }
 
     [Fact]
-    public async Task A_token_of_the_issuer_logs_its_subject_in()
+    public async Task A_token_of_the_issuer_authenticates_its_subject()
     {
         using RSA key = RSA.Create(2048);
         using RSA other = RSA.Create(2048);

@@ -22,7 +22,7 @@ public sealed class ApiMeasuresTests
     }
 
     [Fact]
-    public void One_that_stands_for_several_counts_as_often()
+    public void A_sample_counts_as_often_as_its_weight()
     {
         _measures[RequestStage.Total].Add(5, TimeSpan.FromMicroseconds(1_000), 7);
         _measures[RequestStage.Total].Add(5, TimeSpan.FromMicroseconds(500_000), 1);
@@ -41,7 +41,7 @@ public sealed class ApiMeasuresTests
     }
 
     [Fact]
-    public void Each_part_of_an_answer_tells_its_error()
+    public void Each_part_of_a_response_counts_its_error()
     {
         _measures.Count(
             9,

@@ -46,7 +46,7 @@ public sealed class ApiVersionsTests
     [InlineData(99)]
     [InlineData(-1)]
     [InlineData(short.MaxValue)]
-    public async Task Answers_an_unknown_version_in_version_0_and_goes_on(short version)
+    public async Task Responds_to_an_unknown_version_in_version_0_and_keeps_the_connection(short version)
     {
         await using var broker = new DispatcherFixture(Table());
         using RawClient client = broker.Connect();

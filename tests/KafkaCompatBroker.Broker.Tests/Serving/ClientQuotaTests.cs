@@ -3,7 +3,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Serving;
 
-/// <summary>Quotas of clients as they meet them: throttle times in answers, and connections on which nothing is read for as long.</summary>
+/// <summary>Client quotas as clients see them: throttle times in responses, and connections that are muted for that long.</summary>
 public sealed class ClientQuotaTests : OneBrokerTests
 {
     private const short ProduceVersion = 9;
@@ -16,7 +16,7 @@ public sealed class ClientQuotaTests : OneBrokerTests
     private static readonly byte[] Records = Batches.Of(new string('x', 1000));
 
     [Fact]
-    public async Task A_producer_over_its_quota_is_told_at_once_and_not_read_from()
+    public async Task A_producer_over_its_quota_gets_the_throttle_time_at_once_and_is_muted()
     {
         await Broker.CreateTopicAsync("t");
         await AlterAsync("client-id", Client.ClientId, "producer_byte_rate", Tiny);
@@ -40,18 +40,18 @@ public sealed class ClientQuotaTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task A_producer_that_wants_no_answer_is_not_read_from()
+    public async Task A_producer_with_acks_0_over_its_quota_is_muted()
     {
         await Broker.CreateTopicAsync("t");
         await AlterAsync("client-id", Client.ClientId, "producer_byte_rate", Tiny);
         await SendProduceAsync(acks: 0);
         await AssertMutedAsync();
-        // Nobody tells when it is there.
+        // With acks=0 no response says when the record has been appended.
         await UntilAsync(async () => await EndOffsetAsync() == 1);
     }
 
     [Fact]
-    public async Task A_consumer_over_its_quota_gets_nothing_until_it_may()
+    public async Task A_consumer_over_its_quota_gets_no_records_until_the_throttle_ends()
     {
         await Broker.CreateTopicAsync("t");
         await ProduceAsync(acks: -1);
@@ -77,7 +77,7 @@ public sealed class ClientQuotaTests : OneBrokerTests
         Assert.NotEqual(0, opened.SessionId);
         await ProduceAsync(acks: -1);
         await AlterAsync("client-id", Client.ClientId, "consumer_byte_rate", Tiny);
-        // Nothing is there to read, but the high watermark is news.
+        // There is nothing to read, but the high watermark has changed.
         FetchResponse throttled = await FetchAsync(Client, opened.SessionId, epoch: 1, offset: 1);
         Assert.Equal(opened.SessionId, throttled.SessionId);
         Assert.Empty(throttled.Responses);
@@ -101,7 +101,7 @@ public sealed class ClientQuotaTests : OneBrokerTests
     }
 
     [Fact]
-    public async Task Changes_of_partitions_over_the_quota_are_refused_from_the_versions_on_that_know_the_error()
+    public async Task Partition_mutations_over_the_quota_are_refused_in_versions_that_know_the_error()
     {
         await AlterAsync("user", "ANONYMOUS", "controller_mutation_rate", Tiny);
         CreateTopicsResponse created = await CreateAsync(Client, 7, ("a", 12), ("b", 1));
@@ -140,7 +140,7 @@ public sealed class ClientQuotaTests : OneBrokerTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Topics_that_a_client_creates_by_using_them_are_counted_for_it(bool isForwarded)
+    public async Task Auto_created_topics_count_against_the_quota_of_the_client(bool isForwarded)
     {
         await using TestCluster? cluster = isForwarded ? await TestCluster.StartAsync(1) : null;
         TestBroker broker = cluster?.Brokers[0] ?? Broker;
@@ -156,12 +156,12 @@ public sealed class ClientQuotaTests : OneBrokerTests
 
         await UseAsync(client, "second");
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, await UseAsync(client, "second"));
-        // Again and again: while the refused creation is under way no other begins.
+        // Retries, because no other creation starts while the refused one is in flight.
         await UntilAsync(async () => await UseAsync(other, "second") == ErrorCode.None);
     }
 
     [Fact]
-    public async Task Who_has_no_quota_is_not_throttled_by_that_of_others()
+    public async Task A_client_without_a_quota_is_not_throttled_by_the_quotas_of_others()
     {
         await Broker.CreateTopicAsync("t");
         await AlterAsync("client-id", "somebody", "producer_byte_rate", Tiny);
@@ -170,7 +170,9 @@ public sealed class ClientQuotaTests : OneBrokerTests
         Assert.Equal(0, (await FetchAsync(Client, 0, -1)).ThrottleTimeMs);
     }
 
-    /// <summary>A request on the connection under test has no answer when later ones on another connection have theirs.</summary>
+    /// <summary>
+    /// Asserts that a request on the connection under test has no response after later requests on another connection have theirs.
+    /// </summary>
     private async Task AssertMutedAsync()
     {
         await Client.SendAsync(new ApiVersionsRequest(), 0);

@@ -39,7 +39,7 @@ internal sealed class DispatcherFixture : IAsyncDisposable
 
     public ConcurrentQueue<(LogLevel Level, string Text)> Lines { get; } = [];
 
-    /// <summary>Waits until the dispatcher has served or put off so many frames.</summary>
+    /// <summary>Waits until the dispatcher has served or deferred this many frames.</summary>
     public Task UntilOfferedAsync(int count) => UntilAsync(() => _frames.Count >= count);
 
     public RawClient Connect() => new(_listener.LocalEndPoint);

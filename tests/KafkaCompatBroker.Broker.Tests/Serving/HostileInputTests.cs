@@ -8,14 +8,12 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Tests.Serving;
 
-/// <summary>
-/// What strangers may send to a port, with a well-behaved client beside them (the catalogue of hostile inputs, H01 to H11).
-/// </summary>
+/// <summary>Malformed input on a port, with a well-behaved client beside it (the catalogue of hostile inputs, H01 to H11).</summary>
 [Collection(MemoryCollection.Name)]
 public sealed class HostileInputTests
 {
     [Fact]
-    public async Task Random_bytes_on_many_connections_harm_nobody_else()
+    public async Task Random_bytes_on_many_connections_do_not_affect_other_clients()
     {
         await using var broker = new DispatcherFixture(Table());
         using RawClient canary = broker.Connect();
@@ -73,7 +71,7 @@ public sealed class HostileInputTests
     }
 
     [Fact]
-    public async Task A_request_cut_at_any_byte_closes_or_waits_and_never_fails_inside()
+    public async Task A_request_truncated_at_any_byte_closes_or_waits_and_causes_no_internal_error()
     {
         await using var broker = new DispatcherFixture(Table());
         using RawClient canary = broker.Connect();

@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Broker.Tests.Serving;
 public sealed class NodeConnectionTests
 {
     [Fact]
-    public void Receive_buffer_is_as_large_as_asked_or_as_the_system_has_it()
+    public void Receive_buffer_has_the_configured_size_or_the_system_default()
     {
         using Socket usual = new(SocketType.Stream, ProtocolType.Tcp);
         using Socket small = NodeConnection.NewSocket(20_000);
@@ -21,7 +21,7 @@ public sealed class NodeConnectionTests
     }
 
     [Fact]
-    public async Task Everybody_who_waits_for_a_node_that_cannot_be_reached_hears_of_it()
+    public async Task All_requests_waiting_for_an_unreachable_node_fail()
     {
         using Socket silent = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         silent.Bind(new IPEndPoint(IPAddress.Loopback, 0));

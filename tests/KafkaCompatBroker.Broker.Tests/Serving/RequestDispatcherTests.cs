@@ -35,7 +35,7 @@ public sealed class RequestDispatcherTests
     [InlineData(new byte[] { 0, 3, 0, 1, 0, 0, 0, 1, 0, 9, 65 })]
     [InlineData(new byte[] { 0, 3, 0, 9, 0, 0, 0, 1, 0, 0, 5 })]
     [InlineData(new byte[] { 0, 3, 0, 1, 0, 0, 0, 1, 0, 0, 0x7F, 0xFF, 0xFF, 0xFF })]
-    public async Task Closes_on_malformed_bytes_after_the_answers_before_them(byte[] frame)
+    public async Task Closes_on_malformed_bytes_after_sending_the_earlier_responses(byte[] frame)
     {
         await using var broker = new DispatcherFixture(MetadataTable((_, _) => ValueTask.FromResult(new MetadataResponse())));
         using RawClient client = broker.Connect();
@@ -56,7 +56,7 @@ public sealed class RequestDispatcherTests
     }
 
     [Fact]
-    public async Task Tells_the_handler_who_asks()
+    public async Task Passes_the_identity_of_the_client_to_the_handler()
     {
         var contexts = new BlockingCollection<RequestContext>();
         await using var broker = new DispatcherFixture(MetadataTable((context, _) =>
@@ -75,7 +75,7 @@ public sealed class RequestDispatcherTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_failing_handler_costs_its_connection_and_one_error_line(bool later)
+    public async Task A_failing_handler_closes_its_connection_and_logs_one_error(bool later)
     {
         await using var broker = new DispatcherFixture(MetadataTable(async (_, request) =>
         {
@@ -102,7 +102,7 @@ public sealed class RequestDispatcherTests
     }
 
     [Fact]
-    public async Task Requests_that_may_overlap_start_in_order_and_are_answered_in_order()
+    public async Task Requests_that_may_overlap_start_in_order_and_get_their_responses_in_order()
     {
         var started = new BlockingCollection<TaskCompletionSource<ProduceResponse?>>();
         await using var broker = new DispatcherFixture(ProduceTable(started, new BlockingCollection<bool>()));

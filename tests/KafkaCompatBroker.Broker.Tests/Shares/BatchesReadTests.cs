@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Broker.Tests.Shares;
 public sealed class BatchesReadTests
 {
     [Fact]
-    public void Records_of_aborted_transactions_are_not_for_members()
+    public void Records_of_aborted_transactions_are_not_delivered()
     {
         byte[] log = [.. Batch(0, 7), .. Batch(1, 8), .. Batch(2, 7, isMarker: true), .. Batch(3, 7)];
         BatchesRead read = BatchesRead.In(log, 0, [new() { ProducerId = 7, FirstOffset = 0 }]);

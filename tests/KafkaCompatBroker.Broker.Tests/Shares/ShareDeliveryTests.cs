@@ -36,7 +36,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
-    public async Task What_is_acknowledged_outlives_the_coordinator_the_leader_and_the_pruning_of_the_log()
+    public async Task Acknowledgements_survive_coordinator_and_leader_changes_and_log_pruning()
     {
         await ProduceAsync("a", "b", "c");
         using ShareMember first = await MemberAsync("first");
@@ -54,7 +54,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Aborted_records_that_were_passed_over_stay_away_when_the_group_turns_to_read_uncommitted()
+    public async Task Skipped_aborted_records_stay_skipped_when_the_group_switches_to_read_uncommitted()
     {
         await SetAsync(("share.isolation.level", "read_committed"));
         await CreateAsync("later", broker: 1);
@@ -91,7 +91,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Acknowledgements_that_cannot_be_change_nothing_and_a_closed_connection_frees_its_records()
+    public async Task Invalid_acknowledgements_change_nothing_and_a_closed_connection_releases_its_records()
     {
         await ProduceAsync("a", new string('b', 100_000));
         await ProduceAsync(new string('c', 100_000));
@@ -111,7 +111,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Records_that_come_back_together_wake_as_many_members_as_they_are_enough_for()
+    public async Task Records_released_together_wake_as_many_members_as_they_can_serve()
     {
         await ProduceAsync("a");
         await ProduceAsync("b");
@@ -153,7 +153,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     [Theory]
     [InlineData("dlq.t", "false")]
     [InlineData("orders", "true")]
-    public async Task A_topic_that_is_not_meant_for_dead_letters_gets_none_and_holds_nothing_up(string name, string isMeant)
+    public async Task A_topic_not_enabled_as_a_dead_letter_queue_gets_no_records_and_blocks_nothing(string name, string isMeant)
     {
         await ConfigureAsync(name);
         await CreateAsync(name, 1, ("errors.deadletterqueue.group.enable", isMeant));
@@ -208,7 +208,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
             ],
         }, 1);
 
-    /// <summary>Then broker 1 knows of it, and of all that was changed before.</summary>
+    /// <summary>On return, broker 1 knows of the topic and of all earlier changes.</summary>
     private async Task<Uuid> CreateAsync(string name, int broker, params (string Name, string Value)[] configs)
     {
         CreateTopicsRequest.CreatableTopic topic = new()

@@ -10,7 +10,7 @@ internal sealed class ShareMember(TestClient client, string memberId, Uuid topic
 {
     private int _epoch;
 
-    /// <summary>What it gets, as FIRST-LASTxDELIVERIES.</summary>
+    /// <summary>Returns the acquired records as FIRST-LASTxDELIVERIES.</summary>
     public async Task<string> FetchAsync(int recordsMax = 500, int waitMs = 20_000)
     {
         ShareFetchResponse response = await client.CallAsync<ShareFetchRequest, ShareFetchResponse>(new()

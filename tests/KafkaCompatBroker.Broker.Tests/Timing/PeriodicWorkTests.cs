@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Broker.Tests.Timing;
 public sealed class PeriodicWorkTests
 {
     [Fact]
-    public async Task Work_that_failed_is_done_again()
+    public async Task Failed_work_is_retried()
     {
         using var timers = new TimerQueue(TimeProvider.System);
         var work = new FailingOnce(timers);
@@ -16,7 +16,7 @@ public sealed class PeriodicWorkTests
     }
 
     [Fact]
-    public void Pauses_grow_until_something_is_achieved()
+    public void Backoff_grows_until_it_is_reset()
     {
         var pause = new RetryPause(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(5));
         Assert.Equal([1, 2, 4, 5, 5], Enumerable.Range(0, 5).Select(_ => pause.Next().TotalSeconds));

@@ -22,7 +22,7 @@ public sealed class CrossBrokerTransactionTests
         if (produceVersion < 12)
             Assert.Equal(ErrorCode.None, await coordinator.AddAsync("x", producer, "t", 3));
 
-        // The creation is answered before the other broker has heard of it.
+        // The CreateTopics response arrives before the other broker knows of the topic.
         ErrorCode produced = await UntilAsync(
             () => data.ProduceAsync("x", producer, "t", 0, produceVersion, "a"),
             error => error is not (ErrorCode.UnknownTopicOrPartition or ErrorCode.NotLeaderOrFollower));
@@ -52,7 +52,7 @@ public sealed class CrossBrokerTransactionTests
             },
             7);
         Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
-        // The controller answers before the broker that asked has heard of it.
+        // The controller responds before the forwarding broker knows of the topic.
         await UntilAsync(
             () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12),
             answer => answer.Topics.Any(one => one.Name == topic));

@@ -7,8 +7,8 @@ using KafkaCompatBroker.Testing;
 namespace KafkaCompatBroker.Broker.Tests.Transactions;
 
 /// <summary>
-/// Producers whose epoch grows with every transaction (KIP-890), step by step: each table was played with Apache Kafka 4.4, and its answers
-/// are on the right.
+/// Producers whose epoch is bumped with every transaction (KIP-890), step by step. Each table was run against Apache Kafka 4.4, whose
+/// responses are on the right.
 /// </summary>
 public sealed class EpochBumpTests : IAsyncLifetime
 {
@@ -79,7 +79,7 @@ public sealed class EpochBumpTests : IAsyncLifetime
         write 3 0 1 : 0 at 2
         write 3 2 1 : 45
         """)]
-    public async Task Every_step_is_answered_as_by_Kafka(string name, string table)
+    public async Task Every_step_gets_the_same_response_as_from_Kafka(string name, string table)
     {
         InitProducerIdResponse producer = await UntilSettledAsync(() => _client.InitAsync(name), static answer => answer.ErrorCode);
         List<string> played = [];
@@ -102,7 +102,7 @@ public sealed class EpochBumpTests : IAsyncLifetime
 
     private static int Number(string word) => int.Parse(word, CultureInfo.InvariantCulture);
 
-    // What every client tries again.
+    // Retries on the errors that every client retries.
     private static Task<TAnswer> UntilSettledAsync<TAnswer>(Func<Task<TAnswer>> ask, Func<TAnswer, ErrorCode> errorOf) =>
         UntilAsync(ask, answer => errorOf(answer) is not (ErrorCode.ConcurrentTransactions or ErrorCode.NotEnoughReplicas
             or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress or ErrorCode.CoordinatorNotAvailable));

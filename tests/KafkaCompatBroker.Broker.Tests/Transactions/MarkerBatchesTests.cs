@@ -20,7 +20,7 @@ public sealed class MarkerBatchesTests
         _scheduled.Enqueue);
 
     [Fact]
-    public async Task Markers_that_come_together_share_a_request_and_none_waits_for_another_answer()
+    public async Task Concurrent_markers_share_a_request_and_none_waits_for_an_earlier_response()
     {
         Task<WritableTxnMarkerResult?>[] first = [.. new long[] { 1, 2, 2, 3 }.Select(Send)];
         RunScheduled();

@@ -66,7 +66,7 @@ public sealed class TransactionApisTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Aborted_transactions_are_named_to_readers_of_committed_records()
+    public async Task Aborted_transactions_are_listed_for_read_committed_consumers()
     {
         InitProducerIdResponse producer = await _client.InitAsync("x");
         for (int i = 0; i < 5; i++)
@@ -82,7 +82,7 @@ public sealed class TransactionApisTests : IAsyncLifetime
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(5)]
-    public async Task Offsets_of_a_group_count_after_the_commit(short version)
+    public async Task Offsets_of_a_group_take_effect_after_the_commit(short version)
     {
         InitProducerIdResponse producer = await _client.InitAsync("x");
         if (version < 5)
@@ -135,7 +135,7 @@ public sealed class TransactionApisTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_transaction_in_preparation_is_completed_after_a_restart()
+    public async Task A_prepared_transaction_is_completed_after_a_restart()
     {
         InitProducerIdResponse producer = await _client.InitAsync("x");
         Assert.Equal(ErrorCode.None, await _client.ProduceAsync("x", producer, "t", 0, 12, "a"));

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Transactions;
 
-/// <summary>What a transactional producer and a reader of its records say to brokers, request by request.</summary>
+/// <summary>The requests that a transactional producer and a consumer of its records send to brokers.</summary>
 internal static class TransactionConversation
 {
     public static Task<InitProducerIdResponse> InitAsync(this TestClient client, string id, short version = 5, int timeoutMs = 60_000) =>
@@ -66,13 +66,13 @@ internal static class TransactionConversation
             new() { TransactionalId = id, ProducerId = producer.ProducerId, ProducerEpoch = producer.ProducerEpoch, Committed = isCommit },
             version);
 
-    /// <summary>Waits until no markers are under way: the end of a transaction is answered before they are written.</summary>
+    /// <summary>Waits until no markers are in flight: the EndTxn response is sent before they are written.</summary>
     public static Task UntilMarkedAsync(this TestClient coordinator, string id) => UntilAsync(
         async () => (await coordinator.CallAsync<DescribeTransactionsRequest, DescribeTransactionsResponse>(
             new() { TransactionalIds = [id] }, 0)).TransactionStates[0].TransactionState,
         static state => state is not ("PrepareCommit" or "PrepareAbort"));
 
-    /// <summary>Waits until the last stable offset is there; gives the aborted transactions.</summary>
+    /// <summary>Waits until the last stable offset reaches the given offset, and returns the aborted transactions.</summary>
     public static async Task<FetchResponse.AbortedTransaction[]> UntilStableAsync(this TestClient client, string topic, long offset)
     {
         FetchRequest request = new()
