@@ -47,6 +47,9 @@ internal sealed class LogBroker
             RetentionCheckMs = 1,
             InitialTaskDelayMs = 1,
             HousekeepingMs = 1,
+
+            // A reserve would refuse appends until the next tick, although the disk has room again.
+            ReserveBytes = 0,
             IdleMs = random.Next(2) * 10_000,
         };
         (Store, Log) = Start();
