@@ -83,7 +83,7 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
 
         if (!answer.IsCompleted) await Task.WhenAny(answer, Task.Delay(LastWords, time, token)).ConfigureAwait(false);
         return answer.IsCompleted
-            ? await answer.ConfigureAwait(false) : throw new IOException("The controller that was asked does not lead any more.");
+            ? await answer.ConfigureAwait(false) : throw new IOException("The controller lost leadership before it responded.");
     }
 
     public void Dispose()

@@ -60,8 +60,8 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
             if (decision.IsAtomic && count > AtomicRecordsMax)
             {
                 throw new CommandTooLargeException(
-                    $"The request would write {count} records at once; the limit is {AtomicRecordsMax}. Ask for less at a "
-                    + "time.");
+                    $"The request would write {count} records at once; the limit is {AtomicRecordsMax}. Split it into smaller "
+                    + "requests.");
             }
 
             await CommitAsync(decision.Records, decision.IsAtomic, epoch).ConfigureAwait(false);

@@ -37,7 +37,7 @@ public static class Forwarding
             client.Session.Closed).ConfigureAwait(false);
         if (answeredHere is not null) return answeredHere;
         if (answer.ErrorCode != ErrorCode.None || answer.ResponseData is not { } response)
-            throw new CloseConnectionException($"the controller answers {answer.ErrorCode}");
+            throw new CloseConnectionException($"the controller responded with {answer.ErrorCode}");
         return ForwardedRequest.Decode<TResponse>(response, client);
 
         async Task<EnvelopeResponse> HereAsync()

@@ -15,7 +15,7 @@ internal static partial class BrokerLog
     [LoggerMessage(2, LogLevel.Warning, "{Count} more lines like the next were left out")]
     public static partial void LinesLeftOut(ILogger logger, long count);
 
-    [LoggerMessage(3, LogLevel.Error, "{Work} failed; it goes on later")]
+    [LoggerMessage(3, LogLevel.Error, "{Work} failed and will be retried")]
     public static partial void PeriodicWorkFailed(ILogger logger, Exception cause, string work);
 
     [LoggerMessage(EventId = 4, Message =
@@ -46,7 +46,7 @@ internal static partial class BrokerLog
     [LoggerMessage(102, LogLevel.Information, "Snapshot {Name} of the metadata log is written")]
     public static partial void SnapshotWritten(ILogger logger, string name);
 
-    [LoggerMessage(103, LogLevel.Warning, "Snapshot {Name} of the metadata log could not be written; it is tried again later")]
+    [LoggerMessage(103, LogLevel.Warning, "Snapshot {Name} of the metadata log could not be written and will be retried")]
     public static partial void SnapshotFailed(ILogger logger, Exception exception, string name);
 
     [LoggerMessage(104, LogLevel.Information, "Snapshot {Name} is deleted; the metadata log now starts at {StartOffset}")]
@@ -61,7 +61,7 @@ internal static partial class BrokerLog
     [LoggerMessage(107, LogLevel.Warning, "Heartbeat of broker {NodeId} failed: {Reason}")]
     public static partial void HeartbeatFailed(ILogger logger, int nodeId, string reason);
 
-    [LoggerMessage(108, LogLevel.Warning, "The controller could not do what is due: {Reason}")]
+    [LoggerMessage(108, LogLevel.Warning, "A background task of the controller failed: {Reason}")]
     public static partial void ChoreFailed(ILogger logger, string reason);
 
     [LoggerMessage(109, LogLevel.Information, "[QuorumController id={NodeId}] Becoming the active controller at epoch {Epoch}")]
@@ -73,10 +73,10 @@ internal static partial class BrokerLog
     [LoggerMessage(111, LogLevel.Warning, "Controller {NodeId} is not registered yet: {Reason}")]
     public static partial void ControllerRegistrationFailed(ILogger logger, int nodeId, string reason);
 
-    [LoggerMessage(112, LogLevel.Information, "Snapshot {Name} of the leader takes the place of the metadata log")]
+    [LoggerMessage(112, LogLevel.Information, "Snapshot {Name} from the leader replaces the metadata log")]
     public static partial void SnapshotLoaded(ILogger logger, string name);
 
-    [LoggerMessage(113, LogLevel.Warning, "Topic {Topic} is needed and cannot be created, those who use it wait: {Reason}")]
+    [LoggerMessage(113, LogLevel.Warning, "Topic {Topic} cannot be created automatically; its clients must wait: {Reason}")]
     public static partial void TopicCreationFailed(ILogger logger, string topic, string reason);
 
     [LoggerMessage(115, LogLevel.Warning, "Broker {NodeId} is not registered yet, clients wait: {Reason}")]
@@ -98,17 +98,17 @@ internal static partial class BrokerLog
     [LoggerMessage(212, LogLevel.Warning, "Connection to node {LeaderId} could not be established, nothing is fetched: {Reason}")]
     public static partial void LeaderUnreachable(ILogger logger, int leaderId, string reason);
 
-    [LoggerMessage(213, LogLevel.Information, "{Partition} was cut to offset {Offset}, as its leader, broker {LeaderId}, has it")]
+    [LoggerMessage(213, LogLevel.Information, "{Partition} was truncated to offset {Offset} to match its leader, broker {LeaderId}")]
     public static partial void CopyCut(ILogger logger, TopicPartition partition, long offset, int leaderId);
 
     [LoggerMessage(214, LogLevel.Information, "{Partition} cannot follow broker {LeaderId} now: {Error}")]
     public static partial void FollowRefused(ILogger logger, TopicPartition partition, int leaderId, ErrorCode error);
 
-    [LoggerMessage(215, LogLevel.Error, "{Partition} cannot take what broker {LeaderId} sent at offset {Offset}: {Error} {Reason}")]
+    [LoggerMessage(215, LogLevel.Error, "{Partition} cannot append records from broker {LeaderId} at offset {Offset}: {Error} {Reason}")]
     public static partial void CopyFailed(
         ILogger logger, TopicPartition partition, int leaderId, long offset, ErrorCode error, string? reason);
 
-    [LoggerMessage(216, LogLevel.Error, "Fetching from broker {LeaderId} failed; it is tried again")]
+    [LoggerMessage(216, LogLevel.Error, "Fetching from broker {LeaderId} failed and will be retried")]
     public static partial void FetcherFailed(ILogger logger, Exception cause, int leaderId);
 
     // Kafka's words, which operators search for.
@@ -117,13 +117,13 @@ internal static partial class BrokerLog
     public static partial void InSyncReplicasChanged(
         ILogger logger, TopicPartition partition, int brokerId, string change, string before, string isr, int epoch, string shortage);
 
-    [LoggerMessage(231, LogLevel.Information, "The in-sync replicas of {Partition} stay as they are: {Error}")]
+    [LoggerMessage(231, LogLevel.Information, "The ISR change of {Partition} was rejected: {Error}")]
     public static partial void ProposalRefused(ILogger logger, TopicPartition partition, ErrorCode error);
 
-    [LoggerMessage(232, LogLevel.Warning, "Proposals of in-sync replicas for {Count} partitions are sent again: {Error}")]
+    [LoggerMessage(232, LogLevel.Warning, "AlterPartition for {Count} partitions will be retried: {Error}")]
     public static partial void ProposalsDelayed(ILogger logger, int count, ErrorCode error);
 
-    [LoggerMessage(233, LogLevel.Warning, "Proposals of in-sync replicas for {Count} partitions could not be sent")]
+    [LoggerMessage(233, LogLevel.Warning, "AlterPartition for {Count} partitions could not be sent")]
     public static partial void ProposalsFailed(ILogger logger, Exception cause, int count);
 
     [LoggerMessage(300, LogLevel.Information,
@@ -140,7 +140,7 @@ internal static partial class BrokerLog
     [LoggerMessage(303, LogLevel.Error, "The coordinator of {Topic}-{Partition} failed; it is loaded again from its log")]
     public static partial void CoordinatorFailed(ILogger logger, Exception cause, string topic, int partition);
 
-    [LoggerMessage(304, LogLevel.Error, "The coordinator of {Topic}-{Partition} failed in one step, which is given up; it goes on")]
+    [LoggerMessage(304, LogLevel.Error, "The coordinator of {Topic}-{Partition} dropped one failed operation and continues")]
     public static partial void CoordinatorStepFailed(ILogger logger, Exception cause, string topic, int partition);
 
     // Kafka's words, which operators search for.

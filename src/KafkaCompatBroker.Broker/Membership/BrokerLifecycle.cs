@@ -112,7 +112,7 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
                 BrokerHeartbeatResponse answer = await BeatAsync(wantsShutDown: false, token).ConfigureAwait(false);
                 if (answer is { ErrorCode: ErrorCode.None, IsFenced: false }) return;
                 if (answer.ErrorCode == ErrorCode.StaleBrokerEpoch)
-                    throw new BrokerStartException($"Another start of broker {cluster.NodeId} has registered in the place of this one.");
+                    throw new BrokerStartException($"Another incarnation of broker {cluster.NodeId} has replaced this registration.");
             }
             catch (TimeoutException cause)
             {

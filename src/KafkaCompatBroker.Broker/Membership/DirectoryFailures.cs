@@ -63,7 +63,7 @@ public sealed class DirectoryFailures
             else if (_time.GetElapsedTime(since) >= _timeout)
             {
                 _giveUp(new TimeoutException(
-                    $"No controller could be told within {_timeout.TotalMilliseconds} ms that a log directory failed."));
+                    $"A log directory failure could not be reported to a controller within {_timeout.TotalMilliseconds} ms."));
             }
         }
     }

@@ -72,7 +72,7 @@ internal static class ForwardedRequest
     public static TResponse Decode<TResponse>(ReadOnlyMemory<byte> response, RequestContext context)
         where TResponse : IMessage<TResponse>
     {
-        if (response.Length < CorrelationIdBytes) throw new WireFormatException("The answer in the envelope ends in its header.");
+        if (response.Length < CorrelationIdBytes) throw new WireFormatException("The forwarded response has a truncated header.");
         var reader = new WireReader(response[CorrelationIdBytes..]);
         if (ApiTable.ResponseHeaderVersion(context.ApiKey, context.ApiVersion) > 0) reader.SkipTaggedFields();
         return TResponse.Read(ref reader, context.ApiVersion);

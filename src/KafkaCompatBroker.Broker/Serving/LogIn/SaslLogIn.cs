@@ -74,7 +74,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         if (_stage == Stage.Refused) return FrameFate.Taken;
         if (frame.Length > listener.MessageBytesMax)
         {
-            End(connection, $"a message of {frame.Length} bytes before the log-in");
+            End(connection, $"a message of {frame.Length} bytes before authentication");
             return FrameFate.Taken;
         }
 
@@ -103,7 +103,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
             return FrameFate.Serve;
         }
 
-        End(connection, _stage == Stage.LoggedIn ? "the log-in is over" : $"{head.Key} before the log-in");
+        End(connection, _stage == Stage.LoggedIn ? "the SASL session has expired" : $"{head.Key} before authentication");
         return FrameFate.Taken;
     }
 
@@ -154,7 +154,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
         _stage = Stage.Refused;
         IMessage? refusal = body.Length > RefusedBodyBytesMax ? null : SaslStateErrors.To(head.Key, head.Version, body);
         connection.OpenSlot().CompleteAndClose(
-            refusal is null ? null : Frame(refusal, head), CloseReason.AuthenticationFailed, $"{head.Key} during the log-in");
+            refusal is null ? null : Frame(refusal, head), CloseReason.AuthenticationFailed, $"{head.Key} during authentication");
         return FrameFate.Taken;
     }
 
@@ -164,7 +164,7 @@ internal sealed class SaslLogIn(SaslListener listener, TimeProvider time)
     {
         if (IsRepeated && _mechanism != _firstMechanism)
         {
-            End(connection, "another mechanism than at first");
+            End(connection, "re-authentication with a different mechanism");
             return;
         }
 
