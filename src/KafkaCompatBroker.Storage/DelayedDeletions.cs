@@ -4,7 +4,7 @@ using KafkaCompatBroker.Storage.Segments;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// Segments on their way out: renamed at once, so that a restart forgets them, and deleted after the delay that readers are given.
+/// Segments pending deletion. They are renamed at once, so that a restart ignores them, and deleted after a delay that lets readers finish.
 /// </summary>
 internal sealed class DelayedDeletions
 {
@@ -22,7 +22,8 @@ internal sealed class DelayedDeletions
     }
 
     /// <summary>
-    /// As <see cref="Schedule"/> for segments that one with the base offset of the first has taken the place of: its snapshot stays.
+    /// Like <see cref="Schedule"/>, for segments replaced by one with the base offset of the first. That offset's producer snapshot is
+    /// kept.
     /// </summary>
     public void ScheduleReplaced(Segment[] segments, ProducerLog producers, long dueMs)
     {
@@ -43,7 +44,9 @@ internal sealed class DelayedDeletions
         }
     }
 
-    /// <summary>Deletes without a delay: truncated data that nobody may read any more. Who still maps it keeps it until done.</summary>
+    /// <summary>
+    /// Deletes truncated data at once, because it must not be read any more. A reader that holds a file keeps it until it is done.
+    /// </summary>
     public static void Drop(Segment[] segments, ProducerLog producers)
     {
         foreach (Segment segment in segments)
@@ -62,7 +65,7 @@ internal sealed class DelayedDeletions
         }
     }
 
-    /// <summary>Deletes the files that are due; those that cannot be deleted for lack of room wait on.</summary>
+    /// <summary>Deletes the files that are due. Those that cannot be deleted for lack of space stay scheduled.</summary>
     public void Run(long nowMs)
     {
         (long DueMs, Segment Segment)[] due;
@@ -81,7 +84,7 @@ internal sealed class DelayedDeletions
         }
     }
 
-    /// <summary>Lets go of the files that still wait: whatever deletes them then, their space is free.</summary>
+    /// <summary>Closes the files that are still pending, so that their space is freed when they are deleted later.</summary>
     public void Close()
     {
         lock (_lock)
@@ -90,7 +93,7 @@ internal sealed class DelayedDeletions
         }
     }
 
-    // A longer name may need a block that a full disk does not have, just when deleting is the cure.
+    // A longer name may need a block that a full disk does not have, just when the deletion would free space.
     private static void MarkOrDelete(Segment segment)
     {
         try

@@ -53,7 +53,7 @@ internal sealed class DiskProbe(IFileStore store, DiskActivity disk)
         }
         catch (IOException)
         {
-            // An error is a response too; the work that follows meets it and deals with it.
+            // An error also shows that the disk responds; the work that follows will hit the error and handle it.
         }
 
         _endedTicks = Stopwatch.GetTimestamp();

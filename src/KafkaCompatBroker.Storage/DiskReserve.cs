@@ -6,15 +6,15 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// Keeps the last free bytes of a log directory's volume for what cures a full disk: deleting a topic or shortening its retention needs a
-/// metadata log that can grow. No file holds the space; writes are refused before they take it. Any thread.
+/// Reserves the last free bytes of a log directory's volume for recovering from a full disk: deleting a topic or shortening its retention
+/// needs a metadata log that can grow. No file holds the space; writes are refused before they take it. Thread-safe.
 /// </summary>
 /// <param name="store">The log directory.</param>
 /// <param name="configuredBytes">log.dir.reserve.bytes; null for the default, which depends on the volume.</param>
 /// <param name="logger">Gets a line when producers are stopped, and when they go on.</param>
 public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger logger)
 {
-    /// <summary>What a producer reads beside KAFKA_STORAGE_ERROR.</summary>
+    /// <summary>The error message that a producer receives with KAFKA_STORAGE_ERROR.</summary>
     internal const string RefusalMessage = "The broker's disk is full. Records are accepted again when space has been freed.";
 
     private const long DefaultBytesMax = 256L * 1024 * 1024;
@@ -86,7 +86,7 @@ public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger
         {
             if (Measure() is not { } freeBytes || Bytes == 0) return;
 
-            // The last quarter is the metadata log's alone: consumers that go on committing must not make the cure impossible.
+            // The last quarter is for the metadata log only, so that offset commits cannot make it impossible to free space.
             long floorBytes = writer switch { Writer.Producer => Bytes, Writer.Cleaner => Bytes / 2, _ => Bytes / 4 };
             Settle(freeBytes, writer == Writer.Producer ? bytes : 0);
             if (freeBytes - bytes < floorBytes) throw Refusal();

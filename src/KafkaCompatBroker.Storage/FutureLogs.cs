@@ -7,9 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// Copies of logs that are on their way to another log directory (KIP-113), in directories that end in -future. Whoever moves a log fills
-/// its copy with
-/// <see cref="PartitionLog.AppendFromLeader"/> and promotes it when it has everything. A restart finds copies again and goes on.
+/// Future logs: copies of logs that are moving to another log directory (KIP-113), in directories that end in -future. The caller fills a
+/// copy with <see cref="PartitionLog.AppendFromLeader"/> and promotes it when it has caught up. A restart finds the copies and resumes.
 /// </summary>
 public sealed class FutureLogs
 {
@@ -58,7 +57,7 @@ public sealed class FutureLogs
         return copy;
     }
 
-    /// <summary>Gives a move up; the copy is deleted.</summary>
+    /// <summary>Cancels a move and deletes the copy.</summary>
     public void Drop(TopicPartition topicPartition)
     {
         if (_copies.TryRemove(topicPartition, out PartitionLog? copy))
@@ -68,8 +67,8 @@ public sealed class FutureLogs
     }
 
     /// <summary>
-    /// Puts the copy in the place of the log, whose directory is deleted later. The caller sees to it that both end at the same offset and
-    /// that nobody appends. A crash leaves one of the two, or both with the same records.
+    /// Replaces the log with its copy; the log's directory is deleted later. The caller must ensure that both end at the same offset and
+    /// that nothing is appended. A crash leaves one of the two, or both with the same records.
     /// </summary>
     /// <exception cref="StorageException">The directory of the copy failed; the log stays where it is.</exception>
     public PartitionLog Promote(PartitionLog source, LogDirectory directory, long nowMs)
@@ -90,8 +89,8 @@ public sealed class FutureLogs
     }
 
     /// <summary>
-    /// Takes up a copy that the last run left behind, from its start after a crash: nobody knows what it lacks then. One of a log that is
-    /// not here (its directory may be offline) is left for <see cref="Adopt"/>.
+    /// Resumes a copy left by the last run. After a crash it starts over, because it may lack any of its data. A copy whose log is missing
+    /// (its directory may be offline) is left for <see cref="Adopt"/>.
     /// </summary>
     internal void Resume(LogDirectory directory, string path, TopicPartition topicPartition, long nowMs)
     {
@@ -133,7 +132,7 @@ public sealed class FutureLogs
         return true;
     }
 
-    // The log may have been cut and gone on differently before the last run ended.
+    // The log may have been truncated and may have diverged before the last run ended.
     private static bool IsPartOf(PartitionLog copy, PartitionLog source)
         => copy.LogEndOffset == copy.LogStartOffset
             || (copy.LogEndOffset <= source.LogEndOffset

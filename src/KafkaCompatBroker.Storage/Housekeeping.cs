@@ -6,8 +6,8 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// The periodic work of a log store: checkpoints, retention, delayed deletions, rest for idle logs. Each log directory has its own
-/// schedule, so that one which hangs holds up no other; one thread at a time for each.
+/// The periodic tasks of a log store: checkpoints, retention, delayed deletions, and closing idle segments. Each log directory has its own
+/// schedule, so that one that hangs does not delay the others; one thread at a time for each.
 /// </summary>
 internal sealed class Housekeeping(
     LogStoreOptions options, IReadOnlyList<LogDirectory> directories, ConcurrentDictionary<TopicPartition, PartitionLog> logs,
@@ -15,8 +15,8 @@ internal sealed class Housekeeping(
 {
     private const long RestAfterTroubleMs = 10 * 60_000;
 
-    // Logs that do not change are looked at in rounds, which come more rarely the more logs there are: their files are deleted and closed,
-    // and their producers forgotten, that much later.
+    // Unchanged logs are visited in rounds that get rarer as the number of logs grows. Deleting and closing their files and expiring their
+    // producers is delayed accordingly.
     private const int LooksPerSecondMax = 2_000;
 
     private readonly Lock _lock = new();
@@ -26,7 +26,8 @@ internal sealed class Housekeeping(
         directories.ToDictionary(static directory => directory, _ => new Schedule(options, startedMs));
 
     /// <summary>
-    /// Removes a directory later; soon the cleaner's checkpoint says nothing of it any more, so that a topic of the same name starts dirty.
+    /// Schedules the deletion of a directory. Its entry soon leaves the cleaner checkpoint, so that a new topic of the same name starts
+    /// dirty.
     /// </summary>
     public void DeleteLater(LogDirectory directory, string path, long dueMs)
     {
@@ -46,7 +47,7 @@ internal sealed class Housekeeping(
             ForEachLog(schedule, TakeDue(directory, schedule, nowMs), "housekeeping", nowMs, log => log.Tick(nowMs, options.IdleMs));
             DeleteDirectories(directory, nowMs);
 
-            // A directory that only holds the metadata log has nobody to refuse.
+            // A directory that holds only the metadata log has no writes to refuse.
             if (!directory.IsOffline && (directory.LogCount > 0 || directory.Reserve.IsReached)) directory.Reserve.Tick(nowMs);
         }
 
@@ -76,7 +77,7 @@ internal sealed class Housekeeping(
     }
 
     /// <summary>
-    /// Sees to it that no checkpoint speaks of a log that is about to be created: it would be of a deleted one that had the same name.
+    /// Ensures that no checkpoint has an entry for a log that is about to be created; it would belong to a deleted log of the same name.
     /// </summary>
     /// <exception cref="DiskFullException">There is no room for the files.</exception>
     public void Forget(LogDirectory directory, TopicPartition topicPartition)
@@ -140,7 +141,7 @@ internal sealed class Housekeeping(
         return isRound ? LogsOf(directory) : changed;
     }
 
-    // What is wrong with one log is no reason to neglect the others: it rests.
+    // A failure in one log must not stop the work on the others, so that log is skipped for a while.
     private static void ForEachLog(
         Schedule schedule, IEnumerable<PartitionLog> due, string operation, long nowMs, Action<PartitionLog> work)
     {

@@ -15,7 +15,7 @@ internal sealed class LogAppender
 
     public LogAppender(LogState state) => _log = state;
 
-    /// <summary>Appends a validated batch of a client or coordinator unless producer state refuses it or has seen it.</summary>
+    /// <summary>Appends a validated batch of a client or coordinator, unless producer state rejects it or finds it a duplicate.</summary>
     public AppendOutcome Append(in BatchValidation admitted, in AppendContext context)
     {
         long baseOffset = _log.LogEndOffset;
@@ -180,7 +180,7 @@ internal sealed class LogAppender
         }
         catch (DiskFullException)
         {
-            // Nothing depends on them yet; appends say that there is no room.
+            // Nothing depends on the index files yet, and appends report the full disk.
         }
     }
 }

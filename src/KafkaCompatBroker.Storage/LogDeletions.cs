@@ -4,9 +4,9 @@ using KafkaCompatBroker.Storage.Segments;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// Takes logs out of service. A log's directory gets another name at once and is removed after file.delete.delay.ms. While a flush of the
-/// log is under way, which can take long, the name changes after it: who deletes a topic does not wait for the disk, only who needs the
-/// name.
+/// Deletes logs. A log's directory is renamed at once and removed after file.delete.delay.ms. During a flush of the log, which can take
+/// long, the rename is deferred until the flush ends. Deleting a topic therefore does not wait for the disk; only a caller that needs the
+/// directory name does.
 /// </summary>
 internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Housekeeping housekeeping, TimeProvider time)
 {
@@ -26,7 +26,9 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
         }
     }
 
-    /// <summary>Deletes a log that goes on in another directory: a loss of power must not bring it back as a rival of that one.</summary>
+    /// <summary>
+    /// Durably deletes a log that has moved to another directory, so that a power loss cannot bring it back as a duplicate.
+    /// </summary>
     public void DeleteForGood(PartitionLog log)
     {
         string path = log.DirectoryPath;
@@ -36,7 +38,7 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
         directory.Attempt("delete log", () => directory.Store.SyncDirectory(directory.Path));
     }
 
-    /// <summary>Sees to it that no log on its way out still has a directory's name.</summary>
+    /// <summary>Ensures that no log pending deletion still occupies this path.</summary>
     public void Free(string path)
     {
         if (!_waiting.TryGetValue(path, out Departure? departure))

@@ -49,12 +49,12 @@ public sealed class LogDirectory : IDisposable
     /// <summary>How many logs of partitions it holds.</summary>
     public int LogCount => Environment.LogCount;
 
-    /// <summary>Whether the last run closed every log in order.</summary>
+    /// <summary>Whether the last run closed every log cleanly.</summary>
     public bool WasCleanShutdown { get; private set; }
 
     /// <summary>
-    /// Broker epoch of the last run if the directory still has everything that was written in it: it was closed in order, or killed while
-    /// the machine and the mount went on. Otherwise -1, as before the logs are loaded.
+    /// The broker epoch of the last run if the directory still has everything written in it: the shutdown was clean, or the process was
+    /// killed while the machine and the mount stayed up. Otherwise -1, as it is before the logs are loaded.
     /// </summary>
     public long PreviousBrokerEpoch { get; private set; } = -1;
 
@@ -117,7 +117,7 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>
-    /// Writes a checkpoint if it differs from what was written last; the offsets may be asked for twice. False when it could not be
+    /// Writes a checkpoint if it differs from the last one written; the offsets may be enumerated twice. False when it could not be
     /// written.
     /// </summary>
     internal bool WriteCheckpoint(string fileName, IEnumerable<KeyValuePair<(string Topic, int Partition), long>> offsets, bool durable)
@@ -138,7 +138,7 @@ public sealed class LogDirectory : IDisposable
         }
     }
 
-    /// <summary>Whether one of the checkpoints on disk speaks of a log.</summary>
+    /// <summary>Whether any checkpoint on disk has an entry for a log.</summary>
     internal bool IsInCheckpoint(TopicPartition topicPartition)
     {
         lock (_written)
@@ -148,10 +148,10 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>
-    /// Finds out what can be said of the last run, once every log is open. Who may say that nothing was lost may say so again if this run
-    /// ends before it begins.
+    /// Determines whether the last run lost data, once every log is open. If it lost none, that result is kept for the next start, in case
+    /// this run ends before it gets its own epoch.
     /// </summary>
-    /// <param name="flush">Makes the logs durable: an error that the kernel kept to itself so far comes out then.</param>
+    /// <param name="flush">Makes the logs durable, which surfaces any write error that the kernel has not reported yet.</param>
     internal void JudgeLastRun(Action flush) => Attempt("judge last run", () =>
     {
         RunRecord run = Environment.Run;

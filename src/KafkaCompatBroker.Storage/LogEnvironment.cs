@@ -58,8 +58,8 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     public Action RecoveryPointLowered { get; set; } = static () => { };
 
     /// <summary>
-    /// Does background work on one log. What goes wrong is dealt with here and ends neither the work on other logs nor the process: a full
-    /// disk puts the work off, a file that fails fences the directory, a log that was closed meanwhile needs none, the rest is told.
+    /// Runs background work on one log, and handles failures so that they end neither the work on other logs nor the process. A full disk
+    /// postpones the work, a file failure fences the directory, a log closed meanwhile is ignored, and anything else is logged.
     /// </summary>
     /// <returns>What went wrong; null when the work is done.</returns>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>

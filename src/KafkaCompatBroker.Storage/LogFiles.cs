@@ -72,7 +72,7 @@ internal sealed class LogFiles
         };
     }
 
-    // Deleted files go; a compaction that had not come to its swap is undone, one that had is finished.
+    // Removes deleted files, undoes a compaction that had not reached its swap, and finishes one that had.
     private static bool RemoveLeftovers(IFileStore store, string directory, string[] names)
     {
         long firstCleaned = long.MaxValue;

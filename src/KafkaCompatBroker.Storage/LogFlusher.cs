@@ -37,7 +37,7 @@ internal sealed class LogFlusher
         _recoveryPoint = loaded.RecoveryPoint;
         _isCheckpointAhead = loaded.IsCheckpointAhead;
         _isCheckpointBeyondEnd = loaded.IsCheckpointBeyondEnd;
-        // What the last run did not flush has waited long enough.
+        // Data that the last run did not flush is due at once.
         _oldestUnflushedMs = loaded.RecoveryPoint < loaded.LogEndOffset ? 0 : -1;
     }
 
@@ -246,7 +246,7 @@ internal sealed class LogFlusher
 
         if (_environment.Failure is { } failure)
         {
-            // The kernel reports a write that failed once only: after it, a flush that succeeds proves nothing.
+            // The kernel reports a failed write only once, so a later successful flush proves nothing.
             throw failure;
         }
 
@@ -257,7 +257,7 @@ internal sealed class LogFlusher
         lock (logLock)
         {
             active = _segments.Active;
-            // The log may have been truncated since the flush was asked for.
+            // The log may have been truncated since the flush was requested.
             offset = Math.Min(offset, active.End.NextOffset);
             due = DueSegments(active, offset, closing);
             snapshots = due.Length > 0 || closing ? _producers.TakePending() : [];

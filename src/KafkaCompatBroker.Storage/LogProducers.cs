@@ -3,7 +3,7 @@ using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Storage;
 
-/// <summary>What a log knows of those who write to it; no question waits for an append.</summary>
+/// <summary>Queries on the producer state of a log. None of them waits for an append.</summary>
 public sealed class LogProducers
 {
     private readonly LogState _log;
@@ -60,7 +60,8 @@ public sealed class LogProducers
     }
 
     /// <summary>
-    /// Says under which guard a producer may begin a transaction here once its coordinator agrees; null when it needs none.
+    /// Returns the guard under which a producer may begin a transaction here once its coordinator has verified it; null when none is
+    /// needed.
     /// </summary>
     public VerificationGuard? BeginVerification(long producerId, short producerEpoch, int baseSequence, bool startsAtZero, long nowMs)
     {

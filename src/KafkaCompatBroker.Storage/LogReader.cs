@@ -12,7 +12,7 @@ internal sealed class LogReader(SegmentList segments)
 
     private long _doubtedOffset = -1;
 
-    /// <summary>Has the next read at an offset check its batches, even if they count as verified.</summary>
+    /// <summary>Makes the next read at an offset check its batches, even if they count as verified.</summary>
     public void Doubt(long offset) => Volatile.Write(ref _doubtedOffset, offset);
 
     /// <summary>
@@ -43,7 +43,8 @@ internal sealed class LogReader(SegmentList segments)
                     return LogSlice.Cold;
                 }
 
-                // A segment without the batch may be one that another took the place of and whose file is gone; the next would be too far.
+                // A segment without the batch may have been replaced and its file deleted; moving on to the next segment would skip
+                // records.
                 if (slice.Length == 0 && segments.All != all)
                 {
                     break;
@@ -81,7 +82,7 @@ internal sealed class LogReader(SegmentList segments)
         return found;
     }
 
-    // False when the segment has no batch from the offset on, and the next one must be asked.
+    // False when the segment has no batch from the offset on, and the next segment must be read.
     private bool TryRead(
         BatchWalk walk, SegmentEnd end, long offset, int bytesMax, long endOffset, bool atLeastOneBatch, bool isToSend, out LogSlice slice)
     {
@@ -96,7 +97,7 @@ internal sealed class LogReader(SegmentList segments)
 
         if (!isFound)
         {
-            // The end may have come nearer, or the file may be gone, since it was asked for.
+            // The segment may have been truncated or deleted since its end was read.
             bool isCorrupt = walk.NextPosition < Math.Min(end.SizeBytes, segment.SizeBytes) && !segment.IsGone;
             slice = isCorrupt ? LogSlice.Corrupt : LogSlice.Empty;
             return isCorrupt;

@@ -6,9 +6,9 @@ using KafkaCompatBroker.Storage.Segments;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// Brings a log up from its files. After a clean shutdown it only finds the end. Otherwise every segment that reaches above the recovery
-/// point is read in full, and indexes, producer state and epochs are made anew. Damage below the recovery point costs no other batch; above
-/// it the log is cut at the first batch that is torn, damaged or out of order, and what is cut is set aside.
+/// Loads a log from its files. After a clean shutdown it only finds the end. Otherwise it reads every segment that reaches above the
+/// recovery point, and rebuilds indexes, producer state and epochs. Damage below the recovery point affects no other batch. Above it, the
+/// log is truncated at the first batch that is torn, damaged or out of order, and the truncated bytes are set aside.
 /// </summary>
 internal sealed class LogRecovery
 {
@@ -42,7 +42,7 @@ internal sealed class LogRecovery
         LogEnvironment environment, string directory, int partition, LogConfig config, in LogCheckpoint checkpoint, long nowMs)
         => new LogRecovery(environment, directory, partition, config, nowMs).Load(checkpoint);
 
-    /// <summary>The log of a directory that was made just now: there is nothing to look for in it.</summary>
+    /// <summary>Creates the log of a new directory, without scanning it.</summary>
     public static LoadedLog Create(LogEnvironment environment, string directory, int partition, LogConfig config, long nowMs)
         => new LogRecovery(environment, directory, partition, config, nowMs).Create();
 
@@ -184,7 +184,7 @@ internal sealed class LogRecovery
         return bytes is null ? new TransactionIndex() : TransactionIndex.TryParse(segment.BaseOffset, nextOffset, bytes);
     }
 
-    // Where a transaction began that ends in the segment is known from what was before.
+    // The start of a transaction that ends in this segment comes from the producer state before it.
     private void Reindex(int at, long nextBaseOffset)
     {
         Segment segment = _segments.All[at];
@@ -304,7 +304,8 @@ internal sealed class LogRecovery
 
             if (valid < length)
             {
-                // At once, or it may come back behind what is appended next; after the later segments, or a crash would leave a gap.
+                // Truncate durably now, or the bytes may reappear after later appends; and only after the later segments are dropped, or a
+                // crash would leave a gap.
                 segment.File.Truncate(valid);
                 segment.File.Flush();
             }
@@ -317,7 +318,8 @@ internal sealed class LogRecovery
         return _segments.Active.End.NextOffset;
     }
 
-    // A segment without batches behind a gap: what led there is lost, and no reader or replica would ever come to the end of the log.
+    // Drops empty last segments after a gap: the records before them are lost, and no reader or replica could ever reach the log end
+    // offset.
     private void DropEmptyEnd()
     {
         ReadOnlySpan<Segment> all = _segments.All;
@@ -336,7 +338,7 @@ internal sealed class LogRecovery
         }
     }
 
-    // Producer state at the start of what is recovered. Snapshots above are made anew on the way.
+    // Rebuilds the producer state at the start of the recovered range. Later snapshots are rewritten during recovery.
     private void RebuildBefore(long offset, long logStartOffset)
     {
         Segment[] recovered = _segments.All.ToArray();

@@ -12,7 +12,7 @@ public enum ReadStatus
     /// <summary>Below the log start offset or above the end (OFFSET_OUT_OF_RANGE).</summary>
     OutOfRange,
 
-    /// <summary>The bytes on disk at the offset are no batch (CORRUPT_MESSAGE); what comes after may be whole.</summary>
+    /// <summary>The bytes on disk at the offset are not a batch (CORRUPT_MESSAGE); later ones may be intact.</summary>
     Corrupt,
 
     /// <summary>The file cannot be read now, for example for want of descriptors or for a bad sector (KAFKA_STORAGE_ERROR).</summary>

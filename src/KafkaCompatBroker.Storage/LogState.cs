@@ -74,8 +74,8 @@ internal sealed class LogState
     }
 
     /// <summary>
-    /// Below the last stable offset every transaction is decided and replicated. What an open one has below the start of the log is gone
-    /// and holds nobody back.
+    /// Below the last stable offset every transaction is decided and replicated. Records of an open transaction below the log start offset
+    /// are gone and do not hold it back.
     /// </summary>
     public long LastStableOffset
     {
@@ -150,7 +150,7 @@ internal sealed class LogState
         _notedSegment = last;
     }
 
-    /// <summary>Asks for the next periodic work, however many logs there are.</summary>
+    /// <summary>Schedules this log for the next housekeeping run, however many logs there are.</summary>
     public void NoteChange()
     {
         if (!Interlocked.Exchange(ref _isChanged, true)) Environment.Changed.Enqueue(TopicPartition);

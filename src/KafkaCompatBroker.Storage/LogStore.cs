@@ -71,7 +71,7 @@ public sealed class LogStore : IDisposable
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>
-    /// Locks the log directories, making those that are missing, and reads who they belong to. One that fails is offline.
+    /// Locks the log directories, creates missing ones, and reads their meta.properties. A directory that fails is offline.
     /// </summary>
     /// <exception cref="DirectoryInUseException">Another broker uses one of them.</exception>
     /// <exception cref="InvalidDataException">A meta.properties cannot be understood.</exception>
@@ -149,7 +149,7 @@ public sealed class LogStore : IDisposable
         {
             directory.JudgeLastRun(() => Flush(directory));
 
-            // Offsets of what is lost would make the next start believe in another loss.
+            // Checkpointed offsets of lost records would make the next start detect a loss again.
             if (directory.Environment.Run.HasLoss) _housekeeping.WriteCheckpoints(directory);
         }
     }
@@ -181,7 +181,7 @@ public sealed class LogStore : IDisposable
         }
     }
 
-    /// <summary>Who is told how long each flush of a log to its device took; must not block.</summary>
+    /// <summary>Sets the callback that receives the duration of each log flush. It must not block.</summary>
     public void WatchFlushes(Action<TimeSpan> flushed)
     {
         foreach (LogDirectory directory in Directories) directory.Environment.Flushed = flushed;
@@ -285,7 +285,7 @@ public sealed class LogStore : IDisposable
 
     public void Dispose() => Close(clean: false);
 
-    // What a failed device lost counts against the whole broker. Whoever calls this may hold locks.
+    // Data lost by one failed device counts as a loss of the whole broker. The caller may hold locks.
     private void OnDirectoryFailed()
     {
         foreach (LogDirectory directory in Directories)
@@ -393,15 +393,15 @@ public sealed class LogStore : IDisposable
             CleanedUpTo = directory.CleanedOffsets.GetValueOrDefault(key),
         };
 
-        // The power took the topic's id before anything was flushed: the records may be those of a deleted topic of the same name.
+        // A power loss erased the topic id before anything was flushed, so the records may belong to a deleted topic of the same name.
         bool isOfNobody = topicId == Uuid.Zero && log.LogEndOffset > 0 && checkpoint is { CleanShutdown: false, RecoveryPoint: 0 }
             && directory.Store.FileExists(Path.Combine(path, PartitionMetadata.FileName));
         if (isOfNobody) SetAside(log);
         else Settle(log);
     }
 
-    // Two directories hold the partition when a move ended in a crash; they were alike then, so what goes on longer is the truth. The other
-    // one is kept aside. When they belong to two topics of that name, the metadata has to tell which one there is.
+    // Two directories hold the same partition after a crash during a move. They were identical then, so the longer log wins and the other
+    // is set aside. When they have different topic ids, the metadata decides which topic exists.
     private void Settle(PartitionLog log)
     {
         lock (_creating)

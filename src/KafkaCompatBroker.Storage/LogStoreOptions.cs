@@ -36,6 +36,6 @@ public sealed record LogStoreOptions
     /// <summary>How often flush.ms, delayed deletions and idle segments are looked at.</summary>
     public long HousekeepingMs { get; init; } = 1_000;
 
-    /// <summary>Unused for this long, a segment gives its descriptor and indexes back.</summary>
+    /// <summary>A segment that is unused for this long releases its descriptor and indexes.</summary>
     public long IdleMs { get; init; } = 60_000;
 }

@@ -16,7 +16,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     {
         if (offset >= log.LogEndOffset)
         {
-            // A leader that appended nothing noted its epoch all the same, and the leader after it knows nothing of that one.
+            // A leader that appended nothing has still recorded its epoch, which the next leader does not know.
             log.Epochs.Changed(log.Epochs.History.TruncateFromEnd(log.LogEndOffset));
             return;
         }
@@ -37,7 +37,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             log.Segments.Active.File.Flush();
         });
 
-        // An empty segment behind a gap: no reader or replica would come to the end of the log.
+        // With an empty segment after a gap, no reader or replica could reach the log end offset.
         if (log.Segments.All is [.., { SizeBytes: > 0 } before, { SizeBytes: 0 }]
             && SegmentSearch.NextOffsetAt(before, before.SizeBytes) is var end && end < log.LogEndOffset && end >= log.HighWatermark)
         {
@@ -129,7 +129,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
 
     private static Segment[] NewestFirst(Segment[] segments) => [.. segments.OrderByDescending(segment => segment.BaseOffset)];
 
-    // Their names must not come back with a loss of power: what is appended next would be followed by what was cut off.
+    // The files must not reappear after a power loss, or new appends would be followed by truncated data.
     private void Drop(Segment[] segments)
     {
         DelayedDeletions.Drop(segments, log.Producers);

@@ -10,9 +10,9 @@ using KafkaCompatBroker.Storage.Segments;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// The log of one partition in one directory. Writers come one at a time (its own short lock sees to background work); readers need no lock
-/// and are never held up by writers. What was appended survives a crash of the process; what is below <see cref="RecoveryPoint"/> survives
-/// a power cut.
+/// The log of one partition in one directory. Writers come one at a time, and the log's own short lock excludes background work. Readers
+/// need no lock and are never blocked by writers. Appended data survives a crash of the process; data below <see cref="RecoveryPoint"/>
+/// also survives a power loss.
 /// </summary>
 public sealed class PartitionLog : IDisposable
 {
@@ -36,7 +36,7 @@ public sealed class PartitionLog : IDisposable
 
     public TopicPartition TopicPartition => _log.TopicPartition;
 
-    /// <summary>Zero while the directory does not say it.</summary>
+    /// <summary>Zero while the partition directory has no topic id.</summary>
     public Uuid TopicId { get; private set; }
 
     /// <summary>The directory of the partition; changes when it is renamed for deletion.</summary>
@@ -57,7 +57,7 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Offset of the next record.</summary>
     public long LogEndOffset => _log.LogEndOffset;
 
-    /// <summary>The high watermark as last told; after a start that of the checkpoint.</summary>
+    /// <summary>The high watermark as last updated; after a start, that of the checkpoint.</summary>
     public long HighWatermark => _log.HighWatermark;
 
     /// <summary>Below it every transaction is decided and replicated.</summary>
@@ -86,7 +86,7 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Everything below went through a round of compaction; 0 before the first.</summary>
     public long CleanedUpTo { get => _log.CleanedUpTo; internal init => _log.CleanedUpTo = value; }
 
-    /// <summary>How often the end of the log was cut since it was opened.</summary>
+    /// <summary>How often the log was truncated since it was opened.</summary>
     public int Truncations => _log.Truncations;
 
     /// <summary>Whether the log directory has failed; appends are refused then, reads are not.</summary>
@@ -95,7 +95,7 @@ public sealed class PartitionLog : IDisposable
     /// <summary>How the disk of the log directory responds.</summary>
     public DiskActivity Disk => _log.Environment.Disk;
 
-    /// <summary>Whether as many records as flush.messages says are not on the device.</summary>
+    /// <summary>Whether the number of unflushed records has reached flush.messages.</summary>
     public bool IsFlushDue => LogEndOffset - RecoveryPoint >= Config.FlushMessages;
 
     /// <summary>
@@ -164,7 +164,7 @@ public sealed class PartitionLog : IDisposable
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {
-            // Descriptors may have run out, which passes, or one sector may be bad: no reason to fence the directory.
+            // Do not fence the directory: descriptors may have run out temporarily, or a single sector may be bad.
             StorageLog.ReadFailed(_log.Environment.Logger, DirectoryPath, offset, cause.Message);
             if (BadSectorReader.IsDeviceError(cause)) Damage.ReportUnreadable(offset);
             return LogSlice.Failed;
@@ -176,7 +176,7 @@ public sealed class PartitionLog : IDisposable
             return slice;
         }
 
-        // Retention passed the reader by, who may have been given a later segment.
+        // Retention moved the log start offset past this read, which may have returned a later segment.
         slice.Lease.Dispose();
         return LogSlice.OutOfRange;
     }
@@ -203,7 +203,7 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Aborted transactions that a read of [from, to) overlaps, by their markers.</summary>
     public IReadOnlyList<AbortedTransaction> AbortedTransactions(long from, long to) => _reader.AbortedTransactions(from, to);
 
-    /// <summary>Tells how far the log is replicated; never above its end, may go back when leadership changes.</summary>
+    /// <summary>Sets the high watermark. It never exceeds the log end offset, and may go back when leadership changes.</summary>
     public void UpdateHighWatermark(long highWatermark)
     {
         lock (_log.MemoryLock)
@@ -273,7 +273,7 @@ public sealed class PartitionLog : IDisposable
     }
 
     /// <summary>
-    /// Periodic work: flush.ms, delayed deletions, expired producers, and rest for what was idle for <paramref name="idleMs"/>.
+    /// Periodic work: flush.ms, delayed deletions, producer expiration, and closing segments that were idle for <paramref name="idleMs"/>.
     /// </summary>
     public void Tick(long nowMs, long idleMs)
     {
@@ -309,7 +309,7 @@ public sealed class PartitionLog : IDisposable
     /// <summary>As <see cref="Close(bool)"/>; when not <paramref name="durable"/> the caller flushes the file system afterwards.</summary>
     internal void Close(bool clean, bool durable)
     {
-        // Three files for each of very many logs that never had a record would be most of a stop, and of the next start.
+        // With very many logs that never had a record, writing three files for each would dominate the shutdown and the next start.
         bool isUnused = !durable && LogEndOffset == 0 && !_log.Segments.Active.HasFile;
         if (clean && !isUnused && !_log.IsClosed && !IsOffline)
         {
@@ -339,7 +339,8 @@ public sealed class PartitionLog : IDisposable
     public void Dispose() => _log.Flusher.Retire(DisposeSegments, waits: true);
 
     /// <summary>
-    /// Renames the directory so that it no longer counts as the partition's; the log is closed. False when it had to wait and may not.
+    /// Closes the log and renames its directory, so that it no longer counts as the partition's. False when that would block and waiting is
+    /// not allowed.
     /// </summary>
     internal bool TryRenameDirectory(string path, bool waits) => _log.Flusher.Retire(() =>
     {
@@ -379,7 +380,8 @@ public sealed class PartitionLog : IDisposable
         }
     }
 
-    // Appends answer with KAFKA_STORAGE_ERROR instead of throwing; a full disk refuses only this one, anything else fences the directory.
+    // Appends return KAFKA_STORAGE_ERROR instead of throwing. A full disk fails only this append; any other file failure fences the
+    // directory.
     private AppendOutcome Guarded<TState>(string operation, in TState state, Func<TState, AppendOutcome> append)
     {
         if (_log.IsClosed || IsOffline)

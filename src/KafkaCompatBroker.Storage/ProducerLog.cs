@@ -20,7 +20,7 @@ internal sealed class ProducerLog(LogEnvironment environment, string directory)
 
     private IFileStore Store => environment.Store;
 
-    /// <summary>Tells which snapshots there are; called once, while loading.</summary>
+    /// <summary>Registers the snapshots found on disk; called once, while loading.</summary>
     public void Found(IEnumerable<long> snapshotOffsets) => _snapshots.UnionWith(snapshotOffsets);
 
     /// <summary>
@@ -32,7 +32,7 @@ internal sealed class ProducerLog(LogEnvironment environment, string directory)
         long[] outside = [.. _snapshots.Where(offset => offset > logEndOffset || offset <= logStartOffset)];
         if (outside.Length > 0)
         {
-            // They speak of a past that was cut off, and must not come back once the log is as long again.
+            // They describe truncated data, and must not reappear once the log has grown to their offsets again.
             Remove(outside);
             Store.SyncDirectory(directory);
         }
@@ -56,7 +56,7 @@ internal sealed class ProducerLog(LogEnvironment environment, string directory)
         return logStartOffset;
     }
 
-    /// <summary>State at an offset or before it, as the newest good snapshot tells: for a look back.</summary>
+    /// <summary>Reads the producer state of the newest valid snapshot at or before an offset, without changing the current state.</summary>
     public ProducerStates ReadBefore(long offset, long nowMs, long expirationMs)
     {
         var states = new ProducerStates();
@@ -132,8 +132,8 @@ internal sealed class ProducerLog(LogEnvironment environment, string directory)
     }
 
     /// <summary>
-    /// Forgets producers that were silent for long, as often as the broker's properties say and not before that time has passed once:
-    /// who copies old records gives them their old times.
+    /// Expires inactive producers once per check interval. The first check waits a full interval too, because copied records keep their old
+    /// timestamps.
     /// </summary>
     public void RemoveExpired(LogConfig config, long nowMs)
     {

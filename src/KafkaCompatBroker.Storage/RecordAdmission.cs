@@ -4,7 +4,7 @@ using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Storage;
 
-/// <summary>Lets records into a log, as its properties ask, or says which error the client gets.</summary>
+/// <summary>Validates records against a log's configuration, or returns the error for the client.</summary>
 internal static class RecordAdmission
 {
     public static bool TryAdmit(

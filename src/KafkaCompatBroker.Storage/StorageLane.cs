@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// The background thread of one log directory. What is posted is few and small (one roll, one extension of index files, one epoch file at a
-/// time for each log), so the queue has no bound; posting never blocks. Who posts sees to it that nothing is thrown.
+/// The background thread of one log directory. Posted work is small and bounded (one roll, one extension of index files and one epoch file
+/// at a time for each log), so the queue has no bound and posting never blocks. Posted work must not throw.
 /// </summary>
 internal sealed class StorageLane : IStorageLane, IDisposable
 {

@@ -12,7 +12,9 @@ public readonly record struct TimestampedOffset(long TimestampMs, long Offset, i
 /// <summary>Finds records by timestamp: the time index leads to a batch, the records inside decide.</summary>
 internal static class TimestampSearch
 {
-    /// <summary>Searches; descriptors may have run out, which passes, or one sector may be bad: no reason to fence the directory.</summary>
+    /// <summary>
+    /// Runs a search. A failure does not fence the directory: descriptors may have run out temporarily, or a single sector may be bad.
+    /// </summary>
     /// <exception cref="StorageException">The log cannot be read now.</exception>
     public static TimestampedOffset? Guarded(LogState log, Func<TimestampedOffset?> search)
     {
@@ -51,7 +53,8 @@ internal static class TimestampSearch
         ReadOnlySpan<Segment> all = segments.All;
         for (int at = all.Length - 1; at >= 0 && all[at].End.NextOffset > logStartOffset; at--)
         {
-            // The newest is the likeliest; of the others only those that look like later ones are read to be sure. The first counts.
+            // Start with the newest segment; read an older one only if its time index suggests a timestamp at least as large. On a tie the
+            // earliest record wins.
             if (all[at].SizeBytes > 0
                 && all[at].LargestNoted.TimestampMs >= (largest?.TimestampMs ?? 0)
                 && LargestOf(all[at], logStartOffset, logEndOffset) is { } found

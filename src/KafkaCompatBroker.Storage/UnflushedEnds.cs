@@ -4,18 +4,18 @@ using KafkaCompatBroker.Storage.Segments;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// Where full segments end that are not on the device yet, each as the name of an empty file. A loss of power may take a segment's last
-/// batches and leave the next segment, which looks just like the work of compaction; the name tells one from the other. It is made before
-/// that of the next segment, and journaling file systems keep the changes of a directory in order, so no roll has to wait for the disk.
+/// Records the end offsets of full segments that are not flushed yet, each as the name of an empty file. A power loss may drop a segment's
+/// last batches and keep the next segment, which looks just like compaction; the file tells the two apart. It is created before the next
+/// segment, and journaling file systems keep directory changes in order, so a roll never waits for the disk.
 /// </summary>
 internal sealed class UnflushedEnds(IFileStore store, string directory)
 {
-    /// <summary>Apache Kafka clears such names away when it starts: none is left to speak of a segment that it has compacted.</summary>
+    /// <summary>Apache Kafka deletes such files when it starts, so none is left for a segment that it later compacts.</summary>
     public const string Suffix = ".unflushed" + SegmentName.DeletedSuffix;
 
     private readonly List<long> _ends = [];
 
-    /// <summary>Tells which there are; called once, while loading.</summary>
+    /// <summary>Registers the files found on disk; called once, while loading.</summary>
     public void Found(IEnumerable<long> ends) => _ends.AddRange(ends);
 
     /// <exception cref="DiskFullException">There is no room for the name.</exception>

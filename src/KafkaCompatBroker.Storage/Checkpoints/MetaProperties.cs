@@ -19,7 +19,7 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid? Director
     private const string DirectoryIdKey = "directory.id";
 
     /// <summary>Null when the directory is not formatted.</summary>
-    /// <exception cref="InvalidDataException">The file is there but says something else than expected.</exception>
+    /// <exception cref="InvalidDataException">The file exists, but its content is invalid.</exception>
     public static MetaProperties? Read(IFileStore store)
     {
         string path = Path.Combine(store.Root, FileName);

@@ -7,9 +7,9 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Storage.Checkpoints;
 
 /// <summary>
-/// .kafka_running: what a process leaves behind that is killed. It names the broker epoch of the run, the boot and the file system, and
-/// sums up which logs there are and how far their segments go. While all of that is true, the page cache has everything that was written,
-/// and the next run may say that nothing was lost. Whatever cannot be said for certain is not said.
+/// .kafka_running: the record that a killed process leaves behind. It holds the broker epoch of the run, the boot and the file system, and
+/// a checksum of the logs and their last segments. While all of these still match, the page cache has everything that was written, and the
+/// next run may report that nothing was lost. In any doubt it does not.
 /// </summary>
 internal sealed class RunRecord(IFileStore store)
 {
@@ -25,13 +25,13 @@ internal sealed class RunRecord(IFileStore store)
     private ulong _logs;
     private bool _hasLoss;
 
-    /// <summary>Recovery missed or dropped something that had been written.</summary>
+    /// <summary>Records that recovery missed or dropped data that had been written.</summary>
     public void NoteLoss() => Volatile.Write(ref _hasLoss, true);
 
-    /// <summary>Whether recovery found all that it looked for.</summary>
+    /// <summary>Whether recovery has lost any data.</summary>
     public bool HasLoss => Volatile.Read(ref _hasLoss);
 
-    /// <summary>The epoch of the run before if everything that it wrote is here; asked when every log is open.</summary>
+    /// <summary>The broker epoch of the previous run if all its writes survived, else -1. Call it once every log is open.</summary>
     public long ReadEpoch()
     {
         if (store.ReadAll(_path) is not { } content || HasLoss)
@@ -54,7 +54,7 @@ internal sealed class RunRecord(IFileStore store)
         }
     }
 
-    /// <summary>Vouches for a run from now on; nothing is written where the kernel cannot tell mounts apart.</summary>
+    /// <summary>Starts the record for this run. No record is kept where the kernel cannot distinguish mounts.</summary>
     public void Begin(long epoch)
     {
         lock (_gate)
@@ -72,7 +72,10 @@ internal sealed class RunRecord(IFileStore store)
         }
     }
 
-    /// <summary>A log has another last segment, or none: <paramref name="before"/> and <paramref name="after"/> are -1 for that.</summary>
+    /// <summary>
+    /// Updates the checksum when a log's last segment changes. <paramref name="before"/> and <paramref name="after"/> are -1 for no
+    /// segment.
+    /// </summary>
     public void LogChanged(TopicPartition log, long before, long after)
     {
         if (log == LogStore.MetadataPartition)
@@ -89,18 +92,18 @@ internal sealed class RunRecord(IFileStore store)
             }
             catch (IOException)
             {
-                // What is left there does not fit the logs any more: the next run claims nothing.
+                // The stale record no longer matches the logs, so the next run does not trust it.
             }
         }
     }
 
-    /// <summary>Leaves the record as it is: logs are closed, not changed.</summary>
+    /// <summary>Stops updating the record, because closing logs does not change them.</summary>
     public void Stop()
     {
         lock (_gate) _epoch = NoEpoch;
     }
 
-    /// <summary>Takes the record away: something may be lost, or the run ended in order.</summary>
+    /// <summary>Deletes the record, because data may be lost or the shutdown was clean.</summary>
     public void Forget()
     {
         Stop();
@@ -116,7 +119,7 @@ internal sealed class RunRecord(IFileStore store)
         }
         catch (IOException)
         {
-            // A file system that refuses this has to be mounted again, and the record is worth nothing on another mount.
+            // A file system that refuses this must be remounted, and the record is invalid on a new mount.
         }
     }
 

@@ -14,9 +14,9 @@ internal sealed record CleaningRound(
     KeyOffsets Keys, long FirstUncleanable, IReadOnlyDictionary<long, ProducerRecord> LastBatches, long DeleteRetentionMs, long NowMs);
 
 /// <summary>
-/// Decides what stays of one batch after the other. Offsets, sequence numbers and the range of a batch never change; a batch that loses
-/// nothing stays byte for byte. A tombstone or marker gets a delete horizon when it is first seen and goes in a round after that time
-/// (KIP-534).
+/// Decides what to retain of each batch in turn. Offsets, sequence numbers and the range of a batch never change; a batch that loses
+/// nothing is kept byte for byte. A tombstone or marker gets a delete horizon when it is first seen, and is removed in a round after that
+/// time (KIP-534).
 /// </summary>
 internal sealed class BatchCleaner(CleaningRound round)
 {
@@ -25,7 +25,7 @@ internal sealed class BatchCleaner(CleaningRound round)
 
     public void Expect(IEnumerable<AbortedTransaction> transactions) => _transactions.Expect(transactions);
 
-    /// <summary>What is to be written in place of the batch; empty when it goes.</summary>
+    /// <summary>Returns the bytes that replace the batch; empty when it is removed.</summary>
     /// <param name="batch">The next batch of the log.</param>
     /// <param name="aborted">The aborted transaction whose marker it is, if the index must go on naming it.</param>
     /// <exception cref="RecordFormatException">The batch cannot be read.</exception>

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Storage.Compaction;
 
-/// <summary>The thread that keeps compacted logs small; while there is work, as many as log.cleaner.threads says.</summary>
+/// <summary>The log cleaner thread. While there is work, it runs as many threads as log.cleaner.threads says.</summary>
 internal sealed class CleanerLane : IDisposable
 {
     private readonly CancellationTokenSource _stopping;
@@ -21,7 +21,7 @@ internal sealed class CleanerLane : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Ends the rounds that are under way; what they have not exchanged yet is thrown away.</summary>
+    /// <summary>Cancels the running rounds; segments that they have not swapped in yet are discarded.</summary>
     public void Dispose()
     {
         _stopping.Cancel();

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Storage.Compaction;
 
-/// <summary>The log.cleaner.* properties of a broker; asked for again before every pass, since they may change while it runs.</summary>
+/// <summary>The log.cleaner.* properties of a broker. They are read again before every pass, because they may change at run time.</summary>
 public sealed record CleanerOptions
 {
     /// <summary>log.cleaner.enable</summary>

@@ -1,6 +1,8 @@
 namespace KafkaCompatBroker.Storage.Compaction;
 
-/// <summary>Holds cleaners to log.cleaner.io.max.bytes.per.second, all of them together, and ends them when the broker stops.</summary>
+/// <summary>
+/// Throttles all cleaner threads together to log.cleaner.io.max.bytes.per.second, and cancels them when the broker stops.
+/// </summary>
 internal sealed class CleanerPace(TimeProvider time, CancellationToken stopping)
 {
     private const double WindowSeconds = 0.3;

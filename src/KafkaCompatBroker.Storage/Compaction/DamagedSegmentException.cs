@@ -1,4 +1,4 @@
 namespace KafkaCompatBroker.Storage.Compaction;
 
-/// <summary>A segment that is not appended to any more has something at a position that is no good batch.</summary>
+/// <summary>A closed segment has bytes that are not a valid batch.</summary>
 internal sealed class DamagedSegmentException(string path, int position) : Exception($"{path} is damaged at position {position}");

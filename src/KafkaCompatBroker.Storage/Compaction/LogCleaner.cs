@@ -8,9 +8,9 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Storage.Compaction;
 
 /// <summary>
-/// Chooses which log is compacted next: of those that are due the dirtiest. Any number of threads may ask for work; a log is compacted by
-/// one at a time. A damaged log is left alone until it is repaired, one whose records cannot be parsed until the next start, and one on
-/// which a round achieved nothing until all others have had theirs and the cleaner has paused.
+/// Chooses the next log to compact: the dirtiest of those that are due. Any number of threads may request work, but one at a time compacts
+/// a log. A damaged log is skipped until it is repaired, and one whose records cannot be parsed until the next start. A log on which a
+/// round made no progress is skipped until all others have had a round and the cleaner has backed off.
 /// </summary>
 internal sealed class LogCleaner(
     ConcurrentDictionary<TopicPartition, PartitionLog> logs, FutureLogs futures, Action<PartitionLog> writeCleaned, CleanerPace pace,
@@ -19,7 +19,7 @@ internal sealed class LogCleaner(
     private readonly Lock _lock = new();
     private readonly HashSet<PartitionLog> _resting = [];
 
-    /// <summary>Runs one round that achieves something. False when no log is due for one: it is time for a pause.</summary>
+    /// <summary>Runs one round that makes progress. Returns false when no log is due and the cleaner should back off.</summary>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>
     public bool CleanNext(CleanerOptions options, long nowMs)
     {
@@ -55,7 +55,7 @@ internal sealed class LogCleaner(
         {
             foreach ((TopicPartition name, PartitionLog candidate) in logs)
             {
-                // A copy that has a value already must see the tombstone that deletes it.
+                // A future log that already has a value must also receive the tombstone that deletes it.
                 if (!candidate.Config.IsCompacted || futures.Find(name) is not null
                     || candidate.IsOffline || candidate.Compactor.IsTaken || candidate.Compactor.IsGivenUp
                     || _resting.Contains(candidate) || candidate.Damage.IsKnown)

@@ -6,16 +6,16 @@ using KafkaCompatBroker.Storage.Segments;
 namespace KafkaCompatBroker.Storage.Compaction;
 
 /// <summary>
-/// Compacts one log: reads the dirty part for the latest offset of each key, then writes neighbouring segments anew without what is
-/// superseded. Appends and reads go on meanwhile; only the exchange of the segments takes the log's lock. A crash at any moment leaves
-/// either the old segments or the new one. One round at a time.
+/// Compacts one log: reads the dirty part for the latest offset of each key, then rewrites groups of adjacent segments without the
+/// superseded records. Appends and reads continue meanwhile; only the segment swap takes the log's lock. A crash at any moment leaves
+/// either the old segments or the new one. One round runs at a time.
 /// </summary>
 internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeletions deletions)
 {
-    /// <summary>Whether a thread is at work on the log. Belongs to who shares logs out.</summary>
+    /// <summary>Whether a cleaner thread is working on the log. Owned by the LogCleaner.</summary>
     public bool IsTaken { get; set; }
 
-    /// <summary>Whether something in the log cannot be read, so that it is left as it is.</summary>
+    /// <summary>Whether the log is uncleanable because something in it cannot be read.</summary>
     public bool IsGivenUp { get; set; }
 
     /// <summary>Held by a round, or by a repair: both write segments under the same temporary names.</summary>
@@ -46,7 +46,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
     {
         using Lock.Scope rewriting = Rewriting.EnterScope();
 
-        // What supersedes something must be on the device before the other is taken away there.
+        // A superseding record must be on disk before the older record is removed from it.
         log.Flusher.Flush(log.Lock, log.LogEndOffset);
         int truncations = log.Truncations;
         Segment[] segments = log.Segments.All.ToArray();
@@ -185,8 +185,8 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
         }
     }
 
-    // Names tell a restart how far this came: .cleaned files are thrown away; .swap files, complete by then, take the place of what they
-    // cover.
+    // File suffixes show a restart how far the swap got: .cleaned files are discarded; .swap files are complete and replace the segments
+    // they cover.
     public bool TryExchange(Segment[] group, Segment cleaned, int truncations, long nowMs)
     {
         bool isDone = false;

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Storage.Damage;
 
-/// <summary>The logs of one log directory in which damage was found or is suspected, until somebody takes them for repair.</summary>
+/// <summary>The logs of one log directory with known or suspected damage, until they are taken for repair.</summary>
 public sealed class DamageReports
 {
     private readonly ConcurrentDictionary<TopicPartition, bool> _names = new();

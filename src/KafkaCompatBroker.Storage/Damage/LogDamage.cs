@@ -3,7 +3,7 @@ using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Damage;
 
-/// <summary>What is known to be damaged in one log, what was lost for good, and the way to a repair. Any thread.</summary>
+/// <summary>The known damage of one log, its permanently lost offsets, and the entry point for repairs. Thread-safe.</summary>
 public sealed class LogDamage
 {
     private readonly LogState _log;
@@ -55,7 +55,7 @@ public sealed class LogDamage
     /// <summary>The damage that waits for a repair, in order of offsets.</summary>
     public List<DamagedRange> Ranges => [.. _log.Segments.All.ToArray().SelectMany(static segment => segment.Damage.Ranges)];
 
-    /// <summary>What was given up and has not been acknowledged by deleting its file; looks for those files.</summary>
+    /// <summary>The lost ranges that have not been acknowledged by deleting their files. Checks whether those files exist.</summary>
     public IReadOnlyList<LostRange> Lost
     {
         get
@@ -67,7 +67,9 @@ public sealed class LogDamage
         }
     }
 
-    /// <summary>Notes that a fetch was given records. When its sender keeps asking for that offset, the next read checks them.</summary>
+    /// <summary>
+    /// Notes that a fetch returned records. When the same reader keeps requesting that offset, the next read verifies them.
+    /// </summary>
     public void NoteServed(int replicaId, long offset, long nowMs)
     {
         if ((_repeatedReads ??= new()).IsRepeated(replicaId, offset, nowMs)) _reader.Doubt(offset);

@@ -8,7 +8,7 @@ internal static class ReadCheck
 {
     /// <summary>False when the segment has to be searched for damage, or when the walk has become cold.</summary>
     /// <param name="walk">The walk that found the bytes.</param>
-    /// <param name="offset">The offset that was asked for.</param>
+    /// <param name="offset">The requested offset.</param>
     /// <param name="start">Where the bytes begin.</param>
     /// <param name="stop">Where they end; a batch that reaches beyond it is checked as a whole.</param>
     /// <param name="isDoubted">Whether to check them even if they count as verified.</param>

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Storage.Damage;
 
 /// <summary>
-/// Notices a reader that is given records and asks for the same offset again and again. The protocol has no way to report a bad checksum to
-/// the leader, so this is the only sign that a follower or a consumer has found damage. Any thread; races only delay the result.
+/// Detects a reader that receives records but keeps requesting the same offset. The protocol has no way to report a bad checksum to the
+/// leader, so this is the only sign that a follower or a consumer has found damage. Thread-safe; races only delay the result.
 /// </summary>
 internal sealed class RepeatedReads
 {

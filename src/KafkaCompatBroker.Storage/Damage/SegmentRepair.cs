@@ -19,7 +19,9 @@ public sealed class SegmentRepair : IDisposable
 
     public IReadOnlyList<DamagedRange> Ranges => _patch.Damage.Ranges;
 
-    /// <summary>Whether the device refused to read some of the bytes. That may pass, so such ranges should not be given up.</summary>
+    /// <summary>
+    /// Whether the device failed to read some of the bytes. That may be transient, so such ranges should not be given up.
+    /// </summary>
     public bool HasBadSectors => _patch.Damage.HasBadSectors;
 
     /// <summary>Adds one intact batch that lies inside a range.</summary>

@@ -19,9 +19,9 @@ internal static unsafe partial class FileIdentity
     private static readonly string[] FileSystems = ["ext4", "xfs"];
 
     /// <summary>
-    /// Texts that no other file has or will have, the one that lasts longest first; none where the kernel cannot tell one mount from a
-    /// later one. The first names the instance of the file system, which is the same in every mount namespace; the second names the mount,
-    /// which is another one in each start of a container.
+    /// Returns strings that no other file has or will have, the longest-lived first; none where the kernel cannot distinguish a mount from
+    /// a later one. The first identifies the file system instance, which is the same in every mount namespace. The second identifies the
+    /// mount, which differs in each start of a container.
     /// </summary>
     public static string[] Of(string path)
     {

@@ -64,8 +64,8 @@ public interface IFileStore
     void SyncDirectory(string path);
 
     /// <summary>
-    /// Texts of which none outlasts the file, the mounting of its file system or the run of the machine, and none comes again; the one that
-    /// lasts longest is first. Empty where that cannot be told.
+    /// Identity strings of a file, the longest-lived first. None outlasts the file, the mount of its file system or the boot, and none is
+    /// ever reused. Empty where they cannot be determined.
     /// </summary>
     string[] IdentitiesOf(string path);
 

@@ -26,7 +26,7 @@ public interface ISegmentFile : IDisposable
     /// <summary>Whether the file is open and the bytes can be read without waiting for the device; false when that is not known.</summary>
     bool IsCached(int position, int length);
 
-    /// <summary>Keeps the file open for whoever sends bytes of it, until the lease is disposed; false once it is closed for good.</summary>
+    /// <summary>Keeps the file open for a sender until the lease is disposed; false once it is permanently closed.</summary>
     bool TryHold(out SafeFileHandle file, out SegmentLease lease);
 
     /// <summary>Makes everything written so far durable.</summary>
@@ -35,9 +35,9 @@ public interface ISegmentFile : IDisposable
     /// <summary>Forgets everything from <paramref name="length"/> on.</summary>
     void Truncate(int length);
 
-    /// <summary>Drops the descriptor while nobody needs it; it comes back on the next use.</summary>
+    /// <summary>Closes the descriptor if it is not in use; it is reopened on the next use.</summary>
     void Rest();
 
-    /// <summary>Has the file renamed while nobody can open it by its old name.</summary>
+    /// <summary>Runs the rename while the file cannot be opened by its old name.</summary>
     void Move(string path, Action rename);
 }

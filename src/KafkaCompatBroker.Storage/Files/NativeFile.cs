@@ -63,7 +63,7 @@ internal static unsafe partial class NativeFile
         Check(result, "fsync", path);
     }
 
-    /// <summary>Opens a directory for <see cref="SyncFileSystem"/>; do it before the writes whose errors it must tell.</summary>
+    /// <summary>Opens a directory for <see cref="SyncFileSystem"/>. Call it before the writes whose errors the sync must report.</summary>
     public static SafeFileHandle? OpenDirectory(string path)
     {
         if (!IsLinux)

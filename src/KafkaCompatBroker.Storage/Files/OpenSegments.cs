@@ -1,9 +1,9 @@
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
-/// The segments of a process that hold a descriptor. Those are limited (the open-file limit), so beyond a number the segment that was not
-/// used for longest lets go of its own, which comes back on its next use. Locks are taken in the order segment, then this list; nobody
-/// waits for a second segment. Any thread.
+/// The segments of a process that hold a descriptor. Because of the open-file limit, the least recently used segment closes its descriptor
+/// when there are too many, and reopens it on its next use. Locks are taken in the order segment, then this list; no thread waits for a
+/// second segment. Thread-safe.
 /// </summary>
 internal sealed class OpenSegments(int most)
 {
@@ -29,8 +29,8 @@ internal sealed class OpenSegments(int most)
     public static OpenSegments OfProcess() => new((int)Math.Clamp(NativeFile.OpenFilesMax() / 2, MostMin, int.MaxValue / 2));
 
     /// <summary>
-    /// Takes note of a segment that has just opened its file, and makes others rest when they are too many. Called under the segment's
-    /// gate.
+    /// Registers a segment that has just opened its file, and closes the descriptors of others when there are too many. Called under the
+    /// segment's gate.
     /// </summary>
     public LinkedListNode<SegmentFile> Opened(SegmentFile segment)
     {
@@ -53,7 +53,9 @@ internal sealed class OpenSegments(int most)
         }
     }
 
-    /// <summary>The system refused a descriptor: what we share the limit with needs more than was left for it.</summary>
+    /// <summary>
+    /// Lowers the limit after the system refused a descriptor: the other users of the open-file limit need more than was left for them.
+    /// </summary>
     public void Shrink(SegmentFile keep)
     {
         int fewer = Math.Max(MostMin, Count / 2);
@@ -63,7 +65,7 @@ internal sealed class OpenSegments(int most)
 
     private void RestDownTo(int most, SegmentFile keep)
     {
-        // Every segment is looked at twice at most: the first look takes away that it was used.
+        // Each segment is visited at most twice: the first visit clears its used flag.
         for (int looks = 2 * Count; looks > 0 && TakeOldest(most) is { } oldest; looks--)
         {
             if (oldest != keep && !oldest.TakeUsed())
@@ -73,7 +75,7 @@ internal sealed class OpenSegments(int most)
         }
     }
 
-    // Moves the oldest to the end; it goes for good when it closes its file.
+    // Moves the oldest to the end of the list; it is removed when it closes its file.
     private SegmentFile? TakeOldest(int most)
     {
         lock (_gate)

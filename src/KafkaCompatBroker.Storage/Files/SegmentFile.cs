@@ -4,9 +4,9 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
-/// A segment that is written and read by calls, never through a mapping: a bad sector or a vanished volume is an exception of one call
-/// then, where a touched page would end the process. The descriptor is made on first use and dropped when idle, or when the process has too
-/// many; whoever uses it holds a lease.
+/// A segment file that is written and read with system calls, never through a mapping. A bad sector or a vanished volume then fails one
+/// call, where touching a mapped page would end the process. The descriptor is opened on first use and closed when idle or when the process
+/// has too many; every user holds a lease.
 /// </summary>
 internal sealed class SegmentFile : ISegmentFile
 {
@@ -48,7 +48,7 @@ internal sealed class SegmentFile : ISegmentFile
         }
         catch (IOException)
         {
-            // Nobody may find half a batch behind the end.
+            // Do not leave a partial batch after the end.
             NativeFile.Resize(file, position, Path);
             throw;
         }
@@ -120,7 +120,7 @@ internal sealed class SegmentFile : ISegmentFile
         }
     }
 
-    /// <summary>As <see cref="Rest"/>, unless somebody works on the file; false when it stays open.</summary>
+    /// <summary>Like <see cref="Rest"/>, unless the file is in use; false when it stays open.</summary>
     public bool TryRest()
     {
         if (!_gate.TryEnter())
@@ -182,7 +182,7 @@ internal sealed class SegmentFile : ISegmentFile
                 return null;
             }
 
-            // Only who holds the gate retires a lease, so this one is there to be had.
+            // A lease is retired only under the gate, so acquiring this one cannot fail.
             Descriptor descriptor = _descriptor ?? Open(FileMode.Open);
             _ = descriptor.Lease.TryAcquire();
             return descriptor;
@@ -208,7 +208,7 @@ internal sealed class SegmentFile : ISegmentFile
         return descriptor;
     }
 
-    // Consumers read on from where they are; told so, the kernel reads twice as far ahead.
+    // Consumers read sequentially; with this hint the kernel reads twice as far ahead.
     private SafeFileHandle OpenHandle(FileMode mode)
         => File.OpenHandle(Path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, FileOptions.SequentialScan);
 

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Storage.Metadata;
 /// <summary>Encodes the batches of the metadata log and of its snapshots.</summary>
 public static class MetadataBatches
 {
-    /// <summary>Version of the kraft.version feature with which voters stand in the log (KIP-853).</summary>
+    /// <summary>The kraft.version from which voters are recorded in the log (KIP-853).</summary>
     public const short DynamicVotersVersion = 1;
 
     private const short ControlMessageVersion = 0;
@@ -41,7 +41,7 @@ public static class MetadataBatches
         return Control(records, baseOffset, epoch, timestampMs);
     }
 
-    /// <summary>A new voter set, behind the kraft.version that lets it stand in the log when that is new too.</summary>
+    /// <summary>A new voter set, preceded by a kraft.version record when that changes too.</summary>
     public static byte[] Voters(VotersChange change, long baseOffset, int epoch, long timestampMs)
     {
         var records = new List<(ControlRecordType, IMessage)>();

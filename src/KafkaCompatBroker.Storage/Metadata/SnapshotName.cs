@@ -12,7 +12,7 @@ public static class SnapshotName
     /// <summary>A snapshot that is still being written; worthless after a crash.</summary>
     public const string PartialSuffix = ".checkpoint.part";
 
-    /// <summary>A snapshot that is about to go.</summary>
+    /// <summary>A snapshot that is about to be deleted.</summary>
     public const string DeletedSuffix = ".checkpoint.deleted";
 
     /// <summary>The snapshot that formatting leaves: what the first leader starts from.</summary>

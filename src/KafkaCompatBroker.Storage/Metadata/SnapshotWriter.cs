@@ -36,12 +36,12 @@ public sealed class SnapshotWriter(IFileStore store, string directory, TimeProvi
         }
         catch (IOException)
         {
-            // A full disk needs the room more than anybody needs half a snapshot; the next one has another name.
+            // Free the space of the partial snapshot, since the disk may be full and the next snapshot has another name.
             File.Delete(partial);
             throw;
         }
         store.Flush(partial);
-        // As Kafka leaves them: nobody edits a snapshot.
+        // Snapshots are read-only, as in Kafka.
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(partial, UnixFileMode.UserRead);
         store.Rename(partial, path);
         store.SyncDirectory(directory);

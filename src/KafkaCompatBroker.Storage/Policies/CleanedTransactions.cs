@@ -4,8 +4,8 @@ using KafkaCompatBroker.Storage.Segments;
 namespace KafkaCompatBroker.Storage.Policies;
 
 /// <summary>
-/// Follows the transactions of a log while it is compacted from its start: records of aborted transactions are of no use, and a marker is
-/// of none once nothing of its transaction is left. Pure; sees every batch once, in order.
+/// Tracks the transactions of a log while it is compacted from its start. Records of aborted transactions can be discarded, and so can a
+/// marker once nothing of its transaction is left. Pure; sees every batch once, in order.
 /// </summary>
 public sealed class CleanedTransactions
 {
@@ -13,7 +13,7 @@ public sealed class CleanedTransactions
     private readonly Dictionary<long, OpenAborted> _aborted = [];
     private readonly HashSet<long> _committed = [];
 
-    /// <summary>Tells the aborted transactions that overlap the next batches. One that was told before does no harm.</summary>
+    /// <summary>Adds the aborted transactions that overlap the next batches. Adding one twice is harmless.</summary>
     public void Expect(IEnumerable<AbortedTransaction> transactions)
     {
         foreach (AbortedTransaction transaction in transactions)
@@ -23,7 +23,7 @@ public sealed class CleanedTransactions
     }
 
     /// <summary>
-    /// Whether a batch is of no use: of an aborted transaction, or a marker of a transaction of which nothing is left.
+    /// Whether a batch can be discarded: it belongs to an aborted transaction, or is the marker of a transaction with no records left.
     /// </summary>
     /// <param name="batch">The next batch.</param>
     /// <param name="stays">The transaction whose abort marker this is, when records of it are still there: it belongs into the

@@ -15,7 +15,7 @@ public readonly record struct CompactionFacts(long BaseOffset, long UpperOffset,
 /// <param name="FirstUncleanable">Where the first segment begins that may not be looked at yet.</param>
 /// <param name="CleanBytes">Size of the segments below <paramref name="FirstDirty"/>.</param>
 /// <param name="DirtyBytes">Size of the segments in between.</param>
-/// <param name="IsOverdue">Whether max.compaction.lag.ms is over for something in between.</param>
+/// <param name="IsOverdue">Whether a record in the dirty range has exceeded max.compaction.lag.ms.</param>
 public readonly record struct CompactionRange(long FirstDirty, long FirstUncleanable, long CleanBytes, long DirtyBytes, bool IsOverdue)
 {
     /// <summary>Share of the log that is dirty; 0 for an empty one.</summary>

@@ -9,7 +9,7 @@ public readonly record struct EpochStart(int Epoch, long StartOffset);
 /// </summary>
 public sealed class EpochHistory
 {
-    /// <summary>Answer when nothing is known of an epoch.</summary>
+    /// <summary>The result for an unknown epoch.</summary>
     public static readonly EpochStart Undefined = new(-1, -1);
 
     private EpochStart[] _entries = [];

@@ -18,7 +18,7 @@ public sealed class KeyOffsets
     private readonly int _capacity;
     private int _count;
 
-    /// <summary>Makes room.</summary>
+    /// <summary>Allocates the table.</summary>
     /// <param name="bytesMax">Memory to use at most.</param>
     /// <param name="loadFactor">Share of the slots that may be filled.</param>
     /// <param name="keysMax">How many keys there can be at most; no memory is used beyond.</param>

@@ -31,7 +31,7 @@ public enum ProducerVerdict
 {
     Accepted,
 
-    /// <summary>Seen before: answered with its first offsets, not appended (KIP-98).</summary>
+    /// <summary>A duplicate: not appended, and the response has the original offsets (KIP-98).</summary>
     Duplicate,
 
     /// <summary>OUT_OF_ORDER_SEQUENCE_NUMBER.</summary>
@@ -50,7 +50,7 @@ public enum ProducerVerdict
     NotVerified,
 }
 
-/// <summary>Who appends; decides which checks of producer state refuse a batch.</summary>
+/// <summary>The source of an append, which decides the producer state checks that apply.</summary>
 public enum AppendOrigin
 {
     /// <summary>A produce request: sequences, epochs and duplicates are checked.</summary>

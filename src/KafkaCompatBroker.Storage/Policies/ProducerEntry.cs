@@ -119,7 +119,7 @@ public sealed class ProducerEntry(long producerId)
     }
 }
 
-/// <summary>One entry of a producer snapshot; also what DescribeProducers tells.</summary>
+/// <summary>One entry of a producer snapshot; also what DescribeProducers returns.</summary>
 public readonly record struct ProducerRecord(
     long ProducerId,
     short ProducerEpoch,

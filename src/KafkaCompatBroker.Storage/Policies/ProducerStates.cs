@@ -45,8 +45,8 @@ public sealed class ProducerStates
         => _producers.TryGetValue(producerId, out ProducerEntry? entry) && entry.TransactionFirstOffset >= 0;
 
     /// <summary>
-    /// Says under which guard a producer may begin a transaction here once its coordinator agrees; null when it has one open and needs
-    /// none.
+    /// Returns the guard under which a producer may begin a transaction here once its coordinator has verified it; null when it has one
+    /// open and needs none.
     /// </summary>
     public VerificationGuard? BeginVerification(long producerId, short producerEpoch, int baseSequence, bool startsAtZero, long nowMs)
     {
@@ -67,9 +67,9 @@ public sealed class ProducerStates
     /// <summary>Whether a transactional batch may come: its transaction is open here, or may begin under this guard.</summary>
     /// <param name="producerId">The producer.</param>
     /// <param name="producerEpoch">
-    /// Its epoch, for which the coordinator gave its word; others may have asked under the same guard, in epochs that do not exist.
+    /// The epoch that the coordinator verified. Other requests may have used the same guard with epochs that do not exist.
     /// </param>
-    /// <param name="guard">The guard under which the coordinator was asked.</param>
+    /// <param name="guard">The guard under which the verification was requested.</param>
     public bool IsVerified(long producerId, short producerEpoch, VerificationGuard? guard)
         => IsOngoing(producerId, producerEpoch)
             || (guard is not null
@@ -111,7 +111,7 @@ public sealed class ProducerStates
         return entry is null ? ProducerVerdict.Accepted : CheckRecords(entry, batch, isFromClient);
     }
 
-    /// <summary>Takes over a batch that is in the log now; tells the transaction that it ended.</summary>
+    /// <summary>Applies a batch that is now in the log. Returns the transaction that it ended, if any.</summary>
     public CompletedTransaction? Apply(in ProducerBatch batch)
     {
         EndOffset = batch.LastOffset + 1;
@@ -151,7 +151,7 @@ public sealed class ProducerStates
     public void AdvanceTo(long endOffset) => EndOffset = endOffset;
 
     /// <summary>
-    /// The last stable offset that the transaction index records with an aborted transaction. Ask before <see cref="Complete"/>.
+    /// The last stable offset that the transaction index records with an aborted transaction. Call before <see cref="Complete"/>.
     /// </summary>
     public long LastStableOffsetAfter(in CompletedTransaction completed)
     {
@@ -166,7 +166,7 @@ public sealed class ProducerStates
         return completed.LastOffset + 1;
     }
 
-    /// <summary>The transaction is over; it holds readers back until its marker is below the high watermark.</summary>
+    /// <summary>Completes a transaction. It holds back the last stable offset until its marker is below the high watermark.</summary>
     public void Complete(in CompletedTransaction completed)
     {
         _ongoing.Remove(completed.FirstOffset);
@@ -238,7 +238,8 @@ public sealed class ProducerStates
 
     private static ProducerVerdict CheckMarker(ProducerEntry entry, short producerEpoch, in EndMarker marker, short version)
     {
-        // A marker of the epoch of open records would be one of the transaction before, come late; above the last epoch there is none.
+        // A marker with the epoch of the open records is a late marker of the previous transaction. The maximum epoch is exempt, because it
+        // cannot be bumped.
         bool isOfFormerTransaction = version >= StrictMarkerVersion && producerEpoch == entry.ProducerEpoch
             && entry.TransactionFirstOffset >= 0 && producerEpoch != short.MaxValue;
         if (producerEpoch < entry.ProducerEpoch || isOfFormerTransaction)
@@ -268,8 +269,8 @@ public sealed class ProducerStates
         => _producers.TryGetValue(producerId, out ProducerEntry? entry) && entry.TransactionFirstOffset >= 0
             && entry.ProducerEpoch == producerEpoch;
 
-    // A producer that bumps its epoch may wish for the next transaction before the marker of the last one is here, which has that epoch
-    // already.
+    // A producer that bumps its epoch may start verifying its next transaction before the marker of the last one arrives, and that marker
+    // already has the new epoch.
     private bool IsEndBeforeGuarded(in ProducerBatch batch)
         => batch.Marker is not null
             && _guards.TryGetValue(batch.ProducerId, out VerificationGuard? guard)

@@ -6,9 +6,9 @@ namespace KafkaCompatBroker.Storage.Policies;
 public readonly record struct RetentionFacts(long UpperOffset, int SizeBytes, bool IsActive);
 
 /// <summary>
-/// Which of the oldest segments may go: below the log start offset, above retention.bytes, or older than retention.ms by the records' own
-/// timestamps. Asked from the oldest on; the first that stays ends it. Times are asked for last, since they may have to be read from the
-/// disk.
+/// Decides which of the oldest segments may be deleted: those below the log start offset, beyond retention.bytes, or older than
+/// retention.ms by the records' own timestamps. Segments are checked from the oldest until one is kept. Timestamps are checked last,
+/// because they may have to be read from disk.
 /// </summary>
 public static class RetentionPolicy
 {

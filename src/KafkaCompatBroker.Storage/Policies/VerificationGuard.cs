@@ -1,9 +1,9 @@
 namespace KafkaCompatBroker.Storage.Policies;
 
 /// <summary>
-/// Stands for one wish to begin a transaction on one partition (KIP-890). The log gives it out before the coordinator is asked whether the
-/// transaction is open, and forgets it with any record or marker of the producer: an answer that comes too late opens nothing. Only the
-/// marker of the transaction before leaves the guard of a producer that bumps its epoch alone.
+/// Identifies one attempt to begin a transaction on one partition (KIP-890). The log issues it before the transaction is verified with the
+/// coordinator, and discards it on any record or marker of the producer, so that a late response cannot open a transaction. The only
+/// exception: the marker of the previous transaction keeps the guard of a producer that bumps its epoch.
 /// </summary>
 public sealed class VerificationGuard
 {
@@ -17,7 +17,7 @@ public sealed class VerificationGuard
 
     internal short ProducerEpoch { get; private set; }
 
-    /// <summary>A batch behind one that still waits for its answer has to come again.</summary>
+    /// <summary>A batch with a higher sequence than one that still awaits verification must be retried.</summary>
     internal int LowestSequence { get; private set; }
 
     /// <summary>
@@ -36,8 +36,8 @@ public sealed class VerificationGuard
     }
 }
 
-/// <summary>What producer state asks of a batch besides its sequence.</summary>
-/// <param name="Origin">Who appends.</param>
+/// <summary>The producer state checks that apply to a batch besides its sequence.</summary>
+/// <param name="Origin">The source of the append.</param>
 /// <param name="MustVerify">The first transactional batch of a client needs a guard.</param>
 /// <param name="Guard">The guard under which the coordinator said that the transaction is open.</param>
 /// <param name="MarkerVersion">From 2 on a marker has to have a higher epoch than the records that it ends (KIP-1228).</param>

@@ -6,12 +6,12 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>
-/// Walks the batches of the published part of a segment before <paramref name="endPosition"/>. It reads headers through a small buffer;
-/// records only when somebody asks for them. An I/O error is an exception here.
+/// Walks the batches of the published part of a segment before <paramref name="endPosition"/>. It reads headers through a small buffer, and
+/// records only on demand. I/O errors are thrown.
 /// </summary>
 internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
 {
-    // The way from an index entry to the batch that is looked for, most often.
+    // Usually covers the distance from an index entry to the wanted batch.
     private const int WindowBytes = 16 * 1024;
 
     // The usual distance of index entries, and a header.
@@ -98,7 +98,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     public bool TryReadBatch(out RecordBatchView batch)
         => RecordBatchView.TryRead(Window(Position, Current.SizeInBytes), out batch) == RecordBatchStatus.Ok;
 
-    /// <summary>Gives some of the bytes away; false when the file has ended before, or is gone. The walk is over.</summary>
+    /// <summary>Hands bytes over to the caller and ends the walk; false when the file is too short or is gone.</summary>
     public bool TryTake(int position, int length, out ReadOnlyMemory<byte> bytes, out SegmentLease lease)
     {
         bool isWhole = Window(position, length).Length == length;

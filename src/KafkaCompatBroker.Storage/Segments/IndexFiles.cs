@@ -19,10 +19,10 @@ internal sealed class IndexFiles(IFileStore store, Func<string, string> pathOf)
         store.WriteFrom(pathOf(SegmentName.TimeIndexSuffix), 0, []);
     }
 
-    /// <summary>The indexes in memory are those of the files.</summary>
+    /// <summary>Notes that the files match the indexes in memory.</summary>
     public void Agree(SegmentIndexes indexes, TransactionIndex transactions) => _held = Entries.Of(indexes, transactions);
 
-    /// <summary>The indexes in memory were made anew or cut.</summary>
+    /// <summary>Notes that the indexes in memory were rebuilt or truncated.</summary>
     public void Disagree() => _held = Nothing;
 
     /// <summary>Whether the indexes in memory have entries that the files lack.</summary>
@@ -54,7 +54,7 @@ internal sealed class IndexFiles(IFileStore store, Func<string, string> pathOf)
     /// <summary>Writes them as the next start needs them.</summary>
     public void Write(SegmentIndexes indexes, TransactionIndex transactions, bool durable)
     {
-        // The offset index comes last: where it is the others are complete.
+        // The offset index is written last, so that its presence means that the others are complete.
         if (transactions.Count > 0)
         {
             store.Write(pathOf(SegmentName.TransactionIndexSuffix), transactions.ToBytes(), durable);

@@ -10,9 +10,9 @@ namespace KafkaCompatBroker.Storage.Segments;
 internal readonly record struct SegmentEnd(long NextOffset, int SizeBytes);
 
 /// <summary>
-/// One segment: its bytes, indexes and timestamps. Changed under the log's lock; read by anybody up to <see cref="End"/>, which is
-/// published after the bytes and the index entries. The data file is made on the first append unless the name must survive a restart (base
-/// offset above 0).
+/// One segment: its bytes, indexes and timestamps. It is changed under the log's lock. Any thread may read up to <see cref="End"/>, which
+/// is published after the bytes and the index entries. The data file is created on the first append, unless its name must survive a restart
+/// (base offset above 0).
 /// </summary>
 internal sealed class Segment : IDisposable
 {
@@ -65,7 +65,7 @@ internal sealed class Segment : IDisposable
 
     public VerifiedBytes Verified { get; } = new();
 
-    /// <summary>Unix milliseconds of the last read or write, as far as the log was told the time.</summary>
+    /// <summary>Unix milliseconds of the last read or write, by the times passed to the log.</summary>
     public long LastUsedMs { get; set; }
 
     public SegmentEnd End
@@ -85,7 +85,7 @@ internal sealed class Segment : IDisposable
 
     public bool HasFile => _file is not null;
 
-    /// <summary>Whether it was closed for good: what is read of it then is nothing.</summary>
+    /// <summary>Whether it is permanently closed; reads then return nothing.</summary>
     public bool IsGone => _disposed;
 
     public bool AreIndexesLoaded => Volatile.Read(ref _indexes) is not null;
@@ -103,7 +103,9 @@ internal sealed class Segment : IDisposable
 
     public string PathOf(string suffix) => _files.PathOf(suffix);
 
-    /// <summary>A new segment that takes the place of others later: it gets another name until then, and files of that name go.</summary>
+    /// <summary>
+    /// Starts a segment that will replace others. Until then it has the .cleaned suffix; existing files of that name are deleted.
+    /// </summary>
     public void StartApart(string directory)
     {
         _files = new SegmentFileSet(_store, directory, BaseOffset, SegmentName.CleanedSuffix);
@@ -237,7 +239,7 @@ internal sealed class Segment : IDisposable
         return _file is { } file && file.TryReadCached(position, destination);
     }
 
-    /// <summary>Keeps the file open for whoever sends bytes of it, until the lease is disposed; false when it is gone.</summary>
+    /// <summary>Keeps the file open for a sender until the lease is disposed; false when it is gone.</summary>
     public bool TryHold(out SafeFileHandle file, out SegmentLease lease)
     {
         _touched = true;
@@ -249,7 +251,7 @@ internal sealed class Segment : IDisposable
     public long RetentionTimestampMs()
         => SizeBytes > 0 && Largest.TimestampMs >= 0 ? Largest.TimestampMs : _store.ModifiedMs(PathOf(SegmentName.LogSuffix));
 
-    /// <summary>Makes it as old as the segments whose place it takes, for when it has no record to tell.</summary>
+    /// <summary>Sets its modification time to the age of the segments it replaces, which retention uses when it has no records.</summary>
     public void TakeAge(long timestampMs) => _store.SetModifiedMs(PathOf(SegmentName.LogSuffix), timestampMs);
 
     /// <summary>
@@ -274,7 +276,7 @@ internal sealed class Segment : IDisposable
     /// <summary>What adds those entries, to be run without the log's lock.</summary>
     public Action ExtendIndexFiles() => _indexFiles.Extend(Indexes, _transactions);
 
-    /// <summary>Lets go of descriptor and index arrays after a while without use; all of it comes back on the next use.</summary>
+    /// <summary>Releases the descriptor and the index arrays of an idle segment; they are reloaded on the next use.</summary>
     public void RestIfIdle(long nowMs, long idleMs, bool isActive)
     {
         if (_touched)
@@ -300,7 +302,7 @@ internal sealed class Segment : IDisposable
     /// <summary>Renames the files so that they are gone at the next start at the latest.</summary>
     public void MarkDeleted() => Rename(SegmentName.DeletedSuffix);
 
-    /// <summary>Renames the files: what follows the usual names says where the segment is in its life.</summary>
+    /// <summary>Renames the files with a suffix that gives the segment's lifecycle state.</summary>
     public void Rename(string life)
     {
         lock (_gate)

@@ -2,10 +2,7 @@ using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Segments;
 
-/// <summary>
-/// The names of the files of one segment. What follows the usual names says where the segment is in its life: nothing, .cleaned, .swap or
-/// .deleted.
-/// </summary>
+/// <summary>The file names of one segment. A suffix gives its lifecycle state: none, .cleaned, .swap or .deleted.</summary>
 internal sealed class SegmentFileSet(IFileStore store, string directory, long baseOffset, string life)
 {
     private static readonly string[] Kinds =

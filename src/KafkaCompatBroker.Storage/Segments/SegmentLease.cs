@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>
-/// Keeps the bytes behind a <see cref="LogSlice"/> readable. One object is shared by all who use a file: every acquisition is paired with
-/// exactly one <see cref="Dispose"/>; the file is closed when its owner and the last reader have let go.
+/// Keeps the bytes behind a <see cref="LogSlice"/> readable. All users of a file share one lease: every acquisition is paired with exactly
+/// one <see cref="Dispose"/>, and the file is closed when its owner and the last reader have released it.
 /// </summary>
 public sealed class SegmentLease : IDisposable
 {
@@ -31,7 +31,7 @@ public sealed class SegmentLease : IDisposable
         return false;
     }
 
-    /// <summary>Lets the owner's share go only if no reader is left; afterwards nobody can acquire it any more.</summary>
+    /// <summary>Releases the owner's reference only if no reader is left; afterwards the lease cannot be acquired.</summary>
     internal bool TryRetire()
     {
         if (Interlocked.CompareExchange(ref _references, 0, 1) != 1)

@@ -112,7 +112,7 @@ internal static class SegmentSearch
         return nextOffset;
     }
 
-    // Entries that came from a file are confirmed by the batch they lead to; one that is wrong costs a rebuild, never a wrong answer.
+    // An entry read from a file is confirmed by the batch it points to. A wrong entry causes a rebuild, never a wrong result.
     private static bool IsConfirmed(BatchWalk walk, in IndexEntry entry)
         => !walk.Segment.IndexesWritten || SegmentIndexes.Confirms(walk, entry) || walk.IsCold;
 }

@@ -3,8 +3,8 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>
-/// The first and the largest timestamp of one segment. Changed under the log's lock, read by anybody; what is not known is read when it is
-/// asked for.
+/// The first and the largest timestamp of one segment. Changed under the log's lock and read by any thread; unknown values are loaded on
+/// demand.
 /// </summary>
 internal sealed class SegmentTimes(Segment segment, IFileStore store)
 {
@@ -19,7 +19,7 @@ internal sealed class SegmentTimes(Segment segment, IFileStore store)
     {
         Unknown,
 
-        /// <summary>A file says so that nothing has confirmed.</summary>
+        /// <summary>Read from the time index file and not yet confirmed.</summary>
         Noted,
 
         Known,
@@ -59,8 +59,8 @@ internal sealed class SegmentTimes(Segment segment, IFileStore store)
     }
 
     /// <summary>
-    /// As <see cref="Largest"/>, but of a segment whose indexes were not needed yet only the last entry of the time index is read, and
-    /// believed: to look through many segments costs little. Who finds nothing where it led goes on.
+    /// Like <see cref="Largest"/>, but for a segment whose indexes are not loaded it reads and trusts only the last time index entry, so
+    /// that scanning many segments is cheap. A caller that finds nothing in the segment continues with the next.
     /// </summary>
     public TimeEntry LargestNoted
     {
