@@ -10,7 +10,7 @@ public sealed class CrossBrokerTransactionTests
     [InlineData(9, 4, true)]
     [InlineData(12, 5, true)]
     [InlineData(12, 5, false)]
-    public async Task Partition_asks_the_coordinator_and_gets_its_markers(short produceVersion, short endVersion, bool isCommit)
+    public async Task Partition_calls_the_coordinator_and_gets_markers(short produceVersion, short endVersion, bool isCommit)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2);
         using TestClient coordinator = await cluster.Brokers[0].ConnectAsync();

@@ -12,7 +12,7 @@ public sealed class ClientQuotaTests(RunningBroker broker) : IClassFixture<Runni
 {
     private const int Records = 240;
 
-    // Ten seconds' worth may come at once, the rest only at the rate.
+    // Ten seconds of quota may be used in a burst; after that the rate applies.
     private const int BytesPerSecond = 20_000;
 
     [KafkaToolsFact]
@@ -33,7 +33,7 @@ public sealed class ClientQuotaTests(RunningBroker broker) : IClassFixture<Runni
     }
 
     [Fact]
-    public async Task Clients_of_librdkafka_over_their_quota_see_throttle_times_and_get_all_done()
+    public async Task Librdkafka_clients_over_their_quota_see_throttle_times_and_complete_their_work()
     {
         var topic = broker.NewTopicName("quota");
         await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic);

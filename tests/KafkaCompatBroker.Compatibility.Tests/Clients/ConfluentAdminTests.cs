@@ -72,7 +72,7 @@ public sealed class ConfluentAdminTests(RunningBroker broker) : IClassFixture<Ru
     }
 
     [Fact]
-    public async Task The_newer_admin_calls_answer()
+    public async Task The_newer_admin_calls_succeed()
     {
         var topic = broker.NewTopicName("newer");
         await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic, partitions: 2);

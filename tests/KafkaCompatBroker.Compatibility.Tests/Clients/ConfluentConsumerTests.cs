@@ -8,7 +8,7 @@ public sealed class ConfluentConsumerTests(RunningBroker broker) : IClassFixture
     private const long FirstMs = 1_760_000_000_000;
 
     [Fact]
-    public async Task Every_partition_is_read_from_the_offset_asked_for()
+    public async Task Every_partition_is_read_from_the_requested_offset()
     {
         var topic = broker.NewTopicName("partitions");
         await FillAsync(topic, partitions: 3, records: 50);

@@ -25,14 +25,14 @@ public sealed class ConfluentGroupTests(RunningBroker broker) : IClassFixture<Ru
         }
 
         await first.UntilOwnsAsync(Partitions);
-        // What the second has read and committed meanwhile, the first does not get.
+        // The first member does not get the records that the second has read and committed meanwhile.
         await UntilAsync(() => first.Records.Concat(second.Records).DistinctBy(record => record.Message.Value).Count() == 60);
     }
 
     [Theory]
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]
-    public async Task Next_member_goes_on_where_the_last_one_committed(GroupProtocol protocol)
+    public async Task Next_member_resumes_from_the_committed_offset(GroupProtocol protocol)
     {
         var topic = await FilledTopicAsync("resume", records: 40, partitions: 1);
         await using (var first = Member(topic, protocol, config => config.EnableAutoCommit = false))
@@ -71,7 +71,7 @@ public sealed class ConfluentGroupTests(RunningBroker broker) : IClassFixture<Ru
     [Theory]
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]
-    public async Task Paused_partitions_rest_and_a_seek_reads_again(GroupProtocol protocol)
+    public async Task Paused_partitions_return_no_records_and_a_seek_reads_again(GroupProtocol protocol)
     {
         var topic = await FilledTopicAsync("pause", records: 10, partitions: 1);
         await using var member = Member(topic, protocol);

@@ -43,7 +43,7 @@ public sealed class ConfluentTransactionTests(RunningBroker broker) : IClassFixt
     }
 
     [Fact]
-    public async Task Open_transaction_holds_readers_of_committed_records_back()
+    public async Task Open_transaction_blocks_read_committed_consumers()
     {
         var topic = await TopicAsync("open");
         using var producer = Transactional(topic);
@@ -82,7 +82,7 @@ public sealed class ConfluentTransactionTests(RunningBroker broker) : IClassFixt
     }
 
     [Fact]
-    public async Task Transaction_out_of_time_is_aborted_by_the_broker()
+    public async Task Timed_out_transaction_is_aborted_by_the_broker()
     {
         var topic = await TopicAsync("late");
         using var producer = Transactional(topic, config => (config.TransactionTimeoutMs, config.MessageTimeoutMs) = (6_000, 6_000));
@@ -97,7 +97,7 @@ public sealed class ConfluentTransactionTests(RunningBroker broker) : IClassFixt
     }
 
     [Fact]
-    public async Task Offsets_count_with_the_transaction_that_sends_them()
+    public async Task Offsets_are_committed_with_the_transaction_that_sends_them()
     {
         var topic = await TopicAsync("offsets");
         using var producer = Transactional(topic);

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 
-/// <summary>A client of its own make in JavaScript, which uses no flexible version of any API.</summary>
+/// <summary>An independent client implementation in JavaScript, which uses no flexible version of any API.</summary>
 public sealed class KafkaJsTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     [KafkaJsTheory]
@@ -11,6 +11,6 @@ public sealed class KafkaJsTests(RunningBroker broker) : IClassFixture<RunningBr
     [InlineData("positions")]
     [InlineData("transactions")]
     [InlineData("admin")]
-    public Task Does_what_people_do_with_it(string scenario) =>
+    public Task Common_usage_scenarios_succeed(string scenario) =>
         ClientPrograms.KafkaJsAsync(broker.Bootstrap, scenario, broker.NewTopicName($"kafkajs-{scenario}"));
 }

@@ -39,7 +39,7 @@ public sealed class KcatTests(RunningBroker broker) : IClassFixture<RunningBroke
     }
 
     [KcatFact]
-    public async Task Reads_as_a_member_of_a_group_and_goes_on_where_it_committed()
+    public async Task Reads_as_a_group_member_and_resumes_from_its_committed_offset()
     {
         var topic = broker.NewTopicName("kcat-group");
         await KcatAsync("one\ntwo\nthree\n", "-P", "-t", topic);

@@ -4,13 +4,15 @@ using static KafkaCompatBroker.Compatibility.Tests.Fixtures.NodeCluster;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Durability;
 
-/// <summary>Coordinators whose state has three replicas: another broker goes on with it when theirs is killed with kill -9.</summary>
+/// <summary>
+/// Coordinators whose state has three replicas: another broker takes over when the coordinator's broker is killed with kill -9.
+/// </summary>
 public sealed class CoordinatorFailoverTests
 {
     private const int Records = 1_500;
 
     [Fact]
-    public async Task Transactions_and_groups_go_on_where_they_were_after_their_coordinators_were_killed()
+    public async Task Transactions_and_groups_resume_after_their_coordinators_were_killed()
     {
         await using var cluster = await StartAsync(Node(), Node(), Node());
         ReplicatedTopics topics = new(cluster);
@@ -35,7 +37,7 @@ public sealed class CoordinatorFailoverTests
     }
 
     [Fact]
-    public async Task Commits_that_were_acknowledged_are_there_after_their_coordinator_was_killed()
+    public async Task Acknowledged_commits_survive_a_killed_coordinator()
     {
         await using var cluster = await StartAsync(Node(), Node(), Node());
         ReplicatedTopics topics = new(cluster);

@@ -19,7 +19,7 @@ public sealed partial class FrozenDiskTests
     [FrozenDiskTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Clients_go_on_while_one_of_three_nodes_is_frozen_and_every_record_is_read_once(bool isActiveController)
+    public async Task Clients_continue_while_one_of_three_nodes_is_frozen_and_every_record_is_read_once(bool isActiveController)
     {
         using PowerCutDisk first = new(), second = new(), third = new();
         PowerCutDisk[] disks = [first, second, third];

@@ -15,7 +15,7 @@ public sealed class FullClusterTests : IDisposable
     private readonly SmallDisk[] _disks = [new(megabytes: 48), new(megabytes: 48), new(megabytes: 48)];
 
     [SmallDiskFact]
-    public async Task A_full_cluster_commits_offsets_restarts_a_node_and_deletes_a_topic_and_then_producers_go_on()
+    public async Task A_full_cluster_commits_offsets_restarts_a_node_deletes_a_topic_and_then_accepts_records()
     {
         await using NodeCluster cluster = await StartAsync();
         ReplicatedTopics topics = new(cluster);
@@ -63,7 +63,7 @@ public sealed class FullClusterTests : IDisposable
         await WriteMegabytesAsync(topics.Bootstrap, "big", 25);
         await topics.UntilInSyncAsync("big", 2, 3);
 
-        // The response waits for every broker that is alive, and the one that does not fetch may be too late for it.
+        // The response waits for every live broker, and the one that does not fetch may miss the timeout.
         using IAdminClient admin = ConfluentClients.Admin(topics.Bootstrap);
         Task deleting = admin.DeleteRecordsAsync([new TopicPartitionOffset("big", 0, Offset.End)]);
 
@@ -72,7 +72,7 @@ public sealed class FullClusterTests : IDisposable
     }
 
     [SmallDiskAndKafkaFact]
-    public async Task Java_and_librdkafka_producers_go_on_while_the_disk_of_their_leader_is_full_and_each_record_is_there_once()
+    public async Task Java_and_librdkafka_producers_continue_without_duplicates_while_their_leaders_disk_is_full()
     {
         const int JavaRecords = 3_000;
         await using NodeCluster cluster = await StartAsync();

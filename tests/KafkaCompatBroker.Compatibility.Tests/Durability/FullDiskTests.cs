@@ -4,7 +4,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Durability;
 
 /// <summary>
-/// A full disk stops writes, not the broker; the real Kafka gives the directory up instead, so this is asked of our executable only.
+/// A full disk stops writes, not the broker. Apache Kafka takes the directory offline instead, so this runs against our executable only.
 /// </summary>
 [Collection(MountCollection.Name)]
 public sealed class FullDiskTests

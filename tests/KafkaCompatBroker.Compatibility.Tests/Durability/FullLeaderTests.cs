@@ -10,10 +10,10 @@ public sealed class FullLeaderTests
     private const string Topic = "t";
 
     [SmallDiskFact]
-    public Task A_leader_with_a_full_disk_hands_over_and_rejoins_when_there_is_room() => FillAndFreeAsync(Ours("controller"));
+    public Task A_leader_with_a_full_disk_gives_up_leadership_and_rejoins_when_there_is_space() => FillAndFreeAsync(Ours("controller"));
 
     [SmallDiskAndKafkaFact]
-    public Task Apache_Kafkas_controller_carries_out_the_hand_over() => FillAndFreeAsync(Real("controller"));
+    public Task Apache_Kafkas_controller_moves_the_leadership() => FillAndFreeAsync(Real("controller"));
 
     private static async Task FillAndFreeAsync(NodePlan controller)
     {

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Durability;
 
-/// <summary>kill -9 takes the process, not what the operating system already has.</summary>
+/// <summary>kill -9 ends the process but does not lose the data that is already in the page cache.</summary>
 public sealed class KilledBrokerTests
 {
     private const int Rounds = 3;

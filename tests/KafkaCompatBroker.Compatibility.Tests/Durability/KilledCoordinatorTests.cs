@@ -3,7 +3,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Durability;
 
-/// <summary>What a coordinator acknowledged is there after kill -9, and members of a group come back by themselves.</summary>
+/// <summary>Commits that a coordinator acknowledged survive kill -9, and group members rejoin by themselves.</summary>
 public sealed class KilledCoordinatorTests
 {
     private const string Topic = "committed";
@@ -44,7 +44,7 @@ public sealed class KilledCoordinatorTests
     }
 
     [Fact]
-    public async Task Group_goes_on_after_its_coordinator_was_killed()
+    public async Task Group_continues_after_its_coordinator_was_killed()
     {
         using var node = new BrokerNode(["offsets.topic.num.partitions=3"]);
         await node.FormatAsync();
@@ -59,7 +59,7 @@ public sealed class KilledCoordinatorTests
         await ProduceAsync(node.Bootstrap, 10);
         await member.UntilReadAsync(20);
         await member.UntilOwnsAsync(2);
-        // Before the broker goes, or it would wait a whole session for somebody to take leave of.
+        // Dispose before the broker stops, or the member would wait a whole session for a coordinator to send LeaveGroup to.
         await member.DisposeAsync();
     }
 

@@ -10,7 +10,7 @@ public sealed class KilledReplicasTests
     private const string Topic = "t";
 
     [Fact]
-    public async Task Nothing_acknowledged_is_lost_with_a_leader_and_a_follower_that_are_killed()
+    public async Task No_acknowledged_record_is_lost_when_a_leader_and_a_follower_are_killed()
     {
         await using var cluster = await StartAsync(Node(), Node(), Node());
         ReplicatedTopics topics = new(cluster);
@@ -36,9 +36,9 @@ public sealed class KilledReplicasTests
     }
 
     [Fact]
-    public async Task Last_of_three_replicas_serves_what_is_committed_and_takes_no_more_until_another_returns()
+    public async Task Last_of_three_replicas_serves_committed_records_and_refuses_writes_until_another_returns()
     {
-        // The controller is elsewhere: what is asked here is what a leader does that the controller has left alone.
+        // The controller is a separate node: this test is about what a leader does when the controller has left it as the only replica.
         await using var cluster = await StartAsync(Node("broker"), Node("broker"), Node("broker"), Node("controller"));
         ReplicatedTopics topics = new(cluster);
         await topics.CreateAsync(Topic, 2, 1, 3);
@@ -46,7 +46,7 @@ public sealed class KilledReplicasTests
 
         await cluster.KillAsync(2);
         await topics.UntilInSyncAsync(Topic, 1, 3);
-        // A follower hears of a commit after the producer does, and alone it could not find out any more.
+        // A follower learns the high watermark after the producer gets its response, and could not learn it once it is alone.
         ConfluentClients.Read(cluster.Bootstrap(1), Topic, 0, 1);
         await cluster.KillAsync(3);
         await topics.UntilInSyncAsync(Topic, 1);
@@ -63,7 +63,7 @@ public sealed class KilledReplicasTests
     }
 
     [Fact]
-    public async Task Unclean_leader_loses_what_it_does_not_have_and_the_old_one_cuts_it()
+    public async Task Unclean_leader_loses_the_records_it_lacks_and_the_old_leader_truncates_them()
     {
         await using var cluster = await StartAsync(Node("broker"), Node("broker"), Node("broker"), Node("controller"));
         ReplicatedTopics topics = new(cluster);
@@ -74,7 +74,7 @@ public sealed class KilledReplicasTests
         for (var i = 0; i < 3; i++) Assert.Equal(ErrorCode.NoError, await ProduceAsync(cluster, Acks.Leader, "lost"));
 
         await cluster.KillAsync(2);
-        // As after a loss of power: a broker that says it has lost nothing would lead at once.
+        // Simulates a power loss: a broker that reports no lost data would become the leader at once.
         File.Delete(Path.Combine(cluster.DataDirectory(3), ".kafka_running"));
         await cluster.StartAsync(3);
         await cluster.SeesAsync(1, 1, 3);

@@ -11,7 +11,7 @@ public sealed class LastReplicaTests
     private const string Topic = "t";
 
     [PowerCutFact]
-    public async Task A_power_cut_of_the_last_replica_loses_nothing_that_the_one_before_has()
+    public async Task A_power_cut_of_the_last_replica_loses_no_record_that_the_previous_replica_has()
     {
         using PowerCutDisk disk = new();
         await using var cluster = await StartAsync(
@@ -25,7 +25,7 @@ public sealed class LastReplicaTests
         await load.MoreAsync(300);
         await load.StopAsync();
 
-        // It still has all of it, and says so when it comes back.
+        // This broker still has all records, and reports that when it restarts.
         await cluster.KillAsync(3);
         await topics.UntilInSyncAsync(Topic, 2);
         disk.CutPower();

@@ -71,7 +71,7 @@ public sealed class LostOffsetsTests
             await broker.StopAsync();
         }
 
-        // Damage at the very end is cut and set aside; damage before it is given up.
+        // Damage at the very end of the log is truncated and set aside; damaged records before it are lost.
         string directory = Path.Combine(node.DataDirectory, "t-0");
         DamagedTopic.Flip(directory, "second");
         DamagedTopic.Flip(directory, "fourth");

@@ -3,13 +3,13 @@ using static KafkaCompatBroker.Compatibility.Tests.Fixtures.NodeCluster;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Durability;
 
-/// <summary>Brokers of ours and one of the real Apache Kafka copy each other's partitions.</summary>
+/// <summary>Our brokers and one Apache Kafka broker replicate each other's partitions.</summary>
 public sealed class MixedReplicasTests
 {
     private const int Kafkas = 3;
 
     [KafkaToolsFact]
-    public async Task Replicas_are_equal_byte_for_byte_whoever_leads_and_after_a_leader_is_killed()
+    public async Task Replicas_are_byte_identical_under_either_leader_and_after_a_leader_is_killed()
     {
         await using var cluster = await StartAsync(Ours(), Ours(), Real());
         await KafkaTools.RunAsync(

@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 internal sealed record TopicState(int Partitions, string RetentionMs);
 
 /// <summary>
-/// Administration over one connection to one broker, each request sent once: what has no answer has an outcome that nobody knows.
+/// An admin client on one connection to one broker. It sends each request once, so a request without a response has an unknown outcome.
 /// </summary>
 internal sealed class AdminConnection : IDisposable
 {
@@ -105,7 +105,7 @@ internal sealed class AdminConnection : IDisposable
         return brokers;
     }
 
-    /// <summary>The partitions of a topic as this broker sees them; none when it does not know the topic or does not answer.</summary>
+    /// <summary>The partitions of a topic as this broker sees them; none if it does not know the topic or does not respond.</summary>
     public async Task<MetadataResponse.MetadataResponsePartition[]> PartitionsAsync(string topic)
     {
         MetadataResponse.MetadataResponsePartition[] partitions = [];
@@ -118,7 +118,7 @@ internal sealed class AdminConnection : IDisposable
         return partitions;
     }
 
-    /// <summary>All topics as this broker sees them; null when it does not answer.</summary>
+    /// <summary>All topics as this broker sees them; null if it does not respond.</summary>
     public async Task<Dictionary<string, TopicState>?> TopicsAsync()
     {
         Dictionary<string, TopicState>? topics = null;
@@ -135,7 +135,7 @@ internal sealed class AdminConnection : IDisposable
                                 ResourceType = TopicResource, ResourceName = topic.Name!, ConfigurationKeys = [Retention],
                             })],
                 }, 4);
-            // A topic that went between the two questions has no properties.
+            // A topic that was deleted between the two requests has no configs.
             var retention = configs.Results.Where(static result => result.Configs.Length == 1)
                 .ToDictionary(static result => result.ResourceName, static result => result.Configs[0].Value!);
             topics = metadata.Topics.Where(topic => retention.ContainsKey(topic.Name!))

@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 /// <summary>
-/// Administrators that create and delete topics, add partitions and change properties all the time, and remember every change that was
-/// acknowledged. A topic whose last change has no answer, or an error, is left alone: it may be in the state before or in the one after.
+/// Admin clients that continuously create and delete topics, add partitions and change configs, and record every acknowledged change. A
+/// topic whose last change got no response, or an error, is not changed again: it may be in the old state or in the new one.
 /// </summary>
 internal sealed class AdminLoad : IAsyncDisposable
 {
@@ -150,7 +150,7 @@ internal sealed class AdminLoad : IAsyncDisposable
         ? "absent" : $"{state.Partitions} partitions kept {state.RetentionMs} ms";
 
     /// <summary>
-    /// What is known of a topic: the state that was acknowledged last, and the one that a change without an answer would lead to.
+    /// The known states of a topic: the last acknowledged one, and the one that a change without a response would lead to.
     /// </summary>
     private sealed class KnownTopic
     {

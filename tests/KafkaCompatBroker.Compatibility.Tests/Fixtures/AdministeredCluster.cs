@@ -10,7 +10,7 @@ public sealed class AdministeredCluster : IAsyncLifetime
     public async Task InitializeAsync()
     {
         if (Requirements.NoJavaCompiler is not null) return;
-        // No node fails here: one that stands still on a busy machine shall cause no election.
+        // No node fails here: a node that stalls on a busy machine must not cause an election.
         Nodes = await DynamicCluster.StartAsync(property: "controller.quorum.fetch.timeout.ms=20000");
         Tools = ToolSession.Start(Nodes);
     }

@@ -28,7 +28,7 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
 
     private string Everything => string.Join('\n', _output.Concat(_errors));
 
-    /// <summary>Starts a program that becomes a broker, and waits until it serves, or says something else.</summary>
+    /// <summary>Starts a program that becomes a broker, and waits until it logs that it serves, or logs the awaited text.</summary>
     public static async Task<BrokerProcess> StartAsync(
         string program, IEnumerable<string> arguments, string? workingDirectory = null, string awaited = ServingLine)
     {
@@ -42,7 +42,7 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
         start.Environment["KAFKA_HEAP_OPTS"] = "-Xmx512M";
         start.Environment["KAFKA_RELEASE"] = "4.4";
 
-        // Nodes of many tests run at once, and the endpoint has one port unless it is told another.
+        // Nodes of many tests run at once, and the HTTP endpoint has a fixed default port.
         start.Environment.TryAdd("KAFKA_HTTP_LISTENER", "");
         start.Environment["KAFKA_OPTS"] = $"-Dkafka.log.level=info {Jvm.Options}";
         var broker = new BrokerProcess(new Process { StartInfo = start, EnableRaisingEvents = true }, awaited);
@@ -58,7 +58,7 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
         return broker;
     }
 
-    /// <summary>Asks for a controlled shutdown and waits for it; anything but exit code 0 fails the test.</summary>
+    /// <summary>Requests a controlled shutdown and waits for it; anything but exit code 0 fails the test.</summary>
     public async Task StopAsync(int signal = 15)
     {
         Signal(signal);

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
-/// <summary>What a program that ran to its end said.</summary>
+/// <summary>The exit code and output of a program that has ended.</summary>
 internal sealed record CommandResult(string Command, int ExitCode, string Output, string Errors)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);

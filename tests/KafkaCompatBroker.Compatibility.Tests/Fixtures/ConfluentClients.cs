@@ -48,11 +48,11 @@ internal static class ConfluentClients
         return records;
     }
 
-    /// <summary>Commits, and again while the coordinator loads or moves: librdkafka gives that up after two retries.</summary>
+    /// <summary>Commits, and retries while the coordinator loads or moves: librdkafka gives up after two retries.</summary>
     public static Task CommitAsync(this IConsumer<string, string> consumer, TopicPartitionOffset offset) =>
         WhenCoordinatedAsync(() => consumer.Commit([offset]));
 
-    /// <summary>The committed offset, asked for with the same patience.</summary>
+    /// <summary>Fetches the committed offset, with the same retries.</summary>
     public static async Task<Offset> CommittedAsync(this IConsumer<string, string> consumer, TopicPartition partition)
     {
         var offset = Offset.Unset;

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 /// <summary>
-/// Combined nodes of ours with the ids 1 to 3, and later ones that are formatted without voters. The voters stand in the log (KIP-853), or
-/// are configured. Every second node is in the same rack.
+/// Our combined nodes with the ids 1 to 3, and later ones that are formatted without voters. The voters are recorded in the log (KIP-853)
+/// or configured statically. Every second node is in the same rack.
 /// </summary>
 internal sealed class DynamicCluster : IAsyncDisposable
 {
@@ -39,7 +39,7 @@ internal sealed class DynamicCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>The directory id of a founder whose voters stand in the log.</summary>
+    /// <summary>The directory id of an initial voter when the voters are recorded in the log.</summary>
     public static string DirectoryId(int id) => $"{(char)('a' + id)}aaaaaaaaaaaaaaaaaaaAA";
 
     public string Bootstrap(int id = 1) => $"localhost:{_ports[id - 1]}";
@@ -52,7 +52,7 @@ internal sealed class DynamicCluster : IAsyncDisposable
 
     public string Write(string name, string text) => _scratch.Write(name, text);
 
-    /// <summary>Formats a node that learns of the voters from those who have them.</summary>
+    /// <summary>Formats a node that learns the voters from the running controllers.</summary>
     public Task FormatLateNodeAsync(int id, string property = "") =>
         FormatAsync(id, $"{BootstrapControllers}\n{property}", "--no-initial-controllers");
 
@@ -65,7 +65,7 @@ internal sealed class DynamicCluster : IAsyncDisposable
     public Task<BrokerProcess> LaunchAsync(int id) =>
         BrokerProcess.StartAsync(BrokerNode.Script("kafka-server-start.sh"), [PropertiesFile(id)]);
 
-    /// <summary>Waits until all nodes that run know of every change that was answered.</summary>
+    /// <summary>Waits until all running nodes know of every acknowledged change.</summary>
     public Task UntilAgreedAsync() => MetadataSpread.UntilEverywhereAsync([.. _running.Keys.Select(id => _ports[id - 1])]);
 
     public async Task StopAsync(int id)

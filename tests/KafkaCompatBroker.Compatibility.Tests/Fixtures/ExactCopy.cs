@@ -4,7 +4,7 @@ using Confluent.Kafka;
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 /// <summary>
-/// Copies one topic of one partition into one of two, in transactions that also commit how far it is, whatever happens to the brokers.
+/// Copies a topic with one partition into a topic with two, in transactions that also commit the source offset, despite broker failures.
 /// </summary>
 internal sealed class ExactCopy(string bootstrap, int records)
 {
@@ -50,7 +50,7 @@ internal sealed class ExactCopy(string bootstrap, int records)
         consumer.Assign([new TopicPartitionOffset(Target, 0, 0), new TopicPartitionOffset(Target, 1, 0)]);
         List<int> values = [];
         HashSet<Partition> atEnd = [];
-        // Markers follow the answer to a commit: until they are written, a partition ends before the last transaction.
+        // Markers are written after the commit's response. Until then, a partition ends before the last transaction.
         while (atEnd.Count < 2 || values.Count < records)
         {
             var record = consumer.Consume(Limit);
@@ -100,7 +100,7 @@ internal sealed class ExactCopy(string bootstrap, int records)
             }
             catch (KafkaException)
             {
-                // What became of the transaction the committed offset tells.
+                // The committed offset shows whether the transaction was committed.
             }
         }
     }
@@ -130,7 +130,7 @@ internal sealed class ExactCopy(string bootstrap, int records)
             }
             catch (KafkaRetriableException)
             {
-                // Nobody knows yet; the same commit again.
+                // The outcome is not known yet; retry the same commit.
             }
         }
     }

@@ -82,7 +82,7 @@ internal sealed class GroupMember : IAsyncDisposable
             }
             catch (ConsumeException passing) when (!passing.Error.IsFatal)
             {
-                // A broker that restarts, a topic that is being created: the client tries again.
+                // The client retries when a broker restarts or a topic is being created.
             }
         }
     }

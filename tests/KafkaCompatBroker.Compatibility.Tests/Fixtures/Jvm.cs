@@ -11,7 +11,7 @@ internal static class Jvm
     private static readonly string Archive = Path.Combine(AppContext.BaseDirectory, "kafka-tools.jsa");
     private static int _isArchiveClaimed;
 
-    /// <summary>The value of KAFKA_OPTS. A JVM passes over an archive that does not fit it.</summary>
+    /// <summary>The value of KAFKA_OPTS. A JVM ignores an archive that does not match it.</summary>
     public static string Options => File.Exists(Archive) ? $"{ShortLived} -XX:SharedArchiveFile={Archive}" : ShortLived;
 
     /// <summary>Runs a tool with the given options; the first to come here writes the archive.</summary>

@@ -7,8 +7,8 @@ internal static class KafkaTools
         ToolSession.CanRun(tool) ? ToolSession.RunInAnyAsync(tool, arguments) : RunWithInputAsync(tool, null, arguments);
 
     /// <summary>
-    /// Has the metadata shell read a file until it shows a text: on a busy machine it may answer from a part of the file. In a JVM of its
-    /// own, since now and then it does not end another time.
+    /// Runs the metadata shell on a file until it shows a text: on a busy machine it may print results from only a part of the file. It
+    /// gets its own JVM, because it sometimes hangs on a second run.
     /// </summary>
     public static Task<CommandResult> UntilShellShowsAsync(string text, string file, params string[] command) => UntilAsync(
         () => RunAsync("kafka-metadata-shell", ["--snapshot", file, .. command]),
@@ -17,7 +17,7 @@ internal static class KafkaTools
 
     public static async Task<CommandResult> RunWithInputAsync(string tool, string? input, params string[] arguments)
     {
-        // By itself it drops records, and still ends with 0, when a broker takes 1.5 s for an answer four times.
+        // With its defaults the tool drops records, and still exits with 0, when a broker takes 1.5 s to respond four times.
         if (tool == "kafka-console-producer")
             arguments = [.. arguments, "--request-timeout-ms", "30000", "--message-send-max-retries", "1000"];
         var script = Path.Combine(Requirements.KafkaHome!, "bin", tool + ".sh");

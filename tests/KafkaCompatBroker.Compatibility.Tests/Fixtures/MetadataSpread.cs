@@ -3,7 +3,9 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
-/// <summary>A change is answered when the active controller has it, and the next question may go to a node that has not yet.</summary>
+/// <summary>
+/// A change is acknowledged once the active controller has it, and the next request may go to a node that does not have it yet.
+/// </summary>
 internal static class MetadataSpread
 {
     /// <summary>Waits until each of these nodes of ours knows all that any of them knows now.</summary>

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
-/// <summary>A node of a cluster: whose software it runs, and its process.roles.</summary>
+/// <summary>A node of a cluster: which implementation it runs, and its process.roles.</summary>
 internal sealed record NodePlan(bool IsReal, string Roles)
 {
     /// <summary>Where it listens.</summary>
@@ -20,7 +20,7 @@ internal sealed record NodePlan(bool IsReal, string Roles)
     /// <summary>Its data directory; null for one of its own.</summary>
     public string? DataDirectory { get; init; }
 
-    /// <summary>What its command line begins with: a program that becomes the node.</summary>
+    /// <summary>The prefix of its command line: a program that launches the node.</summary>
     public IReadOnlyList<string> Launcher { get; init; } = [];
 }
 
@@ -112,7 +112,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         _running.TryRemove(id, out _);
     }
 
-    /// <summary>The active controller, as a broker says.</summary>
+    /// <summary>The active controller, as one broker reports it.</summary>
     public async Task<int> LeaderAsync(int broker)
     {
         CommandResult status = null!;
@@ -122,7 +122,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         return int.Parse(LeaderLine().Match(status.Output).Groups[1].Value, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>The active controller and its epoch, as one broker says over the wire; asked again until there is one.</summary>
+    /// <summary>The active controller and its epoch, as one broker reports them over the wire. Retries until there is one.</summary>
     public async Task<(int Id, int Epoch)> ActiveControllerAsync(int broker)
     {
         var (host, port) = Address(broker);
@@ -138,7 +138,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         return leader;
     }
 
-    /// <summary>Has a topic created over the wire by way of one broker, asking with new names until it is.</summary>
+    /// <summary>Creates a topic over the wire through one broker, retrying with new names until it succeeds.</summary>
     public Task CreateAsync(int broker, string topic)
     {
         var (host, port) = Address(broker);
@@ -167,7 +167,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
             $"broker {broker} does not see {string.Join(", ", brokers)} serve");
     }
 
-    /// <summary>Creates a topic by way of one broker, and waits until all know it.</summary>
+    /// <summary>Creates a topic through one broker, and waits until all brokers know it.</summary>
     public async Task CreateTopicAsync(string topic, int partitions, int broker)
     {
         await KafkaTools.RunAsync(
@@ -176,7 +176,9 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         await UntilKnownAsync(topic);
     }
 
-    /// <summary>Waits until every broker that runs knows a topic, and sees its partitions as wanted: a client may ask any.</summary>
+    /// <summary>
+    /// Waits until every running broker knows a topic and its partitions pass the assertion: a client may request metadata from any broker.
+    /// </summary>
     public async Task UntilKnownAsync(string topic, Action<MetadataResponse.MetadataResponsePartition>? assert = null)
     {
         foreach (int broker in RunningBrokers)
@@ -190,14 +192,14 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>The partitions of a topic, as one broker says over the wire.</summary>
+    /// <summary>The partitions of a topic, as one broker reports them over the wire.</summary>
     public async Task<MetadataResponse.MetadataResponsePartition[]> PartitionsAsync(string topic, int broker)
     {
         using var connection = await AdminConnection.OpenAsync(Address(broker));
         return await connection.PartitionsAsync(topic);
     }
 
-    /// <summary>Writes records by way of one broker and finds them by way of another.</summary>
+    /// <summary>Produces records through one broker and reads them through another.</summary>
     public async Task UseTopicAsync(string topic, int writer, int reader)
     {
         await UntilKnownAsync(topic, static partition => Assert.True(partition.LeaderId > 0));
@@ -209,7 +211,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         Assert.Equal(20, read.Lines.Sum(static line => int.Parse(line[(line.LastIndexOf(':') + 1)..], CultureInfo.InvariantCulture)));
     }
 
-    /// <summary>The brokers that lead a topic's partitions, as one broker says.</summary>
+    /// <summary>The leaders of a topic's partitions, as one broker reports them.</summary>
     public async Task<IReadOnlyList<int>> LeadersAsync(string topic, int broker)
     {
         await UntilKnownAsync(topic, static partition => Assert.True(partition.LeaderId > 0));

@@ -63,7 +63,7 @@ internal sealed class NodeNetwork : IDisposable
     {
         for (var id = 1; id <= _nodes; id++)
         {
-            // A namespace takes its links along only when the kernel gets to it, which may be after the next test asks for the names.
+            // The kernel removes a namespace's links asynchronously, possibly after the next test needs their names.
             Run("link", "del", Link(id));
             Run("netns", "del", Namespace(id));
         }

@@ -3,7 +3,7 @@ using Confluent.Kafka;
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 /// <summary>
-/// An idempotent producer that writes 0, 1, 2 and so on to one partition with acks=all, and goes on whatever happens to the brokers.
+/// An idempotent producer that writes 0, 1, 2 and so on to one partition with acks=all, and continues despite broker failures.
 /// </summary>
 internal sealed class OrderedLoad : IAsyncDisposable
 {

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
-/// <summary>Stands for OpenTelemetry's collector on loopback: keeps what comes by http/protobuf with its key.</summary>
+/// <summary>A fake OpenTelemetry collector on loopback. It keeps the http/protobuf exports that carry its key.</summary>
 internal sealed class OtlpReceiver : IDisposable
 {
     public const string Headers = "key=secret";
@@ -26,7 +26,7 @@ internal sealed class OtlpReceiver : IDisposable
     /// <summary>The values of each export of metrics, oldest first.</summary>
     public IEnumerable<List<PushedValue>> Metrics => Bodies("metrics").Select(static body => PushedMetrics.Read(body));
 
-    /// <summary>Whether a text is in what came of a signal.</summary>
+    /// <summary>Whether the exports of a signal contain a text.</summary>
     public bool Has(string signal, string text) => Bodies(signal).Any(body => body.AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0);
 
     public void Dispose() => _listener.Close();

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
-/// <summary>The first segments of a partition's replicas, byte for byte, without the room that is reserved behind their ends.</summary>
+/// <summary>The first segments of a partition's replicas, byte for byte, without the preallocated space after their ends.</summary>
 internal static class ReplicaLogs
 {
     private const int BytesMax = 8 * 1024 * 1024;

@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 /// <summary>Topics with several replicas on the first three brokers of a cluster, as a client sees them.</summary>
 internal sealed class ReplicatedTopics(NodeCluster cluster)
 {
-    /// <summary>Soon over for a broker that was killed, but not for one that stands still on a busy machine.</summary>
+    /// <summary>Sessions that expire soon for a killed broker, but not for one that stalls on a busy machine.</summary>
     public static IReadOnlyList<string> ShortSessions { get; } = ["broker.session.timeout.ms=6000", "broker.heartbeat.interval.ms=300"];
 
     /// <summary>All three brokers.</summary>
@@ -42,7 +42,7 @@ internal sealed class ReplicatedTopics(NodeCluster cluster)
         });
     }
 
-    /// <summary>Who leads the only partition of a topic, as the first broker that runs says.</summary>
+    /// <summary>The leader of a topic's only partition, as the first running broker reports it.</summary>
     public async Task<int> LeaderAsync(string topic) =>
         (await cluster.PartitionsAsync(topic, cluster.RunningBrokers.First())).Single().LeaderId;
 

@@ -24,7 +24,7 @@ internal static class Requirements
 
     public static string? NoKcat { get; } = OnPath("kcat") ? null : "kcat is not installed";
 
-    /// <summary>Many tools in one JVM, and judges that come as source.</summary>
+    /// <summary>Needed to run many tools in one JVM, and for checkers that come as Java source.</summary>
     public static string? NoJavaCompiler { get; } = OnPath("javac") ? NoKafkaTools : "javac is not installed";
 
     public static string? NoGoldenDataDir { get; } = GoldenHome is null

@@ -96,7 +96,7 @@ internal sealed class ToolSession : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // What it still prints is nobody else's answer.
+            // Kill it, so that its remaining output is not mistaken for that of another tool.
             _process.Kill(entireProcessTree: true);
             Assert.Fail($"{command} did not end within {Limit.TotalSeconds} s.");
         }

@@ -44,7 +44,7 @@ internal sealed class UnpackedImage : IDisposable
 
     public Task<BrokerProcess> StartAsync(params string[] variables) => BrokerProcess.StartAsync(_root["etc/kafka/docker/run"], variables);
 
-    /// <summary>Gives the one line with which the start is refused.</summary>
+    /// <summary>Returns the one error line of a failed startup.</summary>
     public async Task<string> RefusedAsync(params string[] variables)
     {
         var result = await CommandResult.RunAsync(_root["etc/kafka/docker/run"], ["KAFKA_HTTP_LISTENER=", .. variables]);

@@ -32,7 +32,7 @@ public sealed class ConfigProvidersTests : IDisposable
         Assert.Equal(InScratch(expected), Resolve(InScratch(text)));
 
     [Fact]
-    public void Without_a_provider_text_is_text() =>
+    public void Without_a_provider_a_placeholder_stays_literal() =>
         Assert.Equal("${env:HOST}", ConfigProviders.Resolve(
             new Dictionary<string, string> { ["broker.rack"] = "${env:HOST}" }, new Hashtable { ["HOST"] = "x" })["broker.rack"]);
 
@@ -47,7 +47,7 @@ public sealed class ConfigProvidersTests : IDisposable
     [Theory]
     [InlineData("${file:{dir}/none.properties:password}", "none.properties")]
     [InlineData("${env:path:HOST}", "Path is not supported")]
-    public void What_cannot_be_read_is_named(string text, string reason) =>
+    public void An_unreadable_source_is_named_in_the_error(string text, string reason) =>
         Assert.Contains(
             reason, Assert.Throws<BrokerConfigException>(() => Resolve(InScratch(text))).Message, StringComparison.Ordinal);
 
@@ -55,7 +55,7 @@ public sealed class ConfigProvidersTests : IDisposable
     [InlineData("config.providers.env.class", "no.Such")]
     [InlineData("config.providers.env.param.allowlist.pattern", "[")]
     [InlineData("config.providers.file.param.allowed.paths", "/nowhere")]
-    public void A_provider_that_cannot_be_made_is_refused(string name, string value) =>
+    public void A_provider_that_cannot_be_created_is_refused(string name, string value) =>
         Assert.Contains(
             value, Assert.Throws<BrokerConfigException>(() => Resolve("x", (name, value))).Message, StringComparison.Ordinal);
 

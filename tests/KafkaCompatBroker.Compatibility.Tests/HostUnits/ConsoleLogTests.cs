@@ -27,7 +27,7 @@ public sealed class ConsoleLogTests
     }
 
     [Fact]
-    public void A_name_neither_forges_a_line_nor_steers_a_terminal() => Assert.Equal(
+    public void A_name_cannot_inject_log_lines_or_terminal_escapes() => Assert.Equal(
         "[2026-11-21 01:02:03,004] WARN \"} | [now] ERROR \\u001b[2J\\u202e |  at orders-3 (kafka.server.BrokerServer)\n", Write(null));
 
     [Fact]

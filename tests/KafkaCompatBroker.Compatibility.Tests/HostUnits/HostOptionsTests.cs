@@ -31,6 +31,6 @@ public sealed class HostOptionsTests
     [InlineData("start", "file", "--override", "novalue")]
     [InlineData("start", "file", "--override", "=value")]
     [InlineData("start", "--unknown")]
-    public void Arguments_without_a_meaning_are_refused(params string[] arguments) =>
+    public void Unknown_arguments_are_refused(params string[] arguments) =>
         Assert.Throws<UsageException>(() => HostOptions.Parse(arguments));
 }

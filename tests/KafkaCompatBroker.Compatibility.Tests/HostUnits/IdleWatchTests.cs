@@ -7,7 +7,7 @@ public sealed class IdleWatchTests
     private readonly IdleWatch _watch = new(TimeSpan.Zero);
 
     [Fact]
-    public void A_busy_node_is_left_alone_until_an_interval_was_quiet()
+    public void A_busy_node_does_not_collect_until_an_interval_was_idle()
     {
         Assert.False(IsDue(cpuMs: 500, allocatedKib: 5_000));
         Assert.False(IsDue(cpuMs: 1_000, allocatedKib: 5_001));
@@ -15,7 +15,7 @@ public sealed class IdleWatchTests
     }
 
     [Fact]
-    public void An_idle_node_collects_whenever_enough_has_gathered()
+    public void An_idle_node_collects_whenever_enough_garbage_has_accumulated()
     {
         Assert.True(IsDue(cpuMs: 10, allocatedKib: 2_000));
         Assert.False(IsDue(cpuMs: 20, allocatedKib: 2_600));

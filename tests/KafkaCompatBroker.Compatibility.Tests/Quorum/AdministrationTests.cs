@@ -3,7 +3,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Quorum;
 
 /// <summary>
-/// Three nodes administered with Apache Kafka's tools; what is expected is what they print of three nodes of the real one.
+/// Three nodes administered with Apache Kafka's tools. The expected output is what the tools print for three Apache Kafka nodes.
 /// </summary>
 [Collection(AdministeredCollection.Name)]
 public sealed class AdministrationTests(AdministeredCluster cluster)
@@ -41,7 +41,7 @@ public sealed class AdministrationTests(AdministeredCluster cluster)
     }
 
     [ToolSessionFact]
-    public async Task Features_go_up_and_down_where_nothing_can_be_lost()
+    public async Task Features_are_upgraded_and_safely_downgraded()
     {
         Assert.Contains(
             "kraft.version was upgraded to 1.",
@@ -122,7 +122,7 @@ public sealed class AdministrationTests(AdministeredCluster cluster)
     }
 
     [ToolSessionFact]
-    public async Task Elections_answer_what_there_is_to_elect()
+    public async Task Leader_elections_report_their_outcome()
     {
         await RunAsync("kafka-topics", [.. ByBroker, "--create", "--topic", "elected", "--replica-assignment", "1,2,3"]);
         Assert.Contains(
@@ -142,7 +142,7 @@ public sealed class AdministrationTests(AdministeredCluster cluster)
     }
 
     [ToolSessionFact]
-    public async Task A_reassignment_is_refused_or_carried_out_and_then_over()
+    public async Task A_reassignment_is_refused_or_runs_to_completion()
     {
         await RunAsync("kafka-topics", [.. ByBroker, "--create", "--topic", "moved", "--replica-assignment", "1"]);
         var topics = cluster.Nodes.Write("topics.json", """{"version":1,"topics":[{"topic":"moved"}]}""");

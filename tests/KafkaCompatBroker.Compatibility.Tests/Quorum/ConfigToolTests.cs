@@ -2,7 +2,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Quorum;
 
-/// <summary>kafka-configs and kafka-client-metrics on three nodes, and what of it stands in the metadata log.</summary>
+/// <summary>kafka-configs and kafka-client-metrics on three nodes, and the records that they leave in the metadata log.</summary>
 [Collection(AdministeredCollection.Name)]
 public sealed class ConfigToolTests(AdministeredCluster cluster)
 {
@@ -11,7 +11,7 @@ public sealed class ConfigToolTests(AdministeredCluster cluster)
     private string[] ByController => ["--bootstrap-controller", cluster.Nodes.Controller(3)];
 
     [ToolSessionFact]
-    public async Task Everything_configurable_is_set_described_taken_back_and_found_in_the_log()
+    public async Task Everything_configurable_is_set_described_deleted_and_found_in_the_log()
     {
         await CredentialsAsync();
         await QuotasAsync();

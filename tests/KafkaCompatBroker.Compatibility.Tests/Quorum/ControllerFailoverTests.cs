@@ -17,13 +17,13 @@ public sealed class ControllerFailoverTests(ITestOutputHelper output)
         // Snapshots are written, and sent to a node that was away, in the middle of it.
         "metadata.log.max.record.bytes.between.snapshots=60000",
         "metadata.max.retention.bytes=200000",
-        // A broker that was killed may come back when its session is over.
+        // A broker that was killed can register again once its session has expired.
         "broker.session.timeout.ms=2000",
         "broker.heartbeat.interval.ms=300",
     ];
 
     [BrokerExecutableFact]
-    public async Task Nothing_acknowledged_is_lost_with_active_controllers_that_are_killed()
+    public async Task Nothing_acknowledged_is_lost_when_active_controllers_are_killed()
     {
         await using var cluster = await StartAsync();
         await using var load = new AdminLoad(cluster.Addresses);

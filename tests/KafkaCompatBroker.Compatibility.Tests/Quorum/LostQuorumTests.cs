@@ -9,7 +9,7 @@ public sealed class LostQuorumTests
     private const string Topic = "served";
 
     [Fact]
-    public async Task A_broker_serves_its_records_while_no_majority_of_controllers_lives()
+    public async Task A_broker_serves_its_records_while_the_controllers_have_no_quorum()
     {
         var plan = NodeCluster.Ours() with { Properties = ["broker.session.timeout.ms=6000", "broker.heartbeat.interval.ms=300"] };
         await using var cluster = await NodeCluster.StartAsync(plan, plan, plan);
@@ -20,7 +20,7 @@ public sealed class LostQuorumTests
         await ProduceAsync(producer, partition, "before");
 
         await Task.WhenAll(cluster.KillAsync(2), cluster.KillAsync(3));
-        // Longer than sessions of brokers, fetches of followers and the patience of a leader.
+        // Longer than the broker session timeout, the followers' fetch timeout and the leader's timeout.
         for (var round = 0; round < 2; round++)
         {
             await ProduceAsync(producer, partition, $"without {round}");

@@ -3,11 +3,13 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Quorum;
 
-/// <summary>The disk of the active controller fails: it accepts nothing that it cannot keep, and the others go on.</summary>
+/// <summary>
+/// The disk of the active controller fails: it acknowledges nothing that it cannot persist, and the other controllers continue.
+/// </summary>
 public sealed class MetadataDiskTests
 {
     [SmallDiskFact]
-    public async Task A_full_disk_ends_a_leadership_and_no_node()
+    public async Task A_full_disk_makes_the_leader_resign_but_stops_no_node()
     {
         using var first = new SmallDisk(megabytes: 64);
         using var second = new SmallDisk(megabytes: 64);
@@ -34,7 +36,7 @@ public sealed class MetadataDiskTests
     }
 
     [StraceFact]
-    public async Task A_failed_sync_ends_the_node_and_what_it_could_not_keep_is_not_acknowledged()
+    public async Task A_failed_sync_stops_the_node_and_unpersisted_changes_are_not_acknowledged()
     {
         await using var cluster = await StartAsync(null, null, null);
         await using var load = new AdminLoad(cluster.Addresses);

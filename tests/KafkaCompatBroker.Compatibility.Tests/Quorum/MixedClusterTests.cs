@@ -3,13 +3,11 @@ using static KafkaCompatBroker.Compatibility.Tests.Fixtures.NodeCluster;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Quorum;
 
-/// <summary>
-/// Nodes of ours and of the real Apache Kafka in one cluster: the hardest judge of the quorum's wire protocol and records.
-/// </summary>
+/// <summary>Our nodes and Apache Kafka nodes in one cluster: the strictest test of the quorum's wire protocol and records.</summary>
 public sealed class MixedClusterTests
 {
     [KafkaToolsFact]
-    public async Task Our_broker_lives_under_controllers_of_the_real_Kafka()
+    public async Task Our_broker_runs_under_Apache_Kafka_controllers()
     {
         await using var cluster = await StartAsync(
             Real("controller"), Real("controller"), Real("controller"), Ours("broker"), Real("broker"));
@@ -17,7 +15,7 @@ public sealed class MixedClusterTests
     }
 
     [KafkaToolsFact]
-    public async Task A_broker_of_the_real_Kafka_lives_under_our_controllers()
+    public async Task An_Apache_Kafka_broker_runs_under_our_controllers()
     {
         await using var cluster = await StartAsync(
             Ours("controller"), Ours("controller"), Ours("controller"), Ours("broker"), Real("broker"));

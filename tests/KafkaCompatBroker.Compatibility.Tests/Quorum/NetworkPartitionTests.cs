@@ -6,17 +6,17 @@ using Xunit.Abstractions;
 namespace KafkaCompatBroker.Compatibility.Tests.Quorum;
 
 /// <summary>
-/// Three processes of ours, each in a network of its own, while links between them lose everything without a word. PARTITION_SECONDS makes
-/// the longest cut longer.
+/// Three of our processes, each in its own network, while links between them silently drop all packets. PARTITION_SECONDS makes the longest
+/// partition longer.
 /// </summary>
 [Collection(MountCollection.Name)]
 public sealed class NetworkPartitionTests(ITestOutputHelper output)
 {
-    // Shorter than the cut, and longer than a busy machine lets the leader stand still.
+    // Shorter than the network partition, and longer than a leader stalls on a busy machine.
     private const string PatientVoters = "controller.quorum.fetch.timeout.ms=6000";
 
     [NodeNetworkFact]
-    public async Task The_majority_goes_on_without_a_leader_that_is_cut_off_and_nothing_acknowledged_is_lost()
+    public async Task The_majority_continues_without_an_isolated_leader_and_nothing_acknowledged_is_lost()
     {
         using var network = new NodeNetwork(3);
         await using var cluster = await StartAsync(network);
@@ -61,7 +61,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
         var (leader, epoch) = await cluster.ActiveControllerAsync(1);
         var (follower, other) = (leader % 3 + 1, (leader + 1) % 3 + 1);
 
-        // It hears the other follower, which hears the leader: no two nodes see the same majority.
+        // It reaches the other follower, which reaches the leader: no two nodes see the same majority.
         network.CutBoth(leader, follower);
         await Task.Delay(TimeSpan.FromSeconds(8));
         await cluster.CreateAsync(other, "chain");

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Quorum;
 
-/// <summary>A node that stops to run, as in a long pause of its machine, and comes back as if no time had passed.</summary>
+/// <summary>A node that is suspended, as in a long pause of its machine, and resumes as if no time had passed.</summary>
 public sealed class PausedNodeTests
 {
     private const int Stop = 19;

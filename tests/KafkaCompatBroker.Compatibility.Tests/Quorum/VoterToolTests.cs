@@ -2,7 +2,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Quorum;
 
-/// <summary>Voters come and go by Apache Kafka's tools (KIP-853, KIP-996), and by their own choice.</summary>
+/// <summary>Voters are added and removed with Apache Kafka's tools (KIP-853, KIP-996), and automatically.</summary>
 public sealed class VoterToolTests
 {
     [ToolSessionFact]

@@ -32,7 +32,7 @@ public sealed class BitnamiTests : IDisposable
     }
 
     [BrokerExecutableFact]
-    public async Task Users_log_in_by_every_mechanism_and_the_default_password_is_never_used()
+    public async Task Users_authenticate_with_every_mechanism_and_the_default_password_is_never_used()
     {
         string[] node = [.. _image.Bitnami("SASL_PLAINTEXT"), "KAFKA_CFG_CONNECTION_FAILED_AUTHENTICATION_DELAY_MS=0"];
         Assert.Contains("no default", await _image.RefusedAsync(node), StringComparison.Ordinal);
@@ -86,7 +86,7 @@ public sealed class BitnamiTests : IDisposable
     }
 
     [BrokerExecutableFact]
-    public async Task A_mounted_file_with_an_authorizer_counts_and_variables_do_not_weaken_it()
+    public async Task A_mounted_file_with_an_authorizer_applies_and_variables_do_not_weaken_it()
     {
         _image.Write($"{Config}/server.properties", $"""
             process.roles=broker,controller

@@ -72,7 +72,7 @@ public sealed class CommandLineTests
     }
 
     [BrokerExecutableFact]
-    public async Task A_missing_file_is_one_line()
+    public async Task A_missing_file_is_reported_in_one_line()
     {
         var result = await CommandResult.RunAsync(BrokerNode.Script("kafka-server-start.sh"), ["/nowhere/server.properties"]);
         Assert.Equal(1, result.ExitCode);
@@ -92,7 +92,7 @@ public sealed class CommandLineTests
     }
 
     [BrokerExecutableFact]
-    public async Task A_directory_that_cannot_be_used_is_one_line()
+    public async Task An_unusable_directory_is_reported_in_one_line()
     {
         using var scratch = new ScratchDirectory();
         using var node = new BrokerNode(dataDirectory: Path.Combine(scratch.Write("file", ""), "data"));
@@ -100,7 +100,7 @@ public sealed class CommandLineTests
     }
 
     [BrokerExecutableFact]
-    public async Task A_taken_port_is_one_line_that_names_it()
+    public async Task A_port_in_use_is_reported_in_one_line_that_names_it()
     {
         using var node = new BrokerNode();
         using var other = new TcpListener(IPAddress.Loopback, node.Port);

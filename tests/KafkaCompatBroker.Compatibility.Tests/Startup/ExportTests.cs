@@ -5,7 +5,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Startup;
 
-/// <summary>What the executable sends to a collector, and tells kafka-jmx.sh.</summary>
+/// <summary>What the executable exports to a collector and reports to kafka-jmx.sh.</summary>
 public sealed class ExportTests : IDisposable
 {
     private const string Lag = "kafka.consumer_group.lag";

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Startup;
 
-/// <summary>What older compose files and volumes meet in the start script of the image.</summary>
+/// <summary>How the image's start script handles older compose files and volumes.</summary>
 public sealed class ImageStartTests : IDisposable
 {
     private readonly UnpackedImage _image = new();
@@ -62,7 +62,7 @@ public sealed class ImageStartTests : IDisposable
     }
 
     [RootFact]
-    public async Task A_volume_of_the_earlier_image_is_refused_with_the_step_that_mends_it()
+    public async Task A_volume_of_the_earlier_image_is_refused_with_the_step_that_fixes_it()
     {
         _image.Write("var/lib/kafka/data/meta.properties", "");
         (await CommandResult.RunAsync("sh", ["-ec", "chmod -R a+rX . && chown -R 1655 var"], workingDirectory: _image[""])).Succeeded();

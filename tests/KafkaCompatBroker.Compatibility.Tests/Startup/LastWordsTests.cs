@@ -2,7 +2,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Startup;
 
-/// <summary>A node that cannot start, or cannot go on, logs that in the words that operators search for.</summary>
+/// <summary>A node that cannot start or continue logs that in the words that operators search for.</summary>
 public sealed class LastWordsTests
 {
     [BrokerExecutableFact]

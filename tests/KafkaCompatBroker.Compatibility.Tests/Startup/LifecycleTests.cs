@@ -47,7 +47,7 @@ public sealed class LifecycleTests
     [InlineData(Terminate)]
     [InlineData(Interrupt)]
     [InlineData(HangUp)]
-    public async Task A_signal_shuts_down_in_order(int signal)
+    public async Task A_signal_causes_a_clean_shutdown(int signal)
     {
         using var node = new BrokerNode();
         await using var broker = await node.FormatAndStartAsync();

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Compatibility.Tests.Startup;
 public sealed class ServiceTests
 {
     [BrokerExecutableFact]
-    public async Task A_service_manager_hears_when_the_node_serves_and_when_it_stops()
+    public async Task A_service_manager_is_notified_when_the_node_is_ready_and_when_it_stops()
     {
         string name = $"notices-{Guid.NewGuid()}";
         using Socket manager = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { ReceiveTimeout = 60_000 };

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;
 
-/// <summary>Tools that ask what the cluster is.</summary>
+/// <summary>Tools that describe the cluster.</summary>
 public sealed class ClusterToolTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     [KafkaToolsFact]

@@ -13,11 +13,11 @@ public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<Run
     private const sbyte GroupResource = 32;
 
     /// <summary>
-    /// Nobody reads what the first consumer prints, so it is stuck with the records of its first poll when it is killed. The second one
-    /// gets the others at once, and those for the second time.
+    /// The test does not read the first consumer's output, so that consumer still holds the records of its first poll when it is killed.
+    /// The second consumer gets the other records at once, and those as a redelivery.
     /// </summary>
     [KafkaToolsFact]
-    public async Task What_a_killed_consumer_had_goes_to_the_other_one()
+    public async Task Records_held_by_a_killed_consumer_are_redelivered_to_the_other()
     {
         var topic = broker.NewTopicName("shared");
         await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic);

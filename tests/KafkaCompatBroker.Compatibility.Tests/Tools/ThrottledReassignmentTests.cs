@@ -21,7 +21,7 @@ public sealed class ThrottledReassignmentTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [KafkaToolsFact]
-    public async Task Replicas_move_no_faster_than_the_throttle_which_goes_when_they_have_moved()
+    public async Task Replicas_move_no_faster_than_the_throttle_which_is_removed_afterwards()
     {
         // With windows this long, what exceeds a throttle of one byte a second stays exceeded.
         NodePlan node =

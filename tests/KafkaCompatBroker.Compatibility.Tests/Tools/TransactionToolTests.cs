@@ -84,7 +84,7 @@ public sealed class TransactionToolTests(RunningBroker broker) : IClassFixture<R
         Assert.Contains("firstOffset: 2 lastOffset: 3", aborted.Output, StringComparison.Ordinal);
     }
 
-    // A transaction is complete a moment after its producer has the answer.
+    // A transaction completes shortly after its producer gets the response.
     private static Task UntilListedAsync(string bootstrap, string id, string state) => UntilPassesAsync(async () => Assert.Contains(
         (await KafkaTools.RunAsync("kafka-transactions", "--bootstrap-server", bootstrap, "list")).Lines,
         line => line.StartsWith(id, StringComparison.Ordinal) && line.Contains(state, StringComparison.Ordinal)));

@@ -65,7 +65,7 @@ public class ConfigRulesTests
     [InlineData("metric.reporters", "", true)]
     [InlineData("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter", true)]
     [InlineData("metric.reporters", "no.such.Reporter", false)]
-    public void What_cannot_take_effect_is_refused(string name, string value, bool isGood) =>
+    public void Values_that_cannot_take_effect_are_refused(string name, string value, bool isGood) =>
         Assert.Equal(isGood, CheckBroker(false, name, value) is null);
 
     [Theory]
@@ -111,7 +111,7 @@ public class ConfigRulesTests
     [InlineData("max.connections")]
     [InlineData("max.connection.creation.rate")]
     [InlineData("listener.name.plaintext.max.connections")]
-    public void A_running_broker_takes_no_limit_that_locks_everybody_out(string name)
+    public void A_running_broker_refuses_a_limit_that_would_lock_out_all_clients(string name)
     {
         Assert.NotNull(CheckBroker(true, name, "0"));
         Assert.Null(CheckBroker(true, name, "1"));
@@ -144,7 +144,7 @@ public class ConfigRulesTests
         Assert.Equal(isInvalidRequest, ClientMetricsConfigRules.Check(new Dictionary<string, string> { [name] = value })?.IsInvalidRequest);
 
     [Fact]
-    public void Hours_in_the_properties_file_are_a_topics_milliseconds()
+    public void Hours_in_the_properties_file_are_converted_to_a_topics_milliseconds()
     {
         var resolver = new ConfigResolver(new Dictionary<string, string> { ["log.retention.hours"] = "2", ["log.roll.hours"] = "1" });
         ConfigValues values = resolver.TopicValues(Nothing, DynamicBrokerConfigs.None);

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Coordination.Configs;
 
 namespace KafkaCompatBroker.Coordination.Tests.Configs;
 
-/// <summary>Reproduces what a running Apache Kafka 4.3.1 answered to DescribeConfigs.</summary>
+/// <summary>Reproduces the DescribeConfigs responses of a running Apache Kafka 4.3.1.</summary>
 public class DescribedConfigsTests
 {
     private static readonly Dictionary<string, string> Nothing = [];
@@ -21,29 +21,29 @@ public class DescribedConfigsTests
         new Dictionary<string, string> { ["min.insync.replicas"] = "1", ["log.cleaner.threads"] = "2" });
 
     [Fact]
-    public void Broker_answers_as_recorded() => AssertSame("broker", Resolver().DescribeBroker(Dynamic));
+    public void Broker_configs_match_the_recording() => AssertSame("broker", Resolver().DescribeBroker(Dynamic));
 
     [Fact]
-    public void Cluster_default_answers_as_recorded() => AssertSame("broker-default", Resolver().DescribeClusterDefault(Dynamic));
+    public void Cluster_default_configs_match_the_recording() => AssertSame("broker-default", Resolver().DescribeClusterDefault(Dynamic));
 
     [Fact]
-    public void Topic_answers_as_recorded() =>
+    public void Topic_configs_match_the_recording() =>
         AssertSame("topic", Resolver().DescribeTopic(new Dictionary<string, string> { ["retention.ms"] = "86400000" }, Dynamic));
 
     [Fact]
-    public void Group_answers_as_recorded() =>
+    public void Group_configs_match_the_recording() =>
         AssertSame(
             "group", Resolver().DescribeGroup(new Dictionary<string, string> { ["consumer.session.timeout.ms"] = "46000" }, Dynamic));
 
     [Fact]
-    public void Unset_group_answers_as_recorded() => AssertSame("group-unset", Resolver().DescribeGroup(Nothing, Dynamic));
+    public void Unset_group_configs_match_the_recording() => AssertSame("group-unset", Resolver().DescribeGroup(Nothing, Dynamic));
 
     [Fact]
-    public void Client_metrics_answer_as_recorded() =>
+    public void Client_metrics_configs_match_the_recording() =>
         AssertSame("client-metrics", ConfigResolver.DescribeClientMetrics(new Dictionary<string, string> { ["interval.ms"] = "1000" }));
 
     [Fact]
-    public void Unset_client_metrics_answer_as_recorded() =>
+    public void Unset_client_metrics_configs_match_the_recording() =>
         AssertSame("client-metrics-unset", ConfigResolver.DescribeClientMetrics(Nothing));
 
     // The recording shows folders as <path>.

@@ -28,7 +28,7 @@ public class AlterConfigsTests
     }
 
     [Fact]
-    public void A_broker_hears_again_of_a_property_that_is_set_to_its_present_value()
+    public void Setting_a_broker_property_to_its_current_value_still_writes_a_record()
     {
         int Written() => _fixture.Log.OfType<ConfigRecord>().Count();
         _fixture.Alter(_topic, "retention.ms", 0, "5000");
@@ -95,7 +95,7 @@ public class AlterConfigsTests
     }
 
     [Fact]
-    public void The_clusters_minimum_of_in_sync_replicas_cannot_be_taken_away_or_set_on_one_broker()
+    public void The_cluster_min_insync_replicas_cannot_be_deleted_or_set_on_one_broker()
     {
         Assert.Equal("1", _fixture.Image.ConfigsOf(ConfigResource.AllBrokers)["min.insync.replicas"]);
         Assert.Equal(ErrorCode.InvalidConfig, _fixture.Alter(ConfigResource.AllBrokers, "min.insync.replicas", 1, null).ErrorCode);

@@ -38,7 +38,7 @@ public sealed class AlterPartitionTests
     }
 
     [Fact]
-    public void Broker_that_is_fenced_or_of_another_start_is_not_eligible()
+    public void Broker_that_is_fenced_or_has_another_epoch_is_not_eligible()
     {
         int other = Others[0];
         Assert.Equal(ErrorCode.IneligibleReplica, Alter([Partition.Leader, other], brokerEpochOff: 1).ErrorCode);
@@ -48,14 +48,14 @@ public sealed class AlterPartitionTests
     }
 
     [Fact]
-    public void In_sync_replicas_without_the_leader_or_with_strangers_are_refused()
+    public void An_ISR_without_the_leader_or_with_invalid_replicas_is_refused()
     {
         Assert.Equal(ErrorCode.InvalidRequest, Alter([Others[0]]).ErrorCode);
         Assert.Equal(ErrorCode.InvalidRequest, Alter([Partition.Leader, Partition.Leader]).ErrorCode);
     }
 
     [Fact]
-    public void Leader_that_led_last_leads_again_when_nobody_is_sure_to_have_everything()
+    public void Last_known_leader_is_elected_when_no_replica_is_known_to_be_complete()
     {
         int[] order = Partition.Replicas;
         foreach (int id in order) _fixture.Heartbeat(id, wantFence: true);

@@ -78,7 +78,7 @@ public class BrokerLifeTests
     }
 
     [Fact]
-    public void A_partition_that_is_offline_when_eligible_replicas_are_turned_off_waits_for_one_that_has_everything()
+    public void A_partition_that_is_offline_when_ELR_is_disabled_waits_for_a_complete_replica()
     {
         var fixture = new ControllerFixture(2);
         fixture.Create("t", 1, 2);
@@ -130,7 +130,7 @@ public class BrokerLifeTests
     }
 
     [Fact]
-    public void Silent_brokers_are_fenced_after_their_session()
+    public void Silent_brokers_are_fenced_when_their_session_expires()
     {
         var fixture = new ControllerFixture(2);
         fixture.Heartbeat(1, nowMs: 110_000);

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Coordination.Tests.Controller;
 public class ControllerChoresTests
 {
     [Fact]
-    public void Leaders_go_back_to_the_first_replica_when_it_is_in_sync_again()
+    public void Leadership_returns_to_the_preferred_replica_when_it_is_in_sync_again()
     {
         var fixture = new ControllerFixture(brokers: 3);
         fixture.Create("t", partitions: 3, replicationFactor: 3);
@@ -56,7 +56,7 @@ public class ControllerChoresTests
     }
 
     [Fact]
-    public void A_broker_that_shuts_down_is_fenced_when_it_asks_again()
+    public void A_broker_that_shuts_down_is_fenced_on_its_next_heartbeat()
     {
         var fixture = new ControllerFixture(brokers: 2);
         fixture.Create("t", partitions: 4, replicationFactor: 2);
@@ -72,7 +72,7 @@ public class ControllerChoresTests
     }
 
     [Fact]
-    public void A_failed_directory_costs_its_partitions_their_leader_and_is_forgotten()
+    public void A_failed_directory_is_unregistered_and_its_partitions_lose_their_leader()
     {
         var fixture = new ControllerFixture(brokers: 2);
         fixture.Create("t", partitions: 2, replicationFactor: 2);
@@ -91,7 +91,7 @@ public class ControllerChoresTests
     }
 
     [Fact]
-    public void Replicas_are_noted_in_the_directory_that_their_broker_names()
+    public void Replicas_are_assigned_to_the_directory_that_their_broker_reports()
     {
         var fixture = new ControllerFixture(brokers: 2);
         fixture.Create("t", replicationFactor: 2);
@@ -141,7 +141,7 @@ public class ControllerChoresTests
     }
 
     [Fact]
-    public void A_controller_is_forgotten_but_not_the_active_one()
+    public void A_controller_can_be_unregistered_unless_it_is_active()
     {
         var fixture = new ControllerFixture();
         fixture.Run(fixture.Controller.RegisterController(new ControllerRegistrationRequest { ControllerId = 9 }));

@@ -54,7 +54,7 @@ public class CreateTopicsTests
     }
 
     [Fact]
-    public void A_name_twice_in_a_request_is_refused_once_and_others_go_on()
+    public void A_duplicate_name_in_a_request_is_refused_once_and_other_topics_are_created()
     {
         CreateTopicsResponse response = _fixture.Run(_fixture.Controller.CreateTopics(new CreateTopicsRequest
         {
@@ -65,7 +65,7 @@ public class CreateTopicsTests
     }
 
     [Fact]
-    public void Validate_only_answers_and_changes_nothing()
+    public void Validate_only_responds_and_changes_nothing()
     {
         CreateTopicsResponse response = _fixture.Run(_fixture.Controller.CreateTopics(new CreateTopicsRequest
         {
@@ -108,7 +108,7 @@ public class CreateTopicsTests
     }
 
     [Fact]
-    public void Replicas_go_round_brokers_and_racks()
+    public void Replicas_are_spread_over_brokers_and_racks()
     {
         var fixture = new ControllerFixture(6);
         fixture.Create("t", 12, 3);

@@ -38,7 +38,7 @@ public class EarlyFencingTests
     }
 
     [Fact]
-    public void Most_of_the_brokers_are_not_fenced_until_the_session_of_the_first_has_ended()
+    public void A_majority_of_brokers_is_not_fenced_until_the_session_of_the_first_has_expired()
     {
         ControllerFixture fixture = Cluster(brokers: 3, [1, 2, 3]);
 

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Tests.Controller;
 
-/// <summary>A cluster works at every metadata.version that Kafka 4.4 reads, and goes on when it is raised.</summary>
+/// <summary>A cluster works at every metadata.version that Kafka 4.4 reads, and keeps working when it is upgraded.</summary>
 public class EveryMetadataVersionTests
 {
     private const sbyte Upgrade = 1;
@@ -41,7 +41,7 @@ public class EveryMetadataVersionTests
     }
 
     [Fact]
-    public void A_broker_that_runs_on_tells_its_directories_when_they_begin_to_be_kept()
+    public void A_running_broker_registers_its_directories_once_the_metadata_version_supports_them()
     {
         var fixture = new ControllerFixture(0, 16);
         BrokerRegistrationRequest registration = fixture.Registration(1);
@@ -76,7 +76,7 @@ public class EveryMetadataVersionTests
     }
 
     [Fact]
-    public void Cordoned_directories_are_refused_before_they_are_kept()
+    public void Cordoned_directories_are_refused_before_the_metadata_version_supports_them()
     {
         var fixture = new ControllerFixture(2, 29);
         foreach (sbyte operation in (sbyte[])[0, 1])

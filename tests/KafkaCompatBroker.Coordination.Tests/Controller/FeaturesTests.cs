@@ -39,7 +39,7 @@ public class FeaturesTests
         Assert.Equal(code, Update("kraft.version", level, kind, validateOnly: false, current));
 
     [Fact]
-    public void A_controller_that_lacks_a_level_keeps_the_cluster_from_it()
+    public void A_controller_that_does_not_support_a_level_blocks_the_upgrade()
     {
         _fixture.Commit(
             [new RegisterControllerRecord
@@ -57,7 +57,7 @@ public class FeaturesTests
     [Theory]
     [InlineData(33, ErrorCode.None)]
     [InlineData(22, ErrorCode.InvalidUpdateVersion)]
-    public void A_level_may_come_together_with_what_it_needs(short metadataVersion, ErrorCode code)
+    public void A_level_may_be_set_together_with_its_dependencies(short metadataVersion, ErrorCode code)
     {
         var fixture = new ControllerFixture(1, 20);
         UpdateFeaturesResponse response = fixture.Run(fixture.Controller.UpdateFeatures(new UpdateFeaturesRequest
@@ -79,7 +79,7 @@ public class FeaturesTests
     }
 
     [Fact]
-    public void Updates_take_effect_unless_they_are_only_checked()
+    public void Updates_take_effect_unless_validate_only_is_set()
     {
         Update("group.version", 0, 2);
         Assert.Equal(1, _fixture.Image.Features["group.version"]);

@@ -17,7 +17,7 @@ public class LargeDecisionTests
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public void A_decision_that_was_written_in_part_is_finished_when_it_is_taken_again(string change)
+    public void A_partly_written_decision_is_completed_when_it_is_made_again(string change)
     {
         int count = Decide(Cluster(change), change).Records.Count;
         Assert.InRange(count, 3, 100);
@@ -46,7 +46,7 @@ public class LargeDecisionTests
     }
 
     [Fact]
-    public void What_users_create_stays_one_write()
+    public void Topic_creation_stays_atomic()
     {
         var fixture = new ControllerFixture();
         Assert.True(fixture.Controller.CreateTopics(new CreateTopicsRequest { Topics = [ControllerFixture.Topic("t", 10)] }).IsAtomic);
@@ -57,11 +57,11 @@ public class LargeDecisionTests
         ControllerFixture fixture = Cluster(change);
         fixture.Commit([.. Decide(fixture, change).Records.Take(written)]);
 
-        // The controller that goes on is another one.
+        // Another controller takes over.
         fixture.Controller.ForgetSessions();
         fixture.Run(Decide(fixture, change));
 
-        // A registration's epoch is its offset, which tells how it came about; all else must be the same.
+        // A registration's epoch is its offset, which depends on the history; everything else must be the same.
         return [.. fixture.Image.TopicsById.Values.OrderBy(topic => topic.Name).SelectMany(topic => topic.Partitions).Select(Show),
             .. fixture.Image.Brokers.Values.Select(broker => $"{broker.Id} {broker.IsFenced} {string.Join(' ', broker.LogDirs)}")];
     }

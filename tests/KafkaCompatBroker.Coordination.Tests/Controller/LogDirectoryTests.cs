@@ -4,10 +4,10 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Tests.Controller;
 
-/// <summary>What the controller makes of the log directories of brokers (KIP-858).</summary>
+/// <summary>How the controller handles the log directories of brokers (KIP-858).</summary>
 public class LogDirectoryTests
 {
-    // The session of the start before is over then.
+    // By then the session of the previous incarnation has expired.
     private const long Later = 10_000_000;
 
     private static readonly Uuid Good = new(5, 1);
@@ -43,7 +43,7 @@ public class LogDirectoryTests
     }
 
     [Fact]
-    public void A_broker_that_comes_back_and_tells_of_a_failure_in_one_breath_leads_nothing_in_that_directory()
+    public void A_broker_that_unfences_and_reports_a_failed_directory_at_once_leads_nothing_in_it()
     {
         ControllerFixture fixture = TwoDirectories();
         fixture.Heartbeat(1, wantFence: true);
@@ -53,7 +53,7 @@ public class LogDirectoryTests
     }
 
     [Fact]
-    public void A_replica_that_is_made_again_elsewhere_may_lead()
+    public void A_replica_that_is_recreated_in_another_directory_may_lead()
     {
         ControllerFixture fixture = TwoDirectories();
         Beat(fixture, [Bad]);

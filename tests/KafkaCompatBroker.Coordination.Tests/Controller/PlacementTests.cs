@@ -22,7 +22,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void Brokers_that_are_down_fill_up_and_never_lead()
+    public void Fenced_brokers_get_the_remaining_replicas_and_never_lead()
     {
         _fixture.Heartbeat(1, wantFence: true);
         _fixture.Heartbeat(3, wantFence: true);

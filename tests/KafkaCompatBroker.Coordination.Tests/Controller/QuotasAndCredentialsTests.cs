@@ -32,7 +32,7 @@ public class QuotasAndCredentialsTests
     [InlineData("ip", "not a host", "connection_creation_rate", 3)]
     [InlineData("user", "", "producer_byte_rate", 1.0)]
     [InlineData("team", "a", "producer_byte_rate", 1.0)]
-    public void A_quota_that_cannot_be_is_refused(string type, string name, string key, double value)
+    public void An_invalid_quota_is_refused(string type, string name, string key, double value)
     {
         var fixture = new ControllerFixture();
         Assert.Equal(ErrorCode.InvalidRequest, Alter(fixture, [(type, name)], (key, value)));

@@ -10,7 +10,7 @@ public sealed class ReassignmentTests
     private PartitionImage Partition => _fixture.Image.Topic("t")!.Partitions[0];
 
     [Fact]
-    public void A_move_is_not_cancelled_when_only_new_replicas_have_everything()
+    public void A_reassignment_is_not_cancelled_when_only_new_replicas_are_in_sync()
     {
         Create([1, 2]);
         Assert.Equal(ErrorCode.None, Move([3, 4]));
@@ -32,7 +32,7 @@ public sealed class ReassignmentTests
     }
 
     [Fact]
-    public void A_cancelled_move_keeps_the_replicas_that_were_there()
+    public void A_cancelled_reassignment_keeps_the_original_replicas()
     {
         Create([1, 2]);
         Move([2, 3]);
@@ -44,7 +44,7 @@ public sealed class ReassignmentTests
     }
 
     [Fact]
-    public void Another_target_keeps_what_is_in_sync_until_the_new_replicas_are()
+    public void A_changed_target_keeps_the_ISR_until_the_new_replicas_are_in_sync()
     {
         Create([1, 2, 3]);
         Move([4, 5, 6]);
@@ -60,7 +60,7 @@ public sealed class ReassignmentTests
     }
 
     [Fact]
-    public void With_fewer_replicas_a_move_ends_when_all_that_stay_are_in_sync()
+    public void A_reassignment_to_fewer_replicas_completes_when_all_that_stay_are_in_sync()
     {
         Create([1, 2, 3]);
         InSync(1, 2);
@@ -73,7 +73,7 @@ public sealed class ReassignmentTests
     }
 
     [Fact]
-    public void A_replica_that_stays_and_is_down_holds_no_move_up()
+    public void A_replica_that_stays_and_is_down_does_not_block_a_reassignment()
     {
         Create([1, 2, 3]);
         _fixture.Heartbeat(3, wantFence: true);

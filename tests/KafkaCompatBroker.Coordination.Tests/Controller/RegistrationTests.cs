@@ -33,7 +33,7 @@ public sealed class RegistrationTests
     [InlineData(0, 0, ErrorCode.None)]
     [InlineData(1, 0, ErrorCode.DuplicateBrokerRegistration)]
     [InlineData(0, 1, ErrorCode.DuplicateBrokerRegistration)]
-    public void A_broker_that_goes_on_from_its_last_epoch_at_the_same_address_need_not_wait_for_that_session(
+    public void A_broker_that_resumes_its_last_epoch_at_the_same_address_need_not_wait_for_that_session(
         int epochsBack, ushort portsFurther, ErrorCode expected)
     {
         var fixture = new ControllerFixture(2);
@@ -45,7 +45,7 @@ public sealed class RegistrationTests
     }
 
     [Fact]
-    public void The_controller_s_own_broker_gives_its_id_to_nobody_else()
+    public void No_other_broker_can_register_with_the_id_of_the_controllers_own_broker()
     {
         var fixture = new ControllerFixture();
         var controller = new MetadataController(
@@ -58,7 +58,7 @@ public sealed class RegistrationTests
         BrokerRegistrationRequest own = fixture.Registration(1);
         own.IncarnationId = Own;
 
-        // The broker of the run before counts for nothing, however short ago it was heard.
+        // The broker of the previous run is ignored, however recent its last heartbeat was.
         Assert.Equal(ErrorCode.None, Register(controller, own, 0));
         BrokerImage registered = controller.Image.Brokers[1];
         controller.Apply(controller.BrokerHeartbeat(

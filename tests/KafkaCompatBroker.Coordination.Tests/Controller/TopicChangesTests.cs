@@ -43,7 +43,7 @@ public class TopicChangesTests
     }
 
     [Fact]
-    public void Refuses_what_is_unknown_or_said_twice()
+    public void Refuses_unknown_and_duplicate_topics()
     {
         Uuid id = _fixture.Create("t").TopicId;
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, Delete(("no", default)).Responses[0].ErrorCode);

@@ -7,7 +7,8 @@ namespace KafkaCompatBroker.Coordination.Tests.Controller;
 /// <summary>Records as they come back from the log, each checked against what a node of that metadata.version can read.</summary>
 internal static class WrittenRecords
 {
-    // The metadata.version from which on Kafka's nodes read a version of a record; what is not here was always there, in version 0.
+    // The first metadata.version at which Kafka's nodes read each version of a record. Records that are not listed have always existed, in
+    // version 0.
     private static readonly Dictionary<Type, short[]> _since = new()
     {
         [typeof(RegisterBrokerRecord)] = [0, 7, 8, 17, 30],

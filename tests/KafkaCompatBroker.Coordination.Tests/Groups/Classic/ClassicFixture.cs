@@ -5,7 +5,7 @@ using KafkaCompatBroker.Simulation.Groups;
 
 namespace KafkaCompatBroker.Coordination.Tests.Groups.Classic;
 
-/// <summary>A shard and short forms of what members of the group "g" ask of it.</summary>
+/// <summary>A shard, and helpers for the requests that members of the group "g" send to it.</summary>
 internal sealed class ClassicFixture
 {
     public ClassicFixture(GroupSettings? settings = null) => Run = new GroupRun(settings);
@@ -28,7 +28,7 @@ internal sealed class ClassicFixture
     public GroupReply<JoinGroupResponse> Join(string memberId, string? instanceId = null, params string[] protocols) =>
         Run.Join(Request(memberId, instanceId, protocols));
 
-    /// <summary>A new dynamic member: asks for its id and joins with it.</summary>
+    /// <summary>A new dynamic member: requests its id and joins with it.</summary>
     public (string MemberId, GroupReply<JoinGroupResponse> Reply) JoinNew(params string[] protocols)
     {
         string memberId = Join("", null, protocols).Answer.MemberId;

@@ -31,7 +31,7 @@ public sealed class ClassicGroupTests
     }
 
     [Fact]
-    public void Somebody_new_extends_the_initial_delay_within_the_rebalance_timeout()
+    public void A_new_member_extends_the_initial_delay_within_the_rebalance_timeout()
     {
         GroupReply<JoinGroupResponse> first = _group.JoinNew().Reply;
         for (int i = 0; i < 2; i++)
@@ -79,7 +79,7 @@ public sealed class ClassicGroupTests
     }
 
     [Fact]
-    public void A_group_that_is_full_lets_nobody_in()
+    public void A_full_group_refuses_new_members()
     {
         _group.Stable(3);
         Assert.Equal((ErrorCode.GroupMaxSizeReached, ""), (_group.Join("").Answer.ErrorCode, _group.Join("").Answer.MemberId));
@@ -97,7 +97,7 @@ public sealed class ClassicGroupTests
     }
 
     [Fact]
-    public void Another_member_makes_the_others_join_again_and_who_does_not_is_removed()
+    public void A_new_member_starts_a_rebalance_and_members_that_do_not_rejoin_are_removed()
     {
         JoinGroupResponse[] old = _group.Stable(2);
         (string third, GroupReply<JoinGroupResponse> reply) = _group.JoinNew();
@@ -116,7 +116,7 @@ public sealed class ClassicGroupTests
     }
 
     [Fact]
-    public void A_leader_that_joins_again_starts_a_rebalance_a_follower_without_news_does_not()
+    public void A_rejoining_leader_starts_a_rebalance_and_an_unchanged_follower_does_not()
     {
         JoinGroupResponse[] members = _group.Stable(2);
         GroupReply<JoinGroupResponse> follower = _group.Join(members[1].MemberId);
@@ -139,7 +139,7 @@ public sealed class ClassicGroupTests
     }
 
     [Fact]
-    public void Who_does_not_sync_in_time_is_removed()
+    public void A_member_that_does_not_sync_in_time_is_removed()
     {
         JoinGroupResponse[] members = _group.Stable(2);
         GroupReply<JoinGroupResponse> leader = _group.Join(members[0].MemberId);
@@ -189,7 +189,7 @@ public sealed class ClassicGroupTests
     }
 
     [Fact]
-    public void A_member_id_that_nobody_comes_back_with_is_forgotten_and_lets_the_others_go_on()
+    public void A_pending_member_id_that_is_never_used_expires_and_unblocks_the_rebalance()
     {
         JoinGroupResponse member = _group.Stable(1)[0];
         string ghost = _group.Join("").Answer.MemberId;
@@ -212,7 +212,7 @@ public sealed class ClassicGroupTests
     }
 
     [Fact]
-    public void Whoever_waits_is_told_when_the_coordinator_moves()
+    public void Waiting_members_get_NOT_COORDINATOR_when_the_coordinator_moves()
     {
         GroupReply<JoinGroupResponse> join = _group.JoinNew().Reply;
         Run.Reload();
@@ -220,7 +220,7 @@ public sealed class ClassicGroupTests
     }
 
     [Fact]
-    public void An_assignment_that_is_not_written_is_not_given_and_may_be_sent_again()
+    public void An_assignment_whose_append_fails_is_not_returned_and_may_be_sent_again()
     {
         GroupReply<JoinGroupResponse> join = _group.JoinNew().Reply;
         Run.Advance(3_000);

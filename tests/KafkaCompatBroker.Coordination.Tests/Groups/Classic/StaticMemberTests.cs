@@ -10,7 +10,7 @@ public sealed class StaticMemberTests
     private GroupRun Run => _group.Run;
 
     [Fact]
-    public void A_leader_that_starts_again_keeps_its_assignment_and_the_old_process_is_fenced()
+    public void A_restarted_leader_keeps_its_assignment_and_the_old_process_is_fenced()
     {
         JoinGroupResponse old = JoinAlone();
         GroupReply<JoinGroupResponse> again = _group.Join("", "i");
@@ -25,7 +25,7 @@ public sealed class StaticMemberTests
     }
 
     [Fact]
-    public void Before_version_nine_a_leader_that_starts_again_is_told_that_the_old_one_leads()
+    public void Before_version_nine_a_restarted_leader_gets_its_old_member_id_as_the_leader()
     {
         JoinGroupResponse old = JoinAlone();
         JoinGroupResponse again = Run.Join(ClassicFixture.Request("", "i"), version: 8).Answer;

@@ -36,7 +36,7 @@ public sealed class AssignorTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Simple_shares_everything_leaves_nobody_idle_and_settles(int seed)
+    public void Simple_assigns_everything_leaves_no_member_idle_and_converges(int seed)
     {
         Random random = new(seed);
         for (int i = 0; i < 300; i++)
@@ -70,7 +70,7 @@ public sealed class AssignorTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Uniform_assigns_everything_and_settles(int seed)
+    public void Uniform_assigns_everything_and_converges(int seed)
     {
         Random random = new(seed);
         for (int i = 0; i < 300; i++)
