@@ -155,7 +155,7 @@ public sealed class ServerConnection : IDisposable
         }
         catch (WireFormatException cause)
         {
-            throw new IOException($"{Address.Host}:{Address.Port} sent an answer to {TRequest.ApiKey} that is none: {cause.Message}",
+            throw new IOException($"{Address.Host}:{Address.Port} sent a malformed {TRequest.ApiKey} response: {cause.Message}",
                 cause);
         }
     }
@@ -167,7 +167,7 @@ public sealed class ServerConnection : IDisposable
         _socket.Dispose();
     }
 
-    private TimeoutException Silence(ApiKey api, long ms) => new($"{Address.Host}:{Address.Port} did not answer {api} in {ms} ms.");
+    private TimeoutException Silence(ApiKey api, long ms) => new($"{Address.Host}:{Address.Port} did not respond to {api} in {ms} ms.");
 
     private void AwaitAnswer(ApiKey api)
     {

@@ -91,7 +91,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         catch (OperationCanceledException cause)
         {
             throw new TimeoutException(
-                $"{api}: no answer from {Address.Host}:{Address.Port} in {timeout.TotalMilliseconds} ms.", cause);
+                $"{api}: no response from {Address.Host}:{Address.Port} in {timeout.TotalMilliseconds} ms.", cause);
         }
         catch (Exception cause) when (cause is IOException or SocketException or ObjectDisposedException or ServerErrorException)
         {

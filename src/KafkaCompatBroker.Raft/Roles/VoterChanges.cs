@@ -36,7 +36,7 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         }
         else if (!state.Requests.CanSend(request.Replica.Id, nowMs))
         {
-            Answer(request, RaftError.RequestTimedOut, $"The new voter {request.Replica} cannot be asked now.");
+            Answer(request, RaftError.RequestTimedOut, $"The new voter {request.Replica} cannot be contacted now.");
         }
         else
         {
@@ -114,7 +114,7 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         if (leader.HighWatermark < 0) return Refuse("The leader has not committed anything yet.");
         foreach (var voter in _told.Voters)
         {
-            if (voter.Key.DirectoryId == DirectoryId.Zero) return Refuse($"Voter {voter.Key.Id} has not told its directory id.");
+            if (voter.Key.DirectoryId == DirectoryId.Zero) return Refuse($"Voter {voter.Key.Id} has not reported its directory id.");
             if (!voter.Supports(kraftVersion)) return Refuse($"Voter {voter.Key.Id} does not support kraft.version {kraftVersion}.");
         }
         return new KRaftVersionOutcome(RaftError.None) { Offset = onlyCheck ? null : leader.AppendVoters(_told, kraftVersion, nowMs) };
