@@ -4,7 +4,7 @@ using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>The properties of one node, checked once before anything is started. Immutable.</summary>
+/// <summary>The properties of one node, validated once before anything is started. Immutable.</summary>
 public sealed record BrokerConfig
 {
     private const string BrokerRole = "broker";
@@ -19,7 +19,7 @@ public sealed record BrokerConfig
     /// <summary>All properties as given, and their effective values for every resource.</summary>
     public ConfigResolver Resolver { get; }
 
-    /// <summary>The node's own values, without dynamic ones.</summary>
+    /// <summary>The node's static values, without dynamic configs.</summary>
     public ConfigValues Values { get; }
 
     public required int NodeId { get; init; }
@@ -30,7 +30,7 @@ public sealed record BrokerConfig
 
     public required IReadOnlyList<ListenerConfig> Listeners { get; init; }
 
-    /// <summary>The HTTP endpoint for those who watch the node.</summary>
+    /// <summary>The HTTP endpoints, metrics and logging.</summary>
     public required ObservationConfig Observation { get; init; }
 
     /// <summary>The background scrub and repairs.</summary>
@@ -57,21 +57,23 @@ public sealed record BrokerConfig
     /// <summary>controller.quorum.bootstrap.servers</summary>
     public IReadOnlyList<string> QuorumBootstrapServers => ConfigItems.Of(Values, "controller.quorum.bootstrap.servers");
 
-    /// <summary>The listener by which nodes reach controllers: the first of controller.listener.names.</summary>
+    /// <summary>The listener that nodes use to connect to controllers: the first of controller.listener.names.</summary>
     public string ControllerListener => ConfigItems.Of(Values, "controller.listener.names").FirstOrDefault("CONTROLLER");
 
-    /// <summary>The listener by which brokers reach each other: inter.broker.listener.name, else that of their protocol's name.</summary>
+    /// <summary>
+    /// The inter-broker listener: inter.broker.listener.name, or else the listener named after security.inter.broker.protocol.
+    /// </summary>
     public string InterBrokerListener =>
         (Values.Text("inter.broker.listener.name") ?? Values.Text("security.inter.broker.protocol")!).ToUpperInvariant();
 
-    /// <summary>The security protocol of a listener, also of one that only other nodes have.</summary>
+    /// <summary>The security protocol of a listener, which may be one that only other nodes bind.</summary>
     public string SecurityProtocolOf(string listener) => ListenerConfig.ProtocolOf(Values, Resolver.StaticConfigs, listener);
 
     /// <summary>broker.rack</summary>
     public string? Rack => Values.Text("broker.rack");
 
     /// <summary>Reads the properties of a node.</summary>
-    /// <exception cref="BrokerConfigException">A property is missing, bad, or contradicts another.</exception>
+    /// <exception cref="BrokerConfigException">A property is missing, is invalid, or contradicts another.</exception>
     public static BrokerConfig From(IReadOnlyDictionary<string, string> properties)
     {
         Dictionary<string, string> given = new(properties, StringComparer.Ordinal);
@@ -112,11 +114,11 @@ public sealed record BrokerConfig
         return NodeRules.FindProblem(config) is { } problem ? throw new BrokerConfigException(problem) : config;
     }
 
-    /// <summary>The node as it would be with dynamic properties in its file.</summary>
-    /// <exception cref="BrokerConfigException">They are bad, or contradict others.</exception>
+    /// <summary>The configuration that the node would have if the dynamic configs were in its properties file.</summary>
+    /// <exception cref="BrokerConfigException">The dynamic configs are invalid, or contradict other properties.</exception>
     public BrokerConfig With(DynamicBrokerConfigs dynamic) => From(Merge(Resolver.StaticConfigs, dynamic));
 
-    /// <summary>Properties of a file with the dynamic ones that are stronger.</summary>
+    /// <summary>Merges static properties with dynamic configs, which take precedence.</summary>
     public static IReadOnlyDictionary<string, string> Merge(IReadOnlyDictionary<string, string> properties, DynamicBrokerConfigs dynamic)
     {
         Dictionary<string, string> merged = new(properties, StringComparer.Ordinal);
@@ -127,7 +129,7 @@ public sealed record BrokerConfig
 
     public NetworkOptions NetworkOptions() => NetworkOptions(DynamicBrokerConfigs.None);
 
-    /// <summary>The limits of the network; only those of connections change while the broker runs.</summary>
+    /// <summary>The network limits. Only the connection limits can change while the broker runs.</summary>
     public NetworkOptions NetworkOptions(DynamicBrokerConfigs dynamic)
     {
         ConfigValues values = Resolver.BrokerValues(dynamic);
@@ -154,7 +156,8 @@ public sealed record BrokerConfig
             ? limit : new NetworkOptions().RequestMemoryBytesMax,
     };
 
-    // Kafka's default of 100 KiB would only slow down a kernel that sizes buffers by itself: without a word from the operator it does.
+    // Kafka's default of 100 KiB would only slow down a kernel that tunes buffer sizes itself, so a size is set only if the operator
+    // configured one.
     private int SocketBuffer(string property) => Resolver.StaticConfigs.ContainsKey(property) ? Values.Int(property) : -1;
 
     public LogStoreOptions LogStoreOptions() => new()
@@ -194,7 +197,7 @@ public sealed record BrokerConfig
     {
         return new ListenerLimits(Limit("max.connections"), Limit("max.connection.creation.rate"));
 
-        // Only the listener's own value: the broker's holds for all listeners together.
+        // Only the listener's own value counts here: the broker-wide limit applies to all listeners together.
         int Limit(string name) =>
             int.TryParse(Resolver.BrokerValue($"listener.name.{listener.ToLowerInvariant()}.{name}", dynamic), out int limit)
                 ? limit : int.MaxValue;

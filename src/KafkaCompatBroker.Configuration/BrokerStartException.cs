@@ -1,4 +1,4 @@
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>A node cannot start for a reason that its operator can do something about. The message is one line for them.</summary>
+/// <summary>The node cannot start for a reason that the operator can fix. The message is one line for the operator.</summary>
 public sealed class BrokerStartException(string message, Exception? cause = null) : Exception(message, cause);

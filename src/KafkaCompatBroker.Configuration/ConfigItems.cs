@@ -3,7 +3,7 @@ using KafkaCompatBroker.Coordination.Configs;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>Properties that are lists, whether Kafka defines them as lists or as text with commas.</summary>
+/// <summary>Reads list-valued properties, whether Kafka defines them as lists or as comma-separated strings.</summary>
 public static class ConfigItems
 {
     public static IReadOnlyList<string> Of(ConfigValues values, string name) =>

@@ -5,8 +5,8 @@ using KafkaCompatBroker.Storage.Checkpoints;
 namespace KafkaCompatBroker.Configuration;
 
 /// <summary>
-/// Puts values from outside into a node's properties, as Kafka's config providers do: <c>${NAME:PATH:KEY}</c> with the providers that
-/// config.providers names. What a provider does not know stays as it is written.
+/// Substitutes external values into a node's properties, as Kafka's config providers do: <c>${NAME:PATH:KEY}</c> is resolved by the
+/// providers in config.providers. A variable for which the provider has no value is left unchanged.
 /// </summary>
 public static class ConfigProviders
 {
@@ -17,7 +17,7 @@ public static class ConfigProviders
     /// <summary>Whether a property describes a provider.</summary>
     public static bool Owns(string property) => property.StartsWith(Names + ".", StringComparison.Ordinal);
 
-    /// <exception cref="BrokerConfigException">A provider does not exist or cannot read what it is asked for.</exception>
+    /// <exception cref="BrokerConfigException">A provider does not exist or cannot read the requested value.</exception>
     public static Dictionary<string, string> Resolve(IReadOnlyDictionary<string, string> properties, IDictionary environment)
     {
         var resolved = new Dictionary<string, string>(properties, StringComparer.Ordinal);

@@ -1,19 +1,21 @@
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>What visitors of the console may do, besides what their ACLs say.</summary>
+/// <summary>What users of the console may do, in addition to the limits of their ACLs.</summary>
 public enum ConsoleMode
 {
-    /// <summary>Those who have logged in, or sit at this machine, may change things; others only look.</summary>
+    /// <summary>Authenticated users and users on this machine may make changes; all others have read-only access.</summary>
     Auto,
     Off,
     Read,
     Full,
 }
 
-/// <summary>The properties of the console and of the ways to it.</summary>
+/// <summary>The properties of the console and of the endpoints that serve it.</summary>
 /// <param name="Mode">console.mode</param>
-/// <param name="Listener">console.listener.name: the listener whose client the console is; null lets it choose.</param>
-/// <param name="Hosts">console.hosts: further names under which browsers reach the node.</param>
+/// <param name="Listener">
+/// console.listener.name: the listener that the console connects to as a client; null lets the console choose.
+/// </param>
+/// <param name="Hosts">console.hosts: additional host names that browsers use for the node.</param>
 /// <param name="IsOnKafkaListeners">http.on.kafka.listeners</param>
 /// <param name="HasTls">http.ssl.enable</param>
 public sealed record ConsoleConfig(ConsoleMode Mode, string? Listener, IReadOnlyList<string> Hosts, bool IsOnKafkaListeners, bool HasTls)
@@ -28,7 +30,7 @@ public sealed record ConsoleConfig(ConsoleMode Mode, string? Listener, IReadOnly
     public static bool Owns(string property) =>
         property is ModeProperty or ListenerProperty or HostsProperty or SharingProperty or TlsProperty;
 
-    /// <exception cref="BrokerConfigException">One of them is bad.</exception>
+    /// <exception cref="BrokerConfigException">A property is invalid.</exception>
     internal static ConsoleConfig Read(Dictionary<string, string> properties)
     {
         ConsoleMode mode = Value(ModeProperty) switch

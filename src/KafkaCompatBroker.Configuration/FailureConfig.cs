@@ -12,17 +12,17 @@ public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly, int Sta
     private const string EarlyFencingProperty = "broker.early.fencing.enable";
     private const string StallTimeoutProperty = "log.dir.stall.timeout.ms";
 
-    // Above what a busy disk needs for a write, and below the session after which a dead broker is replaced.
+    // Longer than a busy disk needs for a write, and shorter than the session timeout after which a dead broker is replaced.
     private const int StallTimeoutMsDefault = 5_000;
 
-    // Twice as much must still be a number.
+    // Twice this value must not overflow.
     private const long ReserveBytesMax = long.MaxValue / 2;
 
     /// <summary>Whether a property is one of these.</summary>
     public static bool Owns(string property) => property is ReserveProperty or EarlyFencingProperty or StallTimeoutProperty;
 
-    /// <summary>Reads the properties and takes them out: no tool of Apache Kafka knows them.</summary>
-    /// <exception cref="BrokerConfigException">One of them is bad.</exception>
+    /// <summary>Reads the properties and removes them, because no tool of Apache Kafka knows them.</summary>
+    /// <exception cref="BrokerConfigException">A property is invalid.</exception>
     internal static FailureConfig Take(Dictionary<string, string> properties)
     {
         long? reserveBytes = null;

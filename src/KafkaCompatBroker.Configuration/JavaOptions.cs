@@ -22,7 +22,9 @@ public static partial class JavaOptions
         "KAFKA_LOG4J_OPTS", "KAFKA_OPTS", ServerOnlyVariable, "_JAVA_OPTIONS",
     ];
 
-    /// <summary>The system properties that decide whom a node or a tool trusts. The host adds them to the other properties.</summary>
+    /// <summary>
+    /// The system properties that control authentication and trust for a node or a tool. The host adds them to the other properties.
+    /// </summary>
     public static IReadOnlyList<string> SecurityNames { get; } =
         [JaasFile, TrustStore, TrustStorePassword, TrustStoreType, CheckRevocation, AllowedOAuthUrls];
 
@@ -71,7 +73,7 @@ public static partial class JavaOptions
     private static string? Last(IEnumerable<string?> variables, string name) =>
         variables.Select(options => Find(options, name)).LastOrDefault(static value => value is not null);
 
-    // Quotation marks keep blanks in an option and are removed.
+    // Quotes preserve spaces within an option and are removed.
     private static IEnumerable<string> Split(string options) => options.Length == 0 ? []
         : Option().Matches(options)
             .Select(static option => string.Concat(option.Groups["text"].Captures.Select(static part => part.Value)));

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>Levels as Kafka's logs and their configuration call them.</summary>
+/// <summary>The names of log levels in Kafka's logs and logging configuration.</summary>
 public static class LevelNames
 {
     // In the order of LogLevel.
@@ -10,7 +10,7 @@ public static class LevelNames
 
     public static string Of(LogLevel level) => Names[(int)level];
 
-    /// <summary>Null when the text, in any case, names none.</summary>
+    /// <summary>Parses a level, ignoring case; null if the name is unknown.</summary>
     public static LogLevel? Parse(string name) =>
         Array.IndexOf(Names, name.ToUpperInvariant()) is >= 0 and var index ? (LogLevel)index : null;
 }

@@ -5,31 +5,31 @@ using KafkaCompatBroker.Coordination.Image;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>One listener: where it binds and what clients are told.</summary>
+/// <summary>One listener: the address that it binds and the address that it advertises to clients.</summary>
 /// <param name="Name">Listener name, in upper case.</param>
 /// <param name="SecurityProtocol">PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.</param>
 /// <param name="Host">Host to bind; empty means every interface.</param>
 /// <param name="Port">Port to bind; 0 lets the kernel choose.</param>
-/// <param name="AdvertisedHost">Host that clients are told; null when the bound one serves.</param>
-/// <param name="AdvertisedPort">Port that clients are told; null means the bound one.</param>
-/// <param name="IsController">Whether controllers' APIs are served there.</param>
+/// <param name="AdvertisedHost">Host advertised to clients; null means the bound host.</param>
+/// <param name="AdvertisedPort">Port advertised to clients; null means the bound port.</param>
+/// <param name="IsController">Whether it serves the controller APIs.</param>
 public sealed record ListenerConfig(
     string Name, string SecurityProtocol, string Host, int Port, string? AdvertisedHost, int? AdvertisedPort, bool IsController)
 {
     private const string Plaintext = "PLAINTEXT";
     private const string AnyAddress = "0.0.0.0";
 
-    /// <summary>Whether the properties say on which host it is reached; otherwise that can only be guessed.</summary>
+    /// <summary>Whether the properties name the host that clients connect to; otherwise it must be guessed.</summary>
     public bool NamesHost => !string.IsNullOrEmpty(AdvertisedHost) || Host is not ("" or AnyAddress or "::");
 
-    /// <summary>Clients have to log in.</summary>
+    /// <summary>Whether clients must authenticate with SASL.</summary>
     public bool HasSasl => SecurityProtocol.StartsWith("SASL_", StringComparison.Ordinal);
 
-    /// <summary>It is encrypted.</summary>
+    /// <summary>Whether connections are encrypted with TLS.</summary>
     public bool HasTls => SecurityProtocol.EndsWith("SSL", StringComparison.Ordinal);
 
-    /// <summary>What clients are told of this listener.</summary>
-    /// <param name="boundPort">The port that it got.</param>
+    /// <summary>The endpoint that is advertised for this listener.</summary>
+    /// <param name="boundPort">The port that the listener is bound to.</param>
     public NodeEndpoint Advertise(int boundPort)
     {
         string host = !NamesHost ? OwnHostName() : string.IsNullOrEmpty(AdvertisedHost) ? Host : AdvertisedHost;
@@ -38,13 +38,15 @@ public sealed record ListenerConfig(
             (short)SecurityProtocolMap.Protocols.ToList().IndexOf(SecurityProtocol));
     }
 
-    /// <summary>Whether clients and other brokers are told of it.</summary>
+    /// <summary>Whether the listener is advertised to clients and other brokers.</summary>
     public bool IsAdvertised { get; init; } = true;
 
     /// <summary>
     /// Reads <c>listeners</c>, <c>advertised.listeners</c>, <c>listener.security.protocol.map</c> and <c>controller.listener.names</c>.
     /// </summary>
-    /// <exception cref="BrokerConfigException">They contradict each other or cannot be read; in Apache Kafka's words.</exception>
+    /// <exception cref="BrokerConfigException">
+    /// The properties contradict each other or cannot be parsed. The message is Apache Kafka's.
+    /// </exception>
     public static IReadOnlyList<ListenerConfig> Of(ConfigValues values, IReadOnlyDictionary<string, string> properties)
     {
         List<ListenerAddress> bound = Parse(values, "listeners", areBound: true);
@@ -89,7 +91,7 @@ public sealed record ListenerConfig(
         };
     }
 
-    /// <summary>The security protocol of a listener, also of one that only other nodes have; plain text where nothing is said.</summary>
+    /// <summary>The security protocol of a listener, which may be one that only other nodes bind. The default is PLAINTEXT.</summary>
     public static string ProtocolOf(ConfigValues values, IReadOnlyDictionary<string, string> properties, string listener) =>
         ProtocolMap(
             values, properties, [], [.. ConfigItems.Of(values, "controller.listener.names").Select(static name => name.ToUpperInvariant())])
@@ -105,7 +107,7 @@ public sealed record ListenerConfig(
         }
         catch (SocketException)
         {
-            // A machine without a name that resolves is reached by nobody else anyway.
+            // Other hosts cannot reach a machine by a name that does not resolve.
             return Loopback;
         }
     }
@@ -117,7 +119,7 @@ public sealed record ListenerConfig(
         if (SecurityProtocolMap.TryParse(values.Text(Property) ?? "", out Dictionary<string, string> map) is { } problem)
             throw new BrokerConfigException(problem);
 
-        // As long as nothing is encrypted or authenticated, controllers' listeners need no entry of their own.
+        // As long as no listener uses TLS or SASL, controller listeners need no entry in the map.
         if (!properties.ContainsKey(Property) && bound.TrueForAll(address => map.GetValueOrDefault(address.Name, Plaintext) == Plaintext))
         {
             foreach (string name in controllerNames)

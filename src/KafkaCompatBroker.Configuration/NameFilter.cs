@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>Which topics, or which groups, have series of their own.</summary>
+/// <summary>Selects the topics, or the groups, that get their own metric series.</summary>
 /// <param name="Included">Null for all.</param>
 /// <param name="Excluded">Null for none.</param>
 public sealed record NameFilter(Regex? Included = null, Regex? Excluded = null)

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Coordination.Configs;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>What roles, quorum and listeners of a node must obey together, in Apache Kafka's words.</summary>
+/// <summary>Checks that a node's roles, quorum and listeners are consistent. The messages are Apache Kafka's.</summary>
 public static class NodeRules
 {
     /// <summary>Null when the node can start.</summary>

@@ -6,28 +6,28 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>What only this broker has properties for: its HTTP endpoint, its metrics, its log.</summary>
+/// <summary>The properties of the HTTP endpoints, metrics and logging, which Apache Kafka does not have.</summary>
 /// <param name="Host">Host to bind.</param>
 /// <param name="Port">Port to bind; null when there is no endpoint.</param>
-/// <param name="SeriesMax">Most series of one metric; above, those of a topic's partitions are added up.</param>
+/// <param name="SeriesMax">Maximum number of series for one metric. Above it, the series of a topic's partitions are summed.</param>
 public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
 {
-    /// <summary>HOST:PORT of the endpoint; nothing ends it.</summary>
+    /// <summary>HOST:PORT of the HTTP endpoint; an empty value disables it.</summary>
     public const string ListenerProperty = "http.listener";
 
-    /// <summary>HOST:PORT of a further endpoint that serves only /metrics, as the JMX exporter's does.</summary>
+    /// <summary>HOST:PORT of an additional endpoint that serves only /metrics, like the JMX exporter's.</summary>
     public const string MetricsListenerProperty = "metrics.listener";
 
-    /// <summary>Most series of one metric.</summary>
+    /// <summary>Maximum number of series for one metric.</summary>
     public const string SeriesProperty = "metrics.series.max";
 
-    /// <summary>Whether metrics and MBeans need a log-in.</summary>
+    /// <summary>Whether metrics and MBeans require authentication.</summary>
     public const string MetricsLogInProperty = "metrics.login.required";
 
     /// <summary>LOGGER=LEVEL, ...: the levels with which the node starts.</summary>
     public const string LevelsProperty = "log.levels";
 
-    /// <summary>The name of a node's meter, and of its source of spans.</summary>
+    /// <summary>The name of a node's meter and of its activity source.</summary>
     public const string SourceName = "KafkaCompatBroker";
 
     private const int SeriesMaxDefault = 50_000;
@@ -38,7 +38,9 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     /// <summary>Whether the executable writes its log as JSON.</summary>
     public bool IsLogJson { get; private init; }
 
-    /// <summary>Null when the operator has not chosen: then metrics need no log-in, and a node with an authorizer warns.</summary>
+    /// <summary>
+    /// Null when the property is not set: metrics then require no authentication, and a node with an authorizer logs a warning.
+    /// </summary>
     public bool? MetricsNeedLogIn { get; private init; }
 
     /// <summary>Labels that every series gets.</summary>
@@ -48,15 +50,15 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
 
     public NameFilter Groups { get; private init; } = new();
 
-    /// <summary>Whether the runtime is told under the names of a JVM, too.</summary>
+    /// <summary>Whether runtime metrics are also reported under their JVM names.</summary>
     public bool HasJvmNames { get; private init; } = true;
 
     public (string Logger, LogLevel Level)[] Levels { get; private init; } = [];
 
-    /// <summary>From how long on a request gets a line in the log; null for never.</summary>
+    /// <summary>The duration from which a request is logged as slow; null disables this.</summary>
     public TimeSpan? SlowRequest { get; private init; }
 
-    /// <summary>The console, and further ways to the endpoint.</summary>
+    /// <summary>The console, and additional access to the HTTP endpoint.</summary>
     public ConsoleConfig Console { get; private init; } = new(ConsoleMode.Auto, null, [], IsOnKafkaListeners: false, HasTls: false);
 
     /// <summary>Whether a property is one of these. Those of OpenTelemetry are read by the executable.</summary>
@@ -69,8 +71,8 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     public static bool IsLabelName(string name) =>
         name.Length > 0 && char.IsAsciiLetter(name[0]) && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
 
-    /// <summary>Reads the properties and takes them out: no tool of Apache Kafka knows them.</summary>
-    /// <exception cref="BrokerConfigException">One of them is bad.</exception>
+    /// <summary>Reads the properties and removes them, because no tool of Apache Kafka knows them.</summary>
+    /// <exception cref="BrokerConfigException">A property is invalid.</exception>
     public static ObservationConfig Take(Dictionary<string, string> properties)
     {
         (string host, int? port) = Read(ListenerProperty, Address, ("", null));

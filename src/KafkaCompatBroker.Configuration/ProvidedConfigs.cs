@@ -3,22 +3,24 @@ using KafkaCompatBroker.Coordination.Configs;
 namespace KafkaCompatBroker.Configuration;
 
 /// <summary>
-/// A node's dynamic properties as its listeners use them: trimmed, and with the values of config providers put in. The metadata log and
-/// DescribeConfigs keep the variables. Only providers from the node's own file count, and only in stores and secrets, whose values no
-/// client can read back. Thread-safe.
+/// A node's dynamic configs as its listeners use them: trimmed, and with config provider variables resolved. The metadata log and
+/// DescribeConfigs keep the variables. Only providers from the node's static configuration are used, and only for stores and secrets, whose
+/// values no client can read back. Thread-safe.
 /// </summary>
 /// <param name="staticConfigs">The node's own properties, which name the providers.</param>
-/// <param name="time">Decides when the providers are asked again.</param>
-/// <param name="refused">Gets the reason when a value can no longer be read.</param>
+/// <param name="time">Decides when the providers are read again.</param>
+/// <param name="refused">Called with the reason when a value can no longer be read.</param>
 public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticConfigs, TimeProvider time, Action<string> refused)
 {
-    // Renewed files take effect by themselves, yet a burst of connections does not read them once for each.
+    // Renewed files take effect automatically, but a burst of connections does not read them once per connection.
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(1);
     private static readonly string[] Suffixes = [".password", ".keystore.key", ".chain", ".certificates", ".location", ".jaas.config"];
 
     private volatile Resolved? _last;
 
-    /// <summary>The values in force. If a provider fails, the last good ones stay; without any, the node's own properties count.</summary>
+    /// <summary>
+    /// The effective values. If a provider fails, the last good values stay; if there are none, the static properties apply.
+    /// </summary>
     public DynamicBrokerConfigs Current(DynamicBrokerConfigs dynamic)
     {
         Resolved? last = _last;

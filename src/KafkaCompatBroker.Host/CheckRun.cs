@@ -42,7 +42,7 @@ internal static class CheckRun
         return findings.Refusals.Count == 0;
     }
 
-    /// <summary>Leaves out each property that is refused and goes on without it; null if a refusal cannot be got round that way.</summary>
+    /// <summary>Drops each rejected property and continues without it; null if an error cannot be bypassed that way.</summary>
     private static BrokerConfig? Read(Dictionary<string, string> properties, List<string> refusals)
     {
         bool isUsable = true;

@@ -10,7 +10,7 @@ internal enum HostVerb
     Help,
 }
 
-/// <summary>What the command line asks for.</summary>
+/// <summary>The parsed command line.</summary>
 internal sealed record HostOptions(
     HostVerb Verb,
     string? PropertiesFile,
@@ -18,7 +18,7 @@ internal sealed record HostOptions(
     bool AutoFormat,
     IReadOnlyList<string> Arguments)
 {
-    /// <exception cref="UsageException">The arguments make no sense; the message says which.</exception>
+    /// <exception cref="UsageException">The arguments are invalid; the message names the invalid one.</exception>
     public static HostOptions Parse(string[] arguments) => arguments switch
     {
         [] => new(HostVerb.Start, null, [], AutoFormat: true, []),

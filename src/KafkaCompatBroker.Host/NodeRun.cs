@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host;
 
-/// <summary>One node from its properties to the end of its controlled shutdown.</summary>
+/// <summary>Runs one node, from reading its properties to the end of its controlled shutdown.</summary>
 internal sealed class NodeRun(HostOptions options, IDictionary environment, TimeProvider time, ServerLogFile? logFile)
 {
     public const string DefaultHttpListener = "127.0.0.1:9404";
@@ -26,7 +26,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         var config = BrokerConfig.From(properties);
         PrepareDirectories(new DataDirectories(config, properties), properties);
 
-        // Not a FileStream: that one writes at positions of its own, over what others put into the same file.
+        // Not a FileStream, which tracks its own position and would overwrite what other processes append to the same file.
         using var output = Console.OpenStandardOutput();
         using var log = new ConsoleLog(output, time, LogLevel.Trace)
         {
@@ -70,7 +70,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         HostLog.Stopped(logger, config.NodeId);
     }
 
-    /// <summary>Null when a signal came first: a node without a quorum waits for as long as it takes.</summary>
+    /// <summary>Null when a signal arrived first: a node without a quorum waits indefinitely.</summary>
     private async Task<BrokerServer?> StartAsync(
         BrokerConfig config, ConsoleLog log, ShutdownSignals signals, InitialTopics topics, ILogger logger)
     {

@@ -6,7 +6,8 @@ using KafkaCompatBroker.Tools.Formatting;
 namespace KafkaCompatBroker.Host;
 
 /// <summary>
-/// What an operator is told about the failure that ends the process: one line. One that is not theirs to mend also says where it came from.
+/// Formats the failure that ends the process as one line for the operator. For an unexpected failure, the line includes the place in the
+/// code.
 /// </summary>
 internal static class OperatorMessage
 {

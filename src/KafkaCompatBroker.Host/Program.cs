@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host;
 
-/// <summary>The executable: verbs, and one clear line for whatever stops them.</summary>
+/// <summary>The entry point: runs a command, and prints one line for any failure.</summary>
 internal static class Program
 {
     private const int Success = 0;
@@ -18,7 +18,8 @@ internal static class Program
 
     public static int Main(string[] arguments)
     {
-        // Read once, when the first socket is used: completions run on the thread that waits for the sockets, with no hand-over.
+        // The runtime reads this once, when the first socket is used. Completions then run on the thread that polls the sockets, with no
+        // hand-off.
         Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
         if (JavaOptions.OfProcess("java.security.krb5.conf") is { } realms)
             KerberosLibrary.Configure(realms);

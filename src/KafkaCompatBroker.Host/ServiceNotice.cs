@@ -5,9 +5,11 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host;
 
-/// <summary>Tells systemd how far a service of <c>Type=notify</c> is, so that what depends on it starts when clients are served.</summary>
-/// <param name="address">NOTIFY_SOCKET: a path, or @ and an abstract name; null when nobody asks.</param>
-/// <param name="logger">Told when the notice does not arrive.</param>
+/// <summary>
+/// Reports the state of a <c>Type=notify</c> service to systemd, so that dependent units start once the node serves clients.
+/// </summary>
+/// <param name="address">NOTIFY_SOCKET: a path, or @ and an abstract name; null when it is not set.</param>
+/// <param name="logger">Logs a notification that could not be sent.</param>
 internal sealed class ServiceNotice(string? address, ILogger logger)
 {
     public void Ready() => Send("READY=1");

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace KafkaCompatBroker.Host;
 
 /// <summary>
-/// The first SIGTERM, SIGINT or SIGHUP (a closed terminal) asks for a controlled shutdown; the second ends the process at once. A signal
+/// The first SIGTERM, SIGINT or SIGHUP (a closed terminal) starts a controlled shutdown; the second ends the process immediately. A signal
 /// that the process was started to ignore, as by nohup, stays ignored.
 /// </summary>
 internal sealed class ShutdownSignals : IDisposable

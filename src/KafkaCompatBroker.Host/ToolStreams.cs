@@ -4,7 +4,7 @@ using KafkaCompatBroker.Tools;
 
 namespace KafkaCompatBroker.Host;
 
-/// <summary>The surroundings of a tool that runs in this process.</summary>
+/// <summary>The streams and environment of a tool that runs in this process.</summary>
 internal static class ToolStreams
 {
     private const int StandardInput = 0;

@@ -10,14 +10,14 @@ public static class Limits
     public const int TaggedFieldsMax = 1024;
 
     /// <summary>
-    /// Bytes of objects that decoding may create for each byte of the frame. Honest messages need up to 8 (many short names); a hostile
-    /// frame of two-byte elements would need 50 and more.
+    /// Bytes of objects that decoding may allocate for each byte of the frame. Legitimate messages need up to 8 (many short names); a
+    /// malicious frame of two-byte elements would need 50 or more.
     /// </summary>
     public const int ObjectBytesPerFrameByte = 8;
 
-    /// <summary>Bytes of objects that any frame may create, so that small frames of short names pass.</summary>
+    /// <summary>Bytes of objects that any frame may allocate, so that small frames of short names are accepted.</summary>
     public const int ObjectBytesFloor = 256 * 1024;
 
-    /// <summary>Payload from which a field of records is sent by reference instead of being copied, in bytes.</summary>
+    /// <summary>Minimum size in bytes at which a records field is sent by reference instead of being copied.</summary>
     public const int ReferencedBytesMin = 4 * 1024;
 }

@@ -6,12 +6,12 @@ using KafkaCompatBroker.Security.Sasl;
 namespace KafkaCompatBroker.Security;
 
 /// <summary>
-/// The security properties as they hold for one listener: listener.name.L.MECHANISM.NAME before listener.name.L.NAME before NAME. Login
-/// modules may also stand in the file that Java would read (java.security.auth.login.config).
+/// The effective security properties of one listener: listener.name.L.MECHANISM.NAME overrides listener.name.L.NAME, which overrides NAME.
+/// Login modules may also come from the JAAS file that Java would read (java.security.auth.login.config).
 /// </summary>
-/// <param name="listener">Its name.</param>
+/// <param name="listener">The listener's name.</param>
 /// <param name="resolver">The node's properties.</param>
-/// <param name="dynamic">Those that operators have changed since; they are stronger.</param>
+/// <param name="dynamic">Supplies the dynamic configs, which override the static properties.</param>
 public sealed class ListenerProperties(string listener, ConfigResolver resolver, Func<DynamicBrokerConfigs>? dynamic = null)
 {
     private const string JaasConfig = "sasl.jaas.config";
@@ -20,7 +20,7 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
 
     public string Listener { get; } = listener;
 
-    /// <summary>The same without what operators have changed.</summary>
+    /// <summary>The same properties without dynamic configs.</summary>
     public ListenerProperties OfFile => new(Listener, resolver);
 
     private bool IsClient => Listener.Length == 0;
@@ -45,7 +45,9 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
     /// <summary>One of <see cref="JavaOptions.SecurityNames"/>; null when it is not set or empty.</summary>
     public string? SystemProperty(string name) => resolver.StaticConfigs.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
 
-    /// <summary>A text that changes whenever a dynamic property of this listener changes whose name contains one of some parts.</summary>
+    /// <summary>
+    /// A fingerprint of this listener's dynamic configs whose names contain one of the given parts; it changes when they do.
+    /// </summary>
     internal string DynamicValues(string[] nameParts)
     {
         if (dynamic?.Invoke() is not { } configs || configs.OfBroker.Count + configs.OfCluster.Count == 0) return "";
@@ -60,7 +62,7 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
             && nameParts.Any(part => rest.Contains(part, StringComparison.Ordinal));
     }
 
-    /// <summary>A value, or null where neither the operator nor a default gives one.</summary>
+    /// <summary>The value of a property; null if it is not set and has no default.</summary>
     public string? Text(string name, string? mechanism = null)
     {
         string? own = mechanism is null ? null
@@ -68,7 +70,7 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
         return own ?? Own(name) ?? resolver.BrokerValue(name, dynamic?.Invoke() ?? DynamicBrokerConfigs.None);
     }
 
-    /// <summary>What the operator has set for this listener alone, or null.</summary>
+    /// <summary>The value that is set with this listener's prefix, or null.</summary>
     public string? Own(string name) => Given(_prefix + name);
 
     public IReadOnlyList<string> Items(string name, string? mechanism = null) =>
@@ -88,15 +90,17 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
     /// <summary>The name of the property that holds the login module of a mechanism.</summary>
     public string JaasProperty(string mechanism) => IsClient ? JaasConfig : $"{_prefix}{mechanism.ToLowerInvariant()}.{JaasConfig}";
 
-    /// <summary>Says where the login module of a mechanism should be.</summary>
+    /// <summary>The error message for a mechanism without a login module.</summary>
     public string MissingModule(string mechanism) =>
         $"Could not find a '{JaasContext}' entry in the JAAS configuration for {mechanism}: set {JaasProperty(mechanism)}, or "
         + $"{JavaOptions.JaasFile} in KAFKA_OPTS.";
 
     /// <summary>The login module of a mechanism, or null.</summary>
-    /// <param name="mechanism">Says which of several in a file.</param>
-    /// <param name="orWithOption">One of another mechanism will do, or is better than one without options, when it has this.</param>
-    /// <exception cref="BrokerConfigException">It cannot be read.</exception>
+    /// <param name="mechanism">Selects among the modules in a JAAS file.</param>
+    /// <param name="orWithOption">
+    /// A module of another mechanism that has this option is preferred to none, or to one without options.
+    /// </param>
+    /// <exception cref="BrokerConfigException">The JAAS configuration cannot be read.</exception>
     public JaasModule? JaasModule(string mechanism, string orWithOption = "")
     {
         foreach (string property in (string[])[JaasProperty(mechanism), $"{mechanism.ToLowerInvariant()}.{JaasConfig}"])

@@ -8,7 +8,7 @@ using KafkaCompatBroker.Security.Tls;
 
 namespace KafkaCompatBroker.Security;
 
-/// <summary>How a node or a tool makes itself known at a listener of others: TLS, a log-in, both or neither.</summary>
+/// <summary>How a node or a tool secures its outgoing connections: TLS, SASL authentication, both or neither.</summary>
 public sealed class NodeSecurity
 {
     private const int NonceDigits = 48;
@@ -20,20 +20,22 @@ public sealed class NodeSecurity
 
     private delegate Task<ISaslClient> LogIn(string host, CancellationToken token);
 
-    /// <summary>Neither.</summary>
+    /// <summary>Neither TLS nor SASL.</summary>
     public static NodeSecurity None { get; } = new(null, null);
 
     /// <summary>Null without TLS.</summary>
     internal TlsStores? Stores => _tls?.Stores;
 
-    /// <summary>Reads the properties of a listener as this node uses it as a client.</summary>
-    /// <param name="properties">Those of the listener.</param>
+    /// <summary>Reads the properties of a listener that this node connects to as a client.</summary>
+    /// <param name="properties">The properties of the listener.</param>
     /// <param name="protocol">PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.</param>
-    /// <param name="mechanism">How nodes log in there.</param>
-    /// <param name="time">Says when a token is old.</param>
-    /// <param name="refused">Told of stores that are not taken and tokens that cannot be had.</param>
-    /// <param name="mayBeAlone">Perhaps there is nobody to reach: a log-in that is missing is told, and fails when it is needed.</param>
-    /// <exception cref="BrokerConfigException">A store or the log-in is missing or cannot be read.</exception>
+    /// <param name="mechanism">The SASL mechanism that nodes use on that listener.</param>
+    /// <param name="time">Decides when a token must be refreshed.</param>
+    /// <param name="refused">Logs stores that are rejected and tokens that cannot be fetched.</param>
+    /// <param name="mayBeAlone">
+    /// There may be no other node to connect to, so missing credentials are only logged, and fail when they are needed.
+    /// </param>
+    /// <exception cref="BrokerConfigException">A store or the credentials are missing or cannot be read.</exception>
     public static NodeSecurity From(
         ListenerProperties properties, string protocol, string mechanism, TimeProvider time, Action<string> refused,
         bool mayBeAlone = false)
@@ -57,20 +59,20 @@ public sealed class NodeSecurity
         }
     }
 
-    /// <summary>For connections that a node makes in the name of one of its users.</summary>
+    /// <summary>For connections that a node makes on behalf of a user.</summary>
     public static NodeSecurity ForUser(TlsClient? tls, Func<ISaslClient>? logIn) =>
         new(tls, logIn is null ? null : (_, _) => Task.FromResult(logIn()));
 
-    /// <summary>Random text for one log-in by SCRAM.</summary>
+    /// <summary>A random nonce for one SCRAM authentication.</summary>
     public static string NewNonce() => RandomNumberGenerator.GetHexString(NonceDigits);
 
-    /// <summary>Begins a log-in at a host; null where nobody logs in.</summary>
-    /// <exception cref="IOException">No ticket or token can be had.</exception>
+    /// <summary>Begins SASL authentication with a host; null without SASL.</summary>
+    /// <exception cref="IOException">No ticket or token can be obtained.</exception>
     public async Task<ISaslClient?> BeginLogInAsync(string host, CancellationToken token) =>
         _logIn is null ? null : await _logIn(host, token).ConfigureAwait(false);
 
-    /// <summary>Puts a new connection behind TLS where that is wanted.</summary>
-    /// <exception cref="IOException">The other side is not who it should be.</exception>
+    /// <summary>Performs the TLS handshake on a new connection, if TLS is configured.</summary>
+    /// <exception cref="IOException">The handshake failed, or the peer's certificate is not trusted.</exception>
     public Task<Stream> SecureAsync(Stream connection, string host, CancellationToken token) =>
         _tls?.SecureAsync(connection, host, token) ?? Task.FromResult(connection);
 
@@ -79,7 +81,7 @@ public sealed class NodeSecurity
         ScramHash? hash = ScramHash.Of(mechanism);
         if (hash is null && mechanism is not (SaslMechanisms.Plain or SaslMechanisms.OAuth or SaslMechanisms.Kerberos))
             throw new BrokerConfigException($"There is no log-in by {mechanism}: expected {SaslMechanisms.Listed}.");
-        // In Java the name and password of any module serve each mechanism that asks for them.
+        // In Java, the username and password of any login module work for every mechanism that needs them.
         JaasModule module = properties.JaasModule(mechanism, orWithOption: "username")
             ?? throw new BrokerConfigException(properties.MissingModule(mechanism));
         if (mechanism == SaslMechanisms.Kerberos) return new KerberosUser(properties, module, time, refused).BeginAsync;

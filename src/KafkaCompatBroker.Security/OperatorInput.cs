@@ -3,7 +3,7 @@ using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Security;
 
-/// <summary>Files, keys and rules that an operator names.</summary>
+/// <summary>Reads files, keys and rules that the operator has configured, and reports failures as configuration errors.</summary>
 internal static class OperatorInput
 {
     /// <exception cref="BrokerConfigException">It cannot be read: one line that says where and why.</exception>

@@ -1,15 +1,15 @@
 namespace KafkaCompatBroker.Security;
 
-/// <summary>Who a connection acts for, as authorization and quotas see it.</summary>
+/// <summary>The identity of a connection, for authorization and quotas.</summary>
 public sealed record Principal(string Type, string Name)
 {
-    /// <summary>The type of everybody who logs in.</summary>
+    /// <summary>The type of every authenticated principal.</summary>
     public const string UserType = "User";
 
-    /// <summary>Type and name as ACLs have them.</summary>
+    /// <summary>The principal as ACLs write it: TYPE:NAME.</summary>
     public string Text { get; } = $"{Type}:{Name}";
 
-    /// <summary>He has logged in by a delegation token, with which he may ask for no other.</summary>
+    /// <summary>Whether the client authenticated with a delegation token, in which case it may not request another.</summary>
     public bool IsByToken { get; init; }
 
     public static Principal Anonymous { get; } = new(UserType, "ANONYMOUS");

@@ -4,7 +4,9 @@ using Microsoft.Extensions.Options;
 
 namespace KafkaCompatBroker;
 
-/// <summary>The broker of a host. One that fails ends the host, or what else the host does when a background service fails.</summary>
+/// <summary>
+/// Runs a broker as a hosted service. If the broker fails, the host reacts as to any failed background service: by default it stops.
+/// </summary>
 internal sealed class HostedBroker(IOptions<KafkaBrokerOptions> options, ILoggerFactory loggers) : BackgroundService
 {
     private KafkaBroker? _broker;

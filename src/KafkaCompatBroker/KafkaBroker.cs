@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KafkaCompatBroker;
 
 /// <summary>
-/// A broker in this process that any Kafka client can use. Dozens may run side by side. Dispose it to stop it; a temporary data directory
-/// goes with it.
+/// An in-process broker that any Kafka client can connect to. Dozens can run side by side. Disposing it stops the broker and deletes its
+/// data directory if that is temporary.
 /// </summary>
 public sealed class KafkaBroker : IAsyncDisposable, IDisposable
 {
@@ -25,32 +25,32 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
         _quorumOptions = quorumOptions;
     }
 
-    /// <summary>What clients need for <c>bootstrap.servers</c>: the address of the first listener.</summary>
+    /// <summary>The value for a client's <c>bootstrap.servers</c>: the address of the first listener.</summary>
     public string BootstrapServers => _node.AddressOf();
 
     /// <summary>The id of the cluster that the broker belongs to.</summary>
     public string ClusterId => Server.ClusterId;
 
-    /// <summary>The id of the node.</summary>
+    /// <summary>The broker's <c>node.id</c>.</summary>
     public int NodeId => Server.NodeId;
 
     /// <summary>The directory with the broker's data.</summary>
     public string DataDirectory => _node.Directory;
 
-    /// <summary>Completes with the cause when the broker can serve no longer, for example because its disk has failed.</summary>
+    /// <summary>Completes with the cause when the broker has a fatal error, for example a failed disk.</summary>
     public Task<Exception> Failure => Server.Failure;
 
-    /// <summary>Whether it serves clients: started, and neither stopped, killed nor failed.</summary>
+    /// <summary>Whether the broker is running: it has started, and has not stopped, been killed or failed.</summary>
     public bool IsRunning => _node.Server is { IsStopped: false, Failure.IsCompleted: false };
 
     internal bool IsSound => IsRunning && !_faults.Any;
 
     private BrokerServer Server => _node.Server ?? throw new InvalidOperationException("The broker has not been started.");
 
-    /// <summary>Starts a broker; clients can use it when the task completes.</summary>
-    /// <param name="options">What it is like; null for a single node on a free port with a temporary directory.</param>
-    /// <param name="cancellationToken">Gives up starting.</param>
-    /// <exception cref="KafkaBrokerException">It cannot start with these options.</exception>
+    /// <summary>Starts a broker. Clients can connect when the task completes.</summary>
+    /// <param name="options">The broker's configuration; null for a single node on a free port with a temporary data directory.</param>
+    /// <param name="cancellationToken">Cancels the startup.</param>
+    /// <exception cref="KafkaBrokerException">The broker cannot start with these options.</exception>
     public static async Task<KafkaBroker> StartAsync(KafkaBrokerOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new KafkaBrokerOptions();
@@ -69,24 +69,24 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>Where clients reach one of several listeners, as HOST:PORT.</summary>
-    /// <param name="listener">Its name, such as PLAINTEXT.</param>
+    /// <summary>Returns the advertised address of a listener, as HOST:PORT.</summary>
+    /// <param name="listener">The listener's name, such as PLAINTEXT.</param>
     public string AddressOf(string listener) => _node.AddressOf(listener);
 
     /// <summary>Creates a topic.</summary>
-    /// <param name="topic">What it is like.</param>
-    /// <param name="cancellationToken">Gives up waiting; the topic may be created all the same.</param>
-    /// <exception cref="KafkaBrokerException">It exists, or cannot be made like this.</exception>
+    /// <param name="topic">The topic's name, partition count, replication factor and configs.</param>
+    /// <param name="cancellationToken">Cancels the wait; the topic may still be created.</param>
+    /// <exception cref="KafkaBrokerException">The topic already exists, or cannot be created with these settings.</exception>
     public Task CreateTopicAsync(KafkaTopic topic, CancellationToken cancellationToken = default) =>
         CreateTopicsAsync([topic], mayExist: false, cancellationToken);
 
     /// <summary>
-    /// Makes the broker silent until <see cref="Resume"/>, as a frozen machine is: connections stay open, but neither clients nor other
-    /// nodes are heard or answered.
+    /// Simulates a frozen machine until <see cref="Resume"/>: connections stay open, but the broker neither receives from nor responds to
+    /// clients and other nodes.
     /// </summary>
     public void Pause() => _faults.Link.Pause();
 
-    /// <summary>Ends a <see cref="Pause"/>. What was sent meanwhile is served now, late.</summary>
+    /// <summary>Ends a <see cref="Pause"/>. The broker now handles the requests that were sent during the pause.</summary>
     public void Resume() => _faults.Link.Resume();
 
     /// <summary>Breaks the connections to clients and other nodes, and every new one until <see cref="Reconnect"/>.</summary>
@@ -96,8 +96,8 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
     public void Reconnect() => _faults.Link.Mend();
 
     /// <summary>
-    /// Lets no log grow until <see cref="FreeDisk"/>: producers get KAFKA_STORAGE_ERROR, what is there stays readable. No real space is
-    /// used up.
+    /// Simulates a full disk until <see cref="FreeDisk"/>: producers get KAFKA_STORAGE_ERROR, and existing records stay readable. No real
+    /// disk space is used.
     /// </summary>
     public void FillDisk() => _faults.IsDiskFull = true;
 
@@ -105,8 +105,8 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
     public void FreeDisk() => _faults.IsDiskFull = false;
 
     /// <summary>
-    /// Stops in order: what was asked is answered, leadership is handed over, logs are closed. A pause, a disconnection and a full disk end
-    /// first.
+    /// Performs a controlled shutdown: the broker responds to the requests in flight, hands over leadership and closes its logs. A
+    /// simulated pause, disconnection or full disk is ended first.
     /// </summary>
     public Task StopAsync()
     {
@@ -114,12 +114,14 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
         return Server.StopAsync();
     }
 
-    /// <summary>Ends the broker as a crash of its process would: connections break, nobody is told, and logs stay as they are.</summary>
+    /// <summary>
+    /// Simulates a crash of the broker's process: connections break, other nodes are not notified, and logs are left as they are.
+    /// </summary>
     public Task KillAsync() => Server.KillAsync();
 
-    /// <summary>Starts the broker again, at the same address and with the same data; one that still runs is stopped first.</summary>
-    /// <param name="cancellationToken">Gives up starting.</param>
-    /// <exception cref="KafkaBrokerException">It cannot start.</exception>
+    /// <summary>Restarts the broker at the same address with the same data. A running broker is stopped first.</summary>
+    /// <param name="cancellationToken">Cancels the startup.</param>
+    /// <exception cref="KafkaBrokerException">The broker cannot start.</exception>
     public async Task RestartAsync(CancellationToken cancellationToken = default)
     {
         await StopAsync().ConfigureAwait(false);
@@ -133,7 +135,7 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
         return _node.DisposeAsync();
     }
 
-    /// <summary>As <see cref="DisposeAsync"/>, for owners that can only wait.</summary>
+    /// <summary>The blocking form of <see cref="DisposeAsync"/>.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     internal async Task RunAsync(CancellationToken token)

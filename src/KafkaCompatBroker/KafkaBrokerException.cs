@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker;
 
-/// <summary>A broker cannot do what it was asked: start with these properties, or create that topic. The message says why.</summary>
+/// <summary>Thrown when a broker cannot start or a topic cannot be created. The message gives the reason.</summary>
 public sealed class KafkaBrokerException : Exception
 {
     internal KafkaBrokerException(string message, Exception? cause = null)

@@ -6,12 +6,12 @@ namespace KafkaCompatBroker;
 public static class KafkaBrokerServiceCollectionExtensions
 {
     /// <summary>
-    /// Runs a broker with the host: started before the services that are added after this, stopped in order after them. Adds the health
-    /// check <c>kafka-broker</c>, and <see cref="KafkaBroker"/> as a service for whoever needs its address.
+    /// Runs a broker as a hosted service. It starts before the services that are added after this call, and shuts down cleanly after them.
+    /// Also adds the health check <c>kafka-broker</c>, and registers <see cref="KafkaBroker"/> so that other services can get its address.
     /// </summary>
     /// <param name="services">The services of the host.</param>
-    /// <param name="configure">Changes what the configuration says.</param>
-    /// <param name="section">The section of the configuration with <see cref="KafkaBrokerOptions"/>.</param>
+    /// <param name="configure">Adjusts the options after they are read from the configuration.</param>
+    /// <param name="section">The configuration section that is bound to <see cref="KafkaBrokerOptions"/>.</param>
     public static IServiceCollection AddKafkaBroker(
         this IServiceCollection services, Action<KafkaBrokerOptions>? configure = null, string section = "KafkaBroker")
     {

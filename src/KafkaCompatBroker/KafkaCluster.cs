@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KafkaCompatBroker;
 
 /// <summary>
-/// Several brokers in this process that form one cluster, to see what your own code does when one of them is killed, paused, cut off
-/// or out of disk. All data is temporary.
+/// A cluster of in-process brokers, for testing how your code behaves when a broker is killed, paused, disconnected or out of disk space.
+/// All data is temporary.
 /// </summary>
 public sealed class KafkaCluster : IAsyncDisposable, IDisposable
 {
@@ -14,13 +14,15 @@ public sealed class KafkaCluster : IAsyncDisposable, IDisposable
     /// <summary>The brokers, with the node ids 1, 2 and so on.</summary>
     public IReadOnlyList<KafkaBroker> Brokers { get; }
 
-    /// <summary>What clients need for <c>bootstrap.servers</c>: the addresses of all brokers.</summary>
+    /// <summary>The value for a client's <c>bootstrap.servers</c>: the addresses of all brokers.</summary>
     public string BootstrapServers => string.Join(',', Brokers.Select(static broker => broker.BootstrapServers));
 
-    /// <summary>Starts a cluster; clients can use every broker when the task completes.</summary>
-    /// <param name="nodes">How many; each is a broker and votes on controllers, so that three do without one and five without two.</param>
-    /// <param name="options">What all of them are like. A data directory cannot be chosen.</param>
-    /// <param name="cancellationToken">Gives up starting.</param>
+    /// <summary>Starts a cluster. Clients can connect to every broker when the task completes.</summary>
+    /// <param name="nodes">
+    /// The number of nodes. Each is both a broker and a controller, so three nodes tolerate one failure and five tolerate two.
+    /// </param>
+    /// <param name="options">The configuration of every node. It must not set a data directory.</param>
+    /// <param name="cancellationToken">Cancels the startup.</param>
     /// <exception cref="KafkaBrokerException">The nodes cannot start with these options.</exception>
     public static async Task<KafkaCluster> StartAsync(
         int nodes = 3, KafkaBrokerOptions? options = null, CancellationToken cancellationToken = default)
@@ -39,7 +41,7 @@ public sealed class KafkaCluster : IAsyncDisposable, IDisposable
         ]);
         try
         {
-            // All at once, and the first that fails cancels the others: they would wait for its vote.
+            // The nodes start in parallel. The first failure cancels the others, which would otherwise wait for that node's vote.
             ParallelOptions all = new() { MaxDegreeOfParallelism = nodes, CancellationToken = cancellationToken };
             await Parallel.ForEachAsync(cluster.Brokers, all, static (broker, token) => new(broker.RunAsync(token))).ConfigureAwait(false);
             await cluster.Brokers[0].CreateTopicsAsync(options.Topics, mayExist: false, cancellationToken).ConfigureAwait(false);
@@ -53,16 +55,16 @@ public sealed class KafkaCluster : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Creates a topic.</summary>
-    /// <param name="topic">What it is like.</param>
-    /// <param name="cancellationToken">Gives up waiting; the topic may be created all the same.</param>
-    /// <exception cref="KafkaBrokerException">It exists, or cannot be made like this.</exception>
+    /// <param name="topic">The topic's name, partition count, replication factor and configs.</param>
+    /// <param name="cancellationToken">Cancels the wait; the topic may still be created.</param>
+    /// <exception cref="KafkaBrokerException">The topic already exists, or cannot be created with these settings.</exception>
     public Task CreateTopicAsync(KafkaTopic topic, CancellationToken cancellationToken = default) =>
         (Brokers.FirstOrDefault(static broker => broker.IsSound) ?? Brokers[0]).CreateTopicAsync(topic, cancellationToken);
 
-    /// <summary>Ends all brokers and removes their data.</summary>
+    /// <summary>Stops all brokers and deletes their data.</summary>
     public async ValueTask DisposeAsync() =>
         await Task.WhenAll(Brokers.Select(static broker => broker.DisposeAsync().AsTask())).ConfigureAwait(false);
 
-    /// <summary>As <see cref="DisposeAsync"/>, for owners that can only wait.</summary>
+    /// <summary>The blocking form of <see cref="DisposeAsync"/>.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 }

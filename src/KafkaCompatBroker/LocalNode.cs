@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker;
 
-/// <summary>One node in this process with its directory. What runs is <see cref="Server"/>, a new one for every run.</summary>
+/// <summary>One in-process node and its directory. Each start creates a new <see cref="Server"/>.</summary>
 internal sealed class LocalNode : IAsyncDisposable
 {
     private const string Listeners = "listeners";
@@ -15,9 +15,9 @@ internal sealed class LocalNode : IAsyncDisposable
     private readonly bool _isTemporary;
     private int _isDisposed;
 
-    /// <param name="properties">What differs from a node that is a cluster; {directory} in a value is its directory.</param>
-    /// <param name="loggers">Where it logs to.</param>
-    /// <param name="dataDirectory">Where data stays; null for a temporary directory that is removed with the node.</param>
+    /// <param name="properties">Overrides of the single-node defaults. {directory} in a value is replaced by the node's directory.</param>
+    /// <param name="loggers">The logger factory for the node.</param>
+    /// <param name="dataDirectory">The data directory; null for a temporary directory that is deleted with the node.</param>
     public LocalNode(IReadOnlyDictionary<string, string> properties, ILoggerFactory loggers, string? dataDirectory = null)
     {
         _loggers = loggers;
@@ -38,31 +38,31 @@ internal sealed class LocalNode : IAsyncDisposable
 
     public string Directory { get; }
 
-    /// <summary>The newest run; null before the first.</summary>
+    /// <summary>The most recently started server; null before the first start.</summary>
     public BrokerServer? Server { get; private set; }
 
-    /// <summary>Formats those of its directories that are not yet.</summary>
-    /// <param name="clusterId">The cluster that it belongs to; null for one of its own.</param>
-    /// <param name="quorumOptions">Options of format about the quorum; null for what the node's roles ask for.</param>
+    /// <summary>Formats the node's unformatted directories.</summary>
+    /// <param name="clusterId">The id of the cluster to join; null for a new cluster.</param>
+    /// <param name="quorumOptions">The quorum options of the format command; null derives them from the node's roles.</param>
     public void Format(string? clusterId = null, string[]? quorumOptions = null)
     {
         DataDirectories directories = new(BrokerConfig.From(_properties), _properties);
         if (directories.Unformatted.Count > 0) directories.Format(clusterId, TimeProvider.System, quorumOptions);
     }
 
-    /// <summary>Starts the node on what is in its directory.</summary>
+    /// <summary>Starts the node with the data in its directory.</summary>
     public async Task RunAsync(NodeFaults? faults = null, CancellationToken token = default)
     {
         BrokerConfig config = BrokerConfig.From(_properties);
         Server = await BrokerServer.StartAsync(faults?.AddTo(config) ?? config, _loggers, token: token).ConfigureAwait(false);
     }
 
-    /// <summary>Makes the ports that the node got by chance those of its further runs: clients look for it where it was.</summary>
+    /// <summary>Pins the ports that the kernel chose, so that clients find the node at the same address after a restart.</summary>
     public void KeepPorts() => _properties[Listeners] = string.Join(
         ',', BrokerConfig.From(_properties).Listeners.Select(
             listener => $"{listener.Name}://{Bracketed(listener.Host)}:{Server!.Endpoints[listener.Name].Port}"));
 
-    /// <summary>What clients are told of a listener, as HOST:PORT; of the first for clients when no name is given.</summary>
+    /// <summary>The advertised address of a listener, as HOST:PORT. Without a name, that of the first client listener.</summary>
     public string AddressOf(string? listenerName = null)
     {
         ListenerConfig listener = BrokerConfig.From(_properties).Listeners.FirstOrDefault(one => listenerName is null
@@ -76,7 +76,7 @@ internal sealed class LocalNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0) return;
-        // Nobody comes back to temporary data: closing it in order would be for nothing.
+        // Temporary data is about to be deleted, so a clean shutdown would be wasted.
         if (Server is not null) await (_isTemporary ? Server.KillAsync() : Server.StopAsync()).ConfigureAwait(false);
         if (_isTemporary) System.IO.Directory.Delete(Directory, recursive: true);
     }

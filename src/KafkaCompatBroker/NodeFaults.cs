@@ -3,7 +3,7 @@ using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker;
 
-/// <summary>What a test has done to the network and the disk of one node.</summary>
+/// <summary>The network and disk faults that a test has injected into one node.</summary>
 internal sealed class NodeFaults
 {
     private volatile bool _isDiskFull;

@@ -5,18 +5,22 @@ using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker;
 
-/// <summary>The properties of nodes that live in one process: as few copies as there are nodes, and nobody waits for members.</summary>
+/// <summary>
+/// Builds the properties of in-process nodes: replication factors that fit the number of nodes, and no initial rebalance delay.
+/// </summary>
 internal static class NodeSetup
 {
-    // Below the ports that the system gives to outgoing connections: one of those could take the place of a node that is away.
+    // Below the ephemeral port range: an outgoing connection could otherwise take the port of a stopped node.
     private const int LowestPort = 12_000;
     private const int HighestPort = 32_000;
 
-    /// <summary>One node that is a cluster.</summary>
+    /// <summary>The properties of a single-node cluster.</summary>
     public static Dictionary<string, string> Single(KafkaBrokerOptions options) =>
         Complete(options, nodes: 1, new() { ["listeners"] = $"{options.Listeners},CONTROLLER://127.0.0.1:0" });
 
-    /// <summary>Nodes that are broker and voter each, with the ids 1, 2 and so on, and the voters for formatting them.</summary>
+    /// <summary>
+    /// The properties of combined broker and controller nodes with the ids 1, 2 and so on, and the initial voters for formatting them.
+    /// </summary>
     public static (IReadOnlyList<Dictionary<string, string>> Nodes, string Voters) Quorum(int nodes, KafkaBrokerOptions options)
     {
         string[] controllers = [.. FreePorts(nodes).Select(static port => $"127.0.0.1:{port}")];
@@ -63,7 +67,7 @@ internal static class NodeSetup
             }
             catch (SocketException cause) when (cause.SocketErrorCode == SocketError.AddressAlreadyInUse)
             {
-                // Another one, then.
+                // The loop tries another port.
             }
         }
 

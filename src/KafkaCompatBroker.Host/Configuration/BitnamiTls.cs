@@ -6,9 +6,9 @@ internal static class BitnamiTls
     private const string ClientAuth = "ssl.client.auth";
 
     /// <param name="variables">The environment.</param>
-    /// <param name="properties">Is completed.</param>
+    /// <param name="properties">Receives the derived properties.</param>
     /// <param name="stronger">Properties that were set by a variable of their own or an override.</param>
-    /// <param name="findings">Gets the refusals.</param>
+    /// <param name="findings">Collects the errors.</param>
     public static void Apply(
         BitnamiVariables variables, Dictionary<string, string> properties, IReadOnlySet<string> stronger, Findings findings)
     {

@@ -1,6 +1,8 @@
 namespace KafkaCompatBroker.Host.Configuration;
 
-/// <summary>What was found while a node's configuration was read. A start stops at the first refusal; check prints them all.</summary>
+/// <summary>
+/// The errors and warnings found while reading a node's configuration. Startup stops at the first error; the check command prints them all.
+/// </summary>
 internal sealed class Findings
 {
     /// <summary>Reasons why the node cannot start, one line each.</summary>

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Coordination.Configs;
 
 namespace KafkaCompatBroker.Host.Configuration;
 
-/// <summary>One line for everything in a node's properties that it does not act on, so that nobody relies on it.</summary>
+/// <summary>Produces one warning for each property that the node does not act on, so that the operator does not rely on it.</summary>
 internal static class IgnoredProperties
 {
     private const string JmxReporter = "org.apache.kafka.common.metrics.JmxReporter";
@@ -10,7 +10,7 @@ internal static class IgnoredProperties
     private const string NoReports = "it reports nothing. Metrics are on /metrics of http.listener and can be sent by OTLP";
     private const string OwnAssignors = "only Kafka's own assignors are built in";
 
-    // Plug-ins whose absence loses no data and opens nothing; MissingSecurity refuses the others.
+    // Plug-ins whose absence neither loses data nor weakens security. JavaSecurityClasses rejects the others.
     private static readonly (string Property, string BuiltIn, string Consequence)[] Plugins =
     [
         ("metric.reporters", JmxReporter, NoReports),

@@ -7,10 +7,10 @@ using YamlDotNet.Core.Events;
 namespace KafkaCompatBroker.Host.Configuration;
 
 /// <summary>
-/// The levels in the file that configured Apache Kafka's log: YAML, or properties of log4j 1 or 2. Appenders and layouts are
-/// left aside, and so is a file that cannot be read: that never kept Kafka from starting.
+/// Reads the log levels from Apache Kafka's logging configuration: YAML, or log4j 1 or 2 properties. Appenders and layouts are ignored. So
+/// is an unreadable file, which never kept Kafka from starting either.
 /// </summary>
-/// <param name="javaOptions">Name the file, and give values to ${sys:NAME} in it.</param>
+/// <param name="javaOptions">The Java options, which name the file and supply the values of ${sys:NAME} in it.</param>
 /// <param name="variable">Gives values to ${env:NAME}.</param>
 internal sealed class Log4jFile(string javaOptions, Func<string, string?> variable)
 {
@@ -18,7 +18,7 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
 
     private readonly Dictionary<string, string> _own = [];
 
-    /// <summary>Each as LOGGER=LEVEL; what stands for the level need not be one.</summary>
+    /// <summary>Returns LOGGER=LEVEL entries; the levels are not validated.</summary>
     public IEnumerable<string> ReadLevels()
     {
         var named = Option("log4j2.configurationFile") ?? Option("log4j.configurationFile") ?? Option("log4j.configuration") ?? "";

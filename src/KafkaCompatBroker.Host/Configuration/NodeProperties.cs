@@ -17,7 +17,9 @@ internal static class NodeProperties
 
     /// <param name="options">The file and the overrides.</param>
     /// <param name="environment">The variables.</param>
-    /// <param name="findings">Gets what is refused or ignored on the way; the properties are still as complete as they can be.</param>
+    /// <param name="findings">
+    /// Collects errors and warnings. Even after an error, the returned properties are as complete as possible.
+    /// </param>
     /// <exception cref="IOException">A file cannot be read.</exception>
     /// <exception cref="FormatException">The file is not in Java properties syntax.</exception>
     public static Dictionary<string, string> Load(HostOptions options, IDictionary environment, Findings findings)
@@ -118,7 +120,7 @@ internal static class NodeProperties
     private static string LevelsOfImage(IDictionary environment) =>
         Understood($"{KafkaLoggers.Root}={environment["KAFKA_LOG4J_ROOT_LOGLEVEL"]},{environment["KAFKA_LOG4J_LOGGERS"]}");
 
-    // What log4j would not understand it leaves out, too.
+    // Drops invalid entries, as log4j does.
     private static string Understood(string levels) => string.Join(
         ',',
         levels.Split(',').Where(

@@ -20,7 +20,7 @@ internal static class ZooKeeperNode
         "min.insync.replicas",
     ];
 
-    /// <param name="properties">Is completed, also after a refusal, so that check can go on.</param>
+    /// <param name="properties">Receives the KRaft properties, even after an error, so that the check command can continue.</param>
     /// <param name="mayFormat">Whether the node formats empty directories by itself.</param>
     /// <param name="findings">Gets one line that names ZooKeeper.</param>
     public static void Apply(Dictionary<string, string> properties, bool mayFormat, Findings findings)

@@ -10,15 +10,15 @@ using OpenTelemetry.Resources;
 namespace KafkaCompatBroker.Host.Export;
 
 /// <summary>
-/// Sends the node's meter at intervals. The SDK takes the memory for as many series as an instrument may ever have at once, and keeps it:
-/// 70 MB for those of partitions and groups. Those are gauges, which have no past, so each round makes a provider just large enough for
-/// them. Counters are few and have one that lasts.
+/// Exports the node's metrics periodically. The SDK allocates memory for an instrument's maximum number of series up front and keeps it: 70
+/// MB for the partition and group metrics. Those are gauges, which have no history, so each export creates a provider that is just large
+/// enough for them. The few counters share one long-lived provider.
 /// </summary>
 internal sealed class MetricsExport : IDisposable
 {
     private const int CounterSeriesMax = 300;
 
-    // For series that come between counting and sending; the SDK adds up what is beyond.
+    // Room for series that appear between counting and sending; the SDK sums any beyond that.
     private const int SpareSeries = 16;
 
     private readonly OtlpExporterOptions _options;
@@ -62,7 +62,7 @@ internal sealed class MetricsExport : IDisposable
         return counts;
     }
 
-    // The packages keep their failures to themselves.
+    // The OpenTelemetry packages do not report their failures, so this loop logs them.
     private void Run(int intervalMs, ILogger logger)
     {
         for (var wasSent = true; !_ended.Wait(intervalMs);)

@@ -10,20 +10,22 @@ using OpenTelemetry.Trace;
 
 namespace KafkaCompatBroker.Host.Export;
 
-/// <summary>Sends a node's metrics, log and requests to a collector, through OpenTelemetry's packages and off its threads.</summary>
+/// <summary>
+/// Exports a node's metrics, logs and request traces to a collector with the OpenTelemetry packages, outside the node's threads.
+/// </summary>
 internal sealed class OtlpExport : IDisposable
 {
-    // A broker answers far more requests than a collector wants to hear of.
+    // A broker handles far more requests than a collector should receive spans for.
     private const double TracedShare = 0.01;
 
-    // A collector that is away must not hold up the end of the node.
+    // An unreachable collector must not delay shutdown.
     private static readonly TimeSpan LastSendTime = TimeSpan.FromSeconds(2);
 
     private readonly List<IDisposable> _providers = [];
 
     public OtlpExport(OtlpSettings settings, BrokerConfig config, ConsoleLog log)
     {
-        // The packages read all other settings themselves, from there.
+        // The packages read all other settings from the environment themselves.
         foreach (var (name, value) in settings.OfProperties)
             Environment.SetEnvironmentVariable(name, value);
         var resource = Describe(config);

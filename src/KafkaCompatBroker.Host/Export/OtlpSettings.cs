@@ -10,8 +10,8 @@ namespace KafkaCompatBroker.Host.Export;
 internal sealed record OtlpTarget(Uri Endpoint, bool IsGrpc, string? Headers);
 
 /// <summary>
-/// OpenTelemetry's settings: the variables OTEL_*, and properties of the same names as in Java (otel.exporter.otlp.endpoint), which win.
-/// Knows nothing of the packages, so that they are not loaded for a node that sends nothing.
+/// OpenTelemetry's settings: the OTEL_* variables, and the equivalent Java-style properties (otel.exporter.otlp.endpoint), which take
+/// precedence. This class does not reference the OpenTelemetry packages, so a node that exports nothing does not load them.
 /// </summary>
 internal sealed class OtlpSettings
 {
@@ -41,7 +41,7 @@ internal sealed class OtlpSettings
 
     public OtlpTarget? Traces { get; }
 
-    /// <summary>Why something is not sent. No reason not to start: the variables may be meant for another program.</summary>
+    /// <summary>Why a signal is not exported. The node still starts, because the variables may be meant for another program.</summary>
     public string? Problem { get; private set; }
 
     public bool IsOn => (Metrics ?? Logs ?? Traces) is not null;

@@ -1,12 +1,14 @@
 namespace KafkaCompatBroker.Host.Idle;
 
-/// <summary>Decides when memory is given back: never under load, where the pause would be felt, and not for a trifle.</summary>
-/// <param name="cpuBefore">What the process has used when the first interval begins.</param>
+/// <summary>
+/// Decides when to return memory to the operating system: never under load, where the pause would add latency, and not for a small amount.
+/// </summary>
+/// <param name="cpuBefore">The CPU time that the process has used when the first interval begins.</param>
 internal sealed class IdleWatch(TimeSpan cpuBefore)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
-    // By CPU, because a node can move gigabytes and hardly allocate.
+    // Idleness is measured by CPU time, because a node can move gigabytes and hardly allocate.
     private const double IdleShareOfCore = 0.02;
     private const int GarbageBytesMin = 1024 * 1024;
 
@@ -15,7 +17,7 @@ internal sealed class IdleWatch(TimeSpan cpuBefore)
 
     private long _collectedBytes;
 
-    /// <summary>Asked once an interval, with the totals of the process.</summary>
+    /// <summary>Called once per interval with the process totals.</summary>
     public bool IsDue(TimeSpan cpu, long allocatedBytes, long heapBytes)
     {
         var isDue = cpu - cpuBefore < Interval * IdleShareOfCore

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Host.Logging;
 
 /// <summary>
-/// Writes one line an event to standard output, under the name of Kafka's logger for it. Any thread; a line is written whole.
-/// A factory of its own: the stock one brings dependency injection and options, which cost more than the rest of the start.
+/// Writes one line per event to standard output, under the name of the matching Kafka logger. Thread-safe; each line is written whole. This
+/// is a custom factory because the standard one brings dependency injection and options, which cost more than the rest of startup.
 /// </summary>
 internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowest) : ILoggerFactory
 {
@@ -17,7 +17,7 @@ internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowe
     /// <summary>Gets the same lines; null without LOG_DIR.</summary>
     public ServerLogFile? File { get; init; }
 
-    /// <summary>Gets the events, too, of loggers that are made from now on; null for nobody.</summary>
+    /// <summary>Also receives the events of loggers that are created after it is set; null for none.</summary>
     public ILoggerFactory? Copy { get; set; }
 
     public ILogger CreateLogger(string categoryName)
@@ -43,7 +43,7 @@ internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowe
             }
             catch (IOException)
             {
-                // Nobody reads the log any more; that is no reason to stop serving.
+                // The reader of standard output is gone; the node keeps serving.
             }
         }
     }

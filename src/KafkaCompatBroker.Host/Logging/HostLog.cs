@@ -33,7 +33,7 @@ internal static partial class HostLog
     [LoggerMessage(31, LogLevel.Warning, "Nothing is sent by OTLP: {Reason}")]
     public static partial void ExportRefused(ILogger logger, string reason);
 
-    // From here on in Kafka's words, which operators search for.
+    // The messages from here on use Kafka's wording, which operators search for.
     [LoggerMessage(98, LogLevel.Critical, "Shutdown broker because it can serve no longer: {Reason}")]
     public static partial void GivingUp(ILogger logger, string reason);
 

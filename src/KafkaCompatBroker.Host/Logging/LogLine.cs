@@ -19,7 +19,7 @@ internal sealed record LogLine(LogLevel Level, string Logger, EventId Event, str
         line.Append(CultureInfo.InvariantCulture, $"[{localTime:yyyy-MM-dd HH:mm:ss,fff}] {LevelNames.Of(Level)} ");
         foreach (var letter in (Cause is null ? Message : $"{Message}: {Cause}").ReplaceLineEndings(" | "))
         {
-            // A terminal would obey these, or turn the text round.
+            // A terminal would interpret these characters, or reverse the text direction.
             if (char.GetUnicodeCategory(letter) is UnicodeCategory.Control or UnicodeCategory.Format)
                 line.Append(CultureInfo.InvariantCulture, $"\\u{(int)letter:x4}");
             else
@@ -31,8 +31,8 @@ internal sealed record LogLine(LogLevel Level, string Logger, EventId Event, str
 
     /// <summary>As JSON, in the names of the Elastic Common Schema.</summary>
     /// <param name="utcTime">When it happened.</param>
-    /// <param name="nodeId">Where.</param>
-    /// <param name="fields">What the message was made of.</param>
+    /// <param name="nodeId">The node that logged the event.</param>
+    /// <param name="fields">The message's structured parameters.</param>
     public byte[] ToJson(DateTimeOffset utcTime, int nodeId, IEnumerable<KeyValuePair<string, object?>> fields)
     {
         var bytes = new ArrayBufferWriter<byte>();
@@ -57,7 +57,8 @@ internal sealed record LogLine(LogLevel Level, string Logger, EventId Event, str
         return [.. bytes.WrittenSpan, (byte)'\n'];
     }
 
-    // Named as the labels of metrics are, and texts like those: a store refuses a field whose type differs from line to line.
+    // The labels have the same names as metric labels, and are strings like them: a log store rejects a field whose type differs from line
+    // to line.
     private static Dictionary<string, object> Labels(int nodeId, IEnumerable<KeyValuePair<string, object?>> fields)
     {
         var labels = new Dictionary<string, object> { ["node_id"] = nodeId };

@@ -15,7 +15,7 @@ public static class ApiTable
     /// <summary>Version of the response header: 1 has tagged fields.</summary>
     public static short ResponseHeaderVersion(ApiKey key, short version)
     {
-        // KIP-511: a client that asks with a version the broker lacks must still be able to read the answer.
+        // KIP-511: a client that sends a version the broker does not support must still be able to read the response.
         return key != ApiKey.ApiVersions && IsFlexible(key, version) ? (short)1 : (short)0;
     }
 

@@ -11,7 +11,8 @@ public readonly record struct ApiVersionRange(short Lowest, short Highest)
     }
 
     /// <summary>
-    /// What ApiVersions says of them. Produce is offered from version 0 although 0-2 close: librdkafka before 2.0 looks for them (KIP-896).
+    /// The entry for this range in an ApiVersions response. Produce is advertised from version 0, although versions 0-2 close the
+    /// connection, because librdkafka before 2.0 looks for them (KIP-896).
     /// </summary>
     public ApiVersionsResponse.ApiVersion Offer(ApiKey key) => new()
     {

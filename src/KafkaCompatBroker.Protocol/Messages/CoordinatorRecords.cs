@@ -29,7 +29,7 @@ public static class CoordinatorRecords
     }
 
     /// <summary>
-    /// Reads a key; null when its type is not known, which a loader steps over because a newer broker may have written it.
+    /// Reads a key; null when its type is unknown. A loader skips such a record, because a newer broker may have written it.
     /// </summary>
     /// <exception cref="WireFormatException">The bytes are not a key of their type.</exception>
     public static IMessage? ReadKey(CoordinatorLog log, ReadOnlyMemory<byte> key)

@@ -1,9 +1,9 @@
 namespace KafkaCompatBroker.Protocol.Messages;
 
-/// <summary>What answers and tools say of an error when there is nothing more to tell than its code.</summary>
+/// <summary>The default message of an error code, for responses and tools that have no further detail.</summary>
 public static class ErrorTexts
 {
-    /// <summary>The words of Kafka's answer where applications and scripts match on them, else this broker's own.</summary>
+    /// <summary>Kafka's exact message where applications and scripts match on it; otherwise this broker's own.</summary>
     public static string Text(this ErrorCode code) => code switch
     {
         ErrorCode.UnknownTopicOrPartition => "This server does not host this topic-partition.",

@@ -21,7 +21,7 @@ public readonly struct BatchValidation
     /// <summary>Why nothing may be appended; null when the batch is good.</summary>
     public BatchRejection? Rejection { get; }
 
-    /// <summary>Exactly one batch to append: a slice of what was sent, or a new one if it had to be compressed anew.</summary>
+    /// <summary>Exactly one batch to append: a slice of the request, or a new batch if it had to be recompressed.</summary>
     public ReadOnlyMemory<byte> Bytes { get; }
 
     /// <summary>How many offsets the batch takes.</summary>

@@ -10,7 +10,7 @@ internal static unsafe partial class NativeGss
 {
     public const string Library = "libgssapi_krb5.so.2";
 
-    /// <summary>The status of a step after which the other side has more to say.</summary>
+    /// <summary>The status of a step after which the peer must send another token.</summary>
     public const uint ContinueNeeded = 1;
 
     /// <summary>The value of a pointer that the library exports, such as an object identifier.</summary>

@@ -6,8 +6,8 @@ using KafkaCompatBroker.Security.Sasl;
 namespace KafkaCompatBroker.Security.Kerberos;
 
 /// <summary>
-/// Keeps the ticket in a cache alive by <c>kinit -R</c>, as Kafka does. That cannot wait for the next log-in: a ticket that has expired is
-/// not renewed.
+/// Renews the ticket in a cache with <c>kinit -R</c>, as Kafka does. Renewal cannot wait for the next authentication, because an expired
+/// ticket cannot be renewed.
 /// </summary>
 internal sealed class TicketRenewal
 {
@@ -20,7 +20,9 @@ internal sealed class TicketRenewal
     private readonly double _share;
     private string? _lastProblem;
 
-    /// <summary>The command is that of the properties file: who may change dynamic ones may not run programs by that.</summary>
+    /// <summary>
+    /// The command comes from the static properties only: permission to alter dynamic configs must not allow running programs.
+    /// </summary>
     /// <exception cref="BrokerConfigException">A property cannot be read.</exception>
     public TicketRenewal(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> failed)
     {
@@ -31,10 +33,10 @@ internal sealed class TicketRenewal
         _ = RunAsync(new(this), DueInMs(), properties.Number("sasl.kerberos.min.time.before.relogin", Mechanism), time);
     }
 
-    /// <exception cref="IOException">The cache has no ticket that is good.</exception>
+    /// <exception cref="IOException">The cache has no valid ticket.</exception>
     public GssCredential OpenTickets() => GssCredential.OfClient(_module.Option("principal"), _module.Option("ticketCache"), keytab: null);
 
-    // Held weakly: it ends with the node or the client whose ticket it is.
+    // The owner is referenced weakly, so the loop ends with the node or client that owns the ticket.
     private static async Task RunAsync(WeakReference<TicketRenewal> owner, double firstMs, long pauseMs, TimeProvider time)
     {
         for (double waitMs = firstMs; ;)
@@ -81,7 +83,7 @@ internal sealed class TicketRenewal
         }
         catch (IOException)
         {
-            // The next log-in says so; somebody may run kinit meanwhile.
+            // The next authentication reports this; the operator may run kinit in the meantime.
             return 0;
         }
     }

@@ -11,11 +11,13 @@ using KafkaCompatBroker.Security.Tls;
 
 namespace KafkaCompatBroker.Security.Listeners;
 
-/// <summary>How a node's own listeners are protected, and how it makes itself known at those of others; made from its properties.</summary>
-/// <param name="config">They.</param>
+/// <summary>
+/// Builds a node's security from its properties: TLS and SASL for its own listeners, and for its connections to other nodes.
+/// </summary>
+/// <param name="config">The node's properties.</param>
 /// <param name="image">The latest metadata image, which has the users, tokens and dynamic properties of the cluster.</param>
-/// <param name="time">Says when a log-in or a token is over.</param>
-/// <param name="refused">Told of certificates, stores and keys that are not taken.</param>
+/// <param name="time">Decides when sessions and tokens expire.</param>
+/// <param name="refused">Logs certificates, stores and keys that are rejected.</param>
 public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> image, TimeProvider time, Action<string> refused)
 {
     private const string BrokersLogIn = "sasl.mechanism.inter.broker.protocol";
@@ -26,19 +28,19 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     private readonly ConcurrentDictionary<string, NodeSecurity> _clients = new(StringComparer.Ordinal);
     private readonly ProvidedConfigs _provided = new(config.Resolver.StaticConfigs, time, refused);
 
-    /// <summary>How it reaches other brokers.</summary>
+    /// <summary>The security for connections to other brokers.</summary>
     public NodeSecurity AtBrokers() => At(config.InterBrokerListener, BrokersLogIn, mayBeAlone: true);
 
-    /// <summary>How it reaches controllers.</summary>
+    /// <summary>The security for connections to controllers.</summary>
     public NodeSecurity AtControllers() => At(config.ControllerListener, ControllersLogIn, mayBeAlone: config.IsController);
 
-    /// <summary>What clients of a listener have to show.</summary>
-    /// <exception cref="BrokerConfigException">A store, a user or a property is missing or bad.</exception>
+    /// <summary>Builds the TLS and SASL state of a listener.</summary>
+    /// <exception cref="BrokerConfigException">A store, a user or a property is missing or invalid.</exception>
     public ListenerIdentity Of(ListenerConfig listener) => _made[listener.Name] = Make(listener, PropertiesOf(listener.Name));
 
-    /// <summary>Why the listeners could not be protected with other dynamic properties; null when they could. Reads files.</summary>
-    /// <param name="changed">All dynamic properties as they would be.</param>
-    /// <param name="names">Those that an operator sets, perhaps to what they were because their files are new.</param>
+    /// <summary>Validates new dynamic configs for the listeners; returns the problem, or null. Reads files.</summary>
+    /// <param name="changed">All dynamic configs after the change.</param>
+    /// <param name="names">The configs that the request sets. A value may be unchanged if only its file is new.</param>
     public string? FindProblem(DynamicBrokerConfigs changed, IReadOnlyList<string> names) =>
         _provided.FindProblem(changed, names, resolved => FindProblemOfResolved(resolved, names));
 
@@ -70,7 +72,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         }
     }
 
-    /// <summary>The listeners that whoever reaches them may use without saying who he is, beyond this machine.</summary>
+    /// <summary>The listeners that accept unauthenticated clients from other machines.</summary>
     public IReadOnlyList<string> FindOpen() =>
     [
         .. config.Listeners.Where(listener => !IsLoopback(listener.Host) && !AsksForProof(listener))
@@ -101,7 +103,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
                 + "trusts: set ssl.truststore.location.");
     }
 
-    /// <summary>Opens everything that a start would open, and says in words what is wrong.</summary>
+    /// <summary>Opens everything that startup would open, and returns the problems as messages.</summary>
     public IReadOnlyList<string> FindProblems()
     {
         List<string> problems = [];

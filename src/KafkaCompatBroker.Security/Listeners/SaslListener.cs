@@ -31,7 +31,7 @@ public sealed class SaslListener
     /// <param name="image">The latest metadata image, which has the users of SCRAM and the delegation tokens.</param>
     /// <param name="time">Decides when tokens expire.</param>
     /// <param name="warn">Logs mechanisms without users, and what fails later.</param>
-    /// <exception cref="BrokerConfigException">A property cannot be read, or nobody could authenticate.</exception>
+    /// <exception cref="BrokerConfigException">A property cannot be read, or no client could authenticate.</exception>
     public SaslListener(ListenerProperties properties, Func<MetadataImage> image, TimeProvider time, Action<string> warn)
     {
         (_properties, _image, _time, _warn) = (properties, image, time, warn);
@@ -52,7 +52,7 @@ public sealed class SaslListener
     /// <summary>connection.failed.authentication.delay.ms</summary>
     public TimeSpan FailureDelay => _settings.Current.FailureDelay;
 
-    /// <summary>Completes when the keys of the issuer are fetched, or the failure is logged.</summary>
+    /// <summary>Completes when the issuer's keys have been fetched, or the failure has been logged.</summary>
     public Task Opened => _issuer.Current?.Opened ?? Task.CompletedTask;
 
     /// <summary>The names of all properties that SASL depends on contain one of these.</summary>
@@ -77,7 +77,7 @@ public sealed class SaslListener
             if (ExchangesOf(mechanism) is { } begin) exchanges[mechanism] = begin;
         }
 
-        // The property is often one for all listeners, of which each has users for a part only.
+        // The property is often shared by all listeners, and each has users for only some of the mechanisms.
         foreach (string unused in enabled.Except(exchanges.Keys))
         {
             string problem = $"Listener {_properties.Listener} has no user for {unused}. {WhatIsMissing(unused)}";
@@ -127,7 +127,7 @@ public sealed class SaslListener
             : null;
     }
 
-    /// <summary>A token's password follows from its id, so nothing of it is kept.</summary>
+    /// <summary>A token's password is derived from its id, so it is not stored.</summary>
     private ScramCredential? FindToken(ScramHash hash, MetadataImage image, string tokenId)
     {
         if (_settings.Current.Tokens is not { } secret || !image.DelegationTokens.TryGetValue(tokenId, out DelegationTokenRecord? token)

@@ -6,7 +6,8 @@ using KafkaCompatBroker.Security.Sasl;
 namespace KafkaCompatBroker.Security.OAuth;
 
 /// <summary>
-/// What a client shows an issuer in place of a secret (KIP-1139): a JWT from a file, or one that it signs. Files are read each time.
+/// The assertion that a client sends to an issuer instead of a secret (KIP-1139): a JWT from a file, or one that the client signs. Files
+/// are read each time.
 /// </summary>
 internal sealed class ClientAssertion(ListenerProperties properties, TimeProvider time)
 {
@@ -16,7 +17,7 @@ internal sealed class ClientAssertion(ListenerProperties properties, TimeProvide
     private const string FileProperty = "sasl.oauthbearer.assertion.file";
     private const string KeyProperty = "sasl.oauthbearer.assertion.private.key.file";
 
-    /// <summary>What makes assertions; null when the properties name none.</summary>
+    /// <summary>Returns a function that creates assertions; null when none is configured.</summary>
     /// <exception cref="BrokerConfigException">The key or the template cannot be read.</exception>
     public static Func<string>? From(ListenerProperties properties, TimeProvider time)
     {

@@ -5,10 +5,10 @@ using KafkaCompatBroker.Security.Tls;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
-/// <summary>Where an issuer has its keys or its tokens: a file, or HTTP with the options ssl.* of the login module.</summary>
+/// <summary>An issuer's JWKS or token endpoint: a file, or an HTTP URL that uses the ssl.* options of the login module.</summary>
 internal sealed class IssuerEndpoint
 {
-    // Keys and tokens have a few thousand.
+    // Key sets and tokens are a few thousand bytes long.
     private const int AnswerBytesMax = 1024 * 1024;
     private const int DefaultTimeoutMs = 10_000;
 
@@ -17,7 +17,7 @@ internal sealed class IssuerEndpoint
     private readonly TimeSpan _connectTime;
     private readonly TimeSpan _readTime;
 
-    /// <exception cref="BrokerConfigException">The property holds no address.</exception>
+    /// <exception cref="BrokerConfigException">The property is not a valid URL.</exception>
     public IssuerEndpoint(ListenerProperties properties, string property, JaasModule? module, Action<string> refused)
     {
         string text = properties.Text(property, SaslMechanisms.OAuth)?.Trim() ?? "";
@@ -26,7 +26,7 @@ internal sealed class IssuerEndpoint
             throw new BrokerConfigException($"{property}: the URL is not among those of -D{JavaOptions.AllowedOAuthUrls}.");
         }
 
-        // Java writes file:/path, which is no address to .NET.
+        // Java writes file:/path, which .NET does not accept as a URL.
         if (text.StartsWith("file:/", StringComparison.Ordinal)) text = "file:///" + text["file:".Length..].TrimStart('/');
         _address = Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https" or "file"
             ? address : throw new BrokerConfigException($"{property}: expected a URL that begins with https:, http: or file:.");
@@ -40,20 +40,20 @@ internal sealed class IssuerEndpoint
                 ? ms : DefaultTimeoutMs);
     }
 
-    /// <summary>For messages: without what may be secret in an address.</summary>
+    /// <summary>The name for messages, without the parts of the URL that may be secret.</summary>
     public string Name { get; }
 
     public bool IsFile => _address.IsFile;
 
-    /// <summary>The first pause after a failure that may pass; each is twice as long as the one before.</summary>
+    /// <summary>The initial backoff after a retriable failure; it doubles with each retry.</summary>
     public required long BackoffMs { private get; init; }
 
-    /// <summary>How long all pauses may be together.</summary>
+    /// <summary>The maximum total of all backoffs.</summary>
     public required long BackoffMsMax { private get; init; }
 
-    /// <summary>What the issuer answers.</summary>
-    /// <param name="fill">Makes more of a request than a GET.</param>
-    /// <exception cref="IOException">It does not answer, or refuses.</exception>
+    /// <summary>Sends a request to the issuer and returns the response body.</summary>
+    /// <param name="fill">Customizes the request, which is otherwise a plain GET.</param>
+    /// <exception cref="IOException">The issuer does not respond, or responds with an error.</exception>
     public async Task<string> AskAsync(Action<HttpRequestMessage>? fill = null)
     {
         if (IsFile) return await File.ReadAllTextAsync(_address.LocalPath).ConfigureAwait(false);
@@ -62,7 +62,7 @@ internal sealed class IssuerEndpoint
         {
             SslOptions = _tls!.Options(_address.IdnHost, problem => distrust = problem),
             ConnectTimeout = _connectTime,
-            // Secrets go to the address that the operator has named and to no other; Java reads no proxy from the environment either.
+            // Secrets are sent only to the configured address. Java does not read a proxy from the environment either.
             AllowAutoRedirect = fill is null,
             UseProxy = false,
         };
@@ -86,7 +86,7 @@ internal sealed class IssuerEndpoint
         }
     }
 
-    // A time-out has taken long enough already.
+    // A timeout is not retried, because it has already taken long enough.
     private static bool MayPass(Exception failure) =>
         failure is HttpRequestException { StatusCode: null or HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError };
 }

@@ -2,12 +2,12 @@ using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
-/// <summary>The keys of an issuer: fetched at the start, when they are old, and when a token names another.</summary>
+/// <summary>The keys of an issuer, fetched at startup, when they are due for refresh, and when a token names an unknown key.</summary>
 internal sealed class IssuerKeys
 {
     private const string Mechanism = SaslMechanisms.OAuth;
 
-    // Anybody can show a token that names an unknown key.
+    // Limits refetches, because any client can send a token that names an unknown key.
     private static readonly TimeSpan RefetchPause = TimeSpan.FromSeconds(1);
 
     private readonly IssuerEndpoint _endpoint;
@@ -32,10 +32,10 @@ internal sealed class IssuerKeys
         Fetching = Task.Run(FetchAsync);
     }
 
-    /// <summary>The last attempt to get them. It never fails: the old keys stay.</summary>
+    /// <summary>The latest fetch. It never faults: after a failure the old keys stay in use.</summary>
     public Task Fetching { get; private set; }
 
-    /// <summary>Completes when the keys are as new as a token needs them.</summary>
+    /// <summary>Completes when the keys are fresh enough to validate the token.</summary>
     public Task RefreshFor(JwtToken token)
     {
         lock (_gate)

@@ -2,16 +2,16 @@ using System.Text.Json;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
-/// <summary>JSON that comes from strangers.</summary>
+/// <summary>Parses untrusted JSON.</summary>
 public static class JsonText
 {
-    /// <summary>Reads an object, all of whose names and texts can then be looked at without an exception.</summary>
-    /// <exception cref="FormatException">It is none; the message repeats nothing of it.</exception>
+    /// <summary>Parses an object. Afterwards, all its names and strings can be read without an exception.</summary>
+    /// <exception cref="FormatException">The input is not a JSON object; the message quotes none of it.</exception>
     public static JsonElement ObjectOf(ReadOnlySpan<byte> json, bool allowsRepeatedNames = true)
     {
         try
         {
-            // The parser leaves broken characters to whoever reads the text that has them.
+            // The parser reports invalid characters only when the string that contains them is read.
             for (Utf8JsonReader reader = new(json); reader.Read();)
                 if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName) _ = reader.GetString();
             JsonElement read = JsonElement.Parse(json, new JsonDocumentOptions { AllowDuplicateProperties = allowsRepeatedNames });
@@ -23,7 +23,7 @@ public static class JsonText
         }
     }
 
-    /// <summary>A field that is a text, or null.</summary>
+    /// <summary>The value of a string field, or null.</summary>
     public static string? Text(this JsonElement fields, string name) =>
         fields.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
 }

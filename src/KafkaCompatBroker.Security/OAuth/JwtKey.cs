@@ -32,7 +32,7 @@ internal sealed class JwtKey
             }
 
             _algorithms = AlgorithmsOf(_key);
-            // Finds numbers that are no key now rather than when a client authenticates.
+            // Detects invalid key parameters now rather than when a client authenticates.
             if (_algorithms[0] != EdDsa) _ = VerifierOf(_algorithms[0]).Verify([0], [0]);
         }
         catch (Exception cause) when (cause is ArgumentException or CryptographicException or NotSupportedException

@@ -60,7 +60,7 @@ public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, l
         if (IsForSigned && issuedMs is null or < 0) return "has no valid claim iat";
         if (endMs + SkewMs <= nowMs) return "has expired";
         if (endMs < issuedMs || endMs < beginMs || (!IsForSigned && endMs == issuedMs)) return "ends before it begins";
-        // Only Kafka's validator for unsigned tokens minds an iat in the future.
+        // Only Kafka's validator for unsigned tokens rejects an iat in the future.
         return beginMs - SkewMs > nowMs || (!IsForSigned && issuedMs - SkewMs > nowMs) ? "is not valid yet" : null;
     }
 

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
-/// <summary>A client's side of OAUTHBEARER (RFC 7628): shows a token, with extensions for the server (KIP-342).</summary>
+/// <summary>The client side of OAUTHBEARER (RFC 7628): sends a token, with extensions for the server (KIP-342).</summary>
 public sealed class OAuthClient(string token, IEnumerable<(string Name, string Value)> extensions) : ISaslClient
 {
     public string Mechanism => SaslMechanisms.OAuth;
@@ -11,6 +11,6 @@ public sealed class OAuthClient(string token, IEnumerable<(string Name, string V
     public byte[] First() => Encoding.UTF8.GetBytes(
         $"n,,\u0001auth=Bearer {token}{string.Concat(extensions.Select(static one => $"\u0001{one.Name}={one.Value}"))}\u0001\u0001");
 
-    // Whatever the server says is an error, and wants to be acknowledged.
+    // A non-empty response from the server is an error, which the client must acknowledge.
     public byte[]? Next(ReadOnlySpan<byte> answer) => answer.IsEmpty ? null : [1];
 }

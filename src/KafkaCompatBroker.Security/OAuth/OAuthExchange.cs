@@ -4,12 +4,12 @@ using KafkaCompatBroker.Security.Sasl;
 namespace KafkaCompatBroker.Security.OAuth;
 
 /// <summary>
-/// OAUTHBEARER (RFC 7628): the client shows a token. A bad one is answered by an error in JSON that does not fail yet; the client
-/// acknowledges it with one byte, and then comes the refusal.
+/// The server side of OAUTHBEARER (RFC 7628). The server responds to an invalid token with a JSON error, the client acknowledges it with
+/// one byte, and only then does authentication fail.
 /// </summary>
-/// <param name="rules">What a token must say.</param>
+/// <param name="rules">The rules for a token's claims.</param>
 /// <param name="findSignatureProblem">Null when it is signed as it must be; otherwise the reason, to follow "the token".</param>
-/// <param name="nowMs">The time when it is shown.</param>
+/// <param name="nowMs">Supplies the current time.</param>
 public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, string?> findSignatureProblem, Func<long> nowMs) : ISaslExchange
 {
     private const string Bearer = "auth=bearer ";

@@ -6,8 +6,8 @@ using KafkaCompatBroker.Security.Sasl;
 namespace KafkaCompatBroker.Security.OAuth;
 
 /// <summary>
-/// How a client gets a token from sasl.oauthbearer.token.endpoint.url: out of a file, for its id and secret (KIP-768), or for an assertion
-/// (RFC 7523), which is the grant itself or stands in for the secret.
+/// How a client gets a token from sasl.oauthbearer.token.endpoint.url: from a file, with its id and secret (KIP-768), or with an assertion
+/// (RFC 7523), which is the grant itself or replaces the secret.
 /// </summary>
 internal sealed class TokenGrant
 {
@@ -57,7 +57,7 @@ internal sealed class TokenGrant
         string? Either(string property, string option) => (properties.Text(property, Mechanism) ?? module.Option(option))?.Trim();
     }
 
-    /// <exception cref="IOException">The issuer gives none; the message repeats nothing that it has said.</exception>
+    /// <exception cref="IOException">The issuer returned no token; the message quotes nothing from its response.</exception>
     public async Task<string> FetchAsync()
     {
         try

@@ -2,12 +2,14 @@ using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
-/// <summary>OAUTHBEARER as a client: one token for all its connections, and a new one when a log-in finds that old.</summary>
+/// <summary>
+/// The client side of OAUTHBEARER: shares one token among all connections, and refreshes it when an authentication finds that it is due.
+/// </summary>
 internal sealed class TokenHolder
 {
     private const string Mechanism = SaslMechanisms.OAuth;
 
-    // Nodes connect again many times a second; an issuer that refuses is not asked as often.
+    // Nodes reconnect many times a second; this backoff protects a failing issuer from as many requests.
     private const long FailurePauseMs = 1_000;
 
     private readonly Func<Task<string>> _fetch;
@@ -18,7 +20,7 @@ internal sealed class TokenHolder
     private readonly Lock _gate = new();
     private Task<Held> _held = Task.FromResult(new Held("", 0, 0));
 
-    /// <exception cref="BrokerConfigException">The properties lead to no token.</exception>
+    /// <exception cref="BrokerConfigException">The properties do not define a way to get a token.</exception>
     public TokenHolder(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> failed)
     {
         (_time, _failed) = (time, failed);
@@ -36,7 +38,7 @@ internal sealed class TokenHolder
 
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <exception cref="IOException">No new token can be had, and the old one is over.</exception>
+    /// <exception cref="IOException">No new token can be obtained, and the old one has expired.</exception>
     public async Task<ISaslClient> BeginAsync(CancellationToken token)
     {
         Held held = await Current().WaitAsync(token).ConfigureAwait(false);

@@ -5,8 +5,8 @@ using KafkaCompatBroker.Security.Sasl;
 namespace KafkaCompatBroker.Security.OAuth;
 
 /// <summary>
-/// Whose tokens OAUTHBEARER takes at a listener (KIP-768): those that a key of the issuer has signed, or, without Kafka's validating
-/// callback handler, unsigned ones as Kafka's default does, which is for trying things out only.
+/// Decides which OAUTHBEARER tokens a listener accepts (KIP-768): those signed by a key of the issuer or, without Kafka's validating
+/// callback handler, unsigned ones. The latter is Kafka's default and is for testing only.
 /// </summary>
 internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider time)
 {
@@ -16,13 +16,13 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     private const string AnyIssuer = "sasl.oauthbearer.allow.unverified.issuer";
     private const string AnyAudience = "sasl.oauthbearer.allow.unverified.audience";
 
-    /// <summary>Completes when the keys are there, or it was told why not.</summary>
+    /// <summary>Completes when the keys have been fetched, or the failure has been logged.</summary>
     public Task Opened => keys?.Fetching ?? Task.CompletedTask;
 
     public static bool AsksForSignatures(ListenerProperties properties) =>
         properties.ClassName("sasl.server.callback.handler.class", Mechanism) == "OAuthBearerValidatorCallbackHandler";
 
-    /// <summary>Null when nothing says whose tokens: unsigned ones are never taken unasked.</summary>
+    /// <summary>Null when neither a validator nor a login module is configured: unsigned tokens are never accepted implicitly.</summary>
     /// <exception cref="BrokerConfigException">A property is missing or cannot be read.</exception>
     public static TokenIssuer? From(ListenerProperties properties, TimeProvider time, Action<string> failed)
     {
@@ -44,11 +44,11 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
         return new TokenIssuer(rules, new IssuerKeys(properties, module, time, failed), time);
     }
 
-    /// <summary>Begins a log-in.</summary>
+    /// <summary>Begins an authentication.</summary>
     public ISaslExchange Begin() =>
         new OAuthExchange(rules, keys is null ? FindSignature : keys.FindSignatureProblem, () => time.GetUtcNow().ToUnixTimeMilliseconds());
 
-    /// <summary>Completes when a client's message can be judged.</summary>
+    /// <summary>Completes when a client's message can be validated.</summary>
     public Task PrepareFor(ReadOnlySpan<byte> message) =>
         keys is not null && OAuthExchange.TokenOf(message) is { } token ? keys.RefreshFor(token) : Task.CompletedTask;
 

@@ -1,14 +1,16 @@
 namespace KafkaCompatBroker.Security.OAuth;
 
-/// <summary>When a client gets itself a new token: the properties sasl.login.refresh.*.</summary>
-/// <param name="Factor">After which share of the token's life.</param>
-/// <param name="Jitter">How much chance may add to that share.</param>
-/// <param name="PeriodMsMin">Not sooner than this after the last.</param>
-/// <param name="BufferMs">Not later than this before its end.</param>
+/// <summary>When a client refreshes its token: the sasl.login.refresh.* properties.</summary>
+/// <param name="Factor">The fraction of the token's lifetime after which it is refreshed.</param>
+/// <param name="Jitter">The maximum random addition to that fraction.</param>
+/// <param name="PeriodMsMin">The minimum time since the last refresh.</param>
+/// <param name="BufferMs">The minimum time that must remain before the token expires.</param>
 public sealed record TokenRefresh(double Factor, double Jitter, long PeriodMsMin, long BufferMs)
 {
-    /// <summary>The moment for a token that has just come. The two bounds count only where its life has room for both.</summary>
-    /// <param name="chance">Between 0 and 1.</param>
+    /// <summary>
+    /// The refresh time of a token that has just been received. The two bounds apply only if its lifetime has room for both.
+    /// </summary>
+    /// <param name="chance">A random number between 0 and 1.</param>
     public long DueMs(long nowMs, long endsMs, double chance)
     {
         long lifeMs = endsMs - nowMs;

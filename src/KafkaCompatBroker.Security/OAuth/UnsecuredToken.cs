@@ -4,10 +4,10 @@ using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
-/// <summary>The unsigned token that a client makes for itself of the options unsecuredLogin* of its login module (KIP-255).</summary>
+/// <summary>The unsigned token that a client builds from the unsecuredLogin* options of its login module (KIP-255).</summary>
 public static class UnsecuredToken
 {
-    /// <exception cref="FormatException">The options name nobody, or a number is none.</exception>
+    /// <exception cref="FormatException">The options name no principal, or a number is invalid.</exception>
     public static string Of(JaasModule module, long nowMs)
     {
         JsonObject claims = [];

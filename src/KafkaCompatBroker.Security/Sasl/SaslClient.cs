@@ -4,21 +4,21 @@ using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Security.Sasl;
 
-/// <summary>This node's side of a log-in elsewhere.</summary>
+/// <summary>The client side of one SASL authentication.</summary>
 public interface ISaslClient
 {
-    /// <summary>As Kafka names the mechanism.</summary>
+    /// <summary>Kafka's name of the mechanism.</summary>
     string Mechanism { get; }
 
-    /// <summary>What to send first.</summary>
+    /// <summary>The client's first message.</summary>
     byte[] First();
 
-    /// <summary>What to send next; null when the server's last answer was good.</summary>
-    /// <exception cref="FormatException">The server does not know the password either, or says what cannot be read.</exception>
+    /// <summary>The client's next message; null when the server's response completes the exchange.</summary>
+    /// <exception cref="FormatException">The server failed to prove that it knows the password, or its response is malformed.</exception>
     byte[]? Next(ReadOnlySpan<byte> answer);
 }
 
-/// <summary>PLAIN: the password as it is.</summary>
+/// <summary>PLAIN: sends the password in clear text.</summary>
 public sealed class PlainClient(string user, string password) : ISaslClient
 {
     public string Mechanism => SaslMechanisms.Plain;
@@ -31,8 +31,8 @@ public sealed class PlainClient(string user, string password) : ISaslClient
 /// <summary>SCRAM (RFC 5802).</summary>
 /// <param name="hash">The mechanism.</param>
 /// <param name="user">The user, or the id of a delegation token.</param>
-/// <param name="password">His password.</param>
-/// <param name="nonce">Random text of this side, different each time.</param>
+/// <param name="password">The user's password.</param>
+/// <param name="nonce">The client's random nonce, different for each authentication.</param>
 /// <param name="isToken">User and password are those of a delegation token.</param>
 public sealed class ScramClient(ScramHash hash, string user, string password, string nonce, bool isToken = false) : ISaslClient
 {

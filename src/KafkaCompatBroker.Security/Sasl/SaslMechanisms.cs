@@ -7,10 +7,10 @@ public static class SaslMechanisms
     public const string OAuth = "OAUTHBEARER";
     public const string Kerberos = "GSSAPI";
 
-    /// <summary>All of them, for who names another.</summary>
+    /// <summary>All supported mechanisms, for error messages.</summary>
     public const string Listed = $"{Plain}, SCRAM-SHA-256, SCRAM-SHA-512, {OAuth} or {Kerberos}";
 
-    /// <summary>How the name of the Java class ends whose options in a JAAS file are those of a mechanism.</summary>
+    /// <summary>The class name suffix of a mechanism's login module in a JAAS file.</summary>
     public static string ModuleOf(string mechanism) => mechanism switch
     {
         Plain => ".PlainLoginModule",

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Security.Sasl;
 
-/// <summary>What a server keeps of a password, and whom it stands for.</summary>
+/// <summary>The stored SCRAM credential of a password, and the identity that it authenticates.</summary>
 public sealed record ScramCredential(byte[] Salt, byte[] StoredKey, byte[] ServerKey, int Iterations, SaslIdentity Identity)
 {
     /// <summary>Makes the credential of a password.</summary>

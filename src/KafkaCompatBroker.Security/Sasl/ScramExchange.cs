@@ -4,15 +4,13 @@ using KafkaCompatBroker.Coordination.Security;
 
 namespace KafkaCompatBroker.Security.Sasl;
 
-/// <summary>
-/// Finds what a server keeps of a user's password, or of a delegation token when its id is given; null when there is none.
-/// </summary>
+/// <summary>Finds the stored credential of a user or of a delegation token id; null when there is none.</summary>
 public delegate ScramCredential? ScramLookup(string name, bool isTokenId);
 
-/// <summary>SCRAM (RFC 5802, 7677): both sides show that they know the password, and neither tells it.</summary>
+/// <summary>The server side of SCRAM (RFC 5802, 7677): both sides prove that they know the password without sending it.</summary>
 /// <param name="hash">The mechanism.</param>
-/// <param name="find">Where credentials are.</param>
-/// <param name="nonce">Random text of the server, different each time.</param>
+/// <param name="find">Looks up credentials.</param>
+/// <param name="nonce">The server's random nonce, different for each authentication.</param>
 public sealed class ScramExchange(ScramHash hash, ScramLookup find, string nonce) : ISaslExchange
 {
     private ScramFirstMessage? _first;
@@ -41,7 +39,7 @@ public sealed class ScramExchange(ScramHash hash, ScramLookup find, string nonce
     private SaslStep Finish(string text, ScramCredential credential)
     {
         if (!ScramFinalMessage.TryParse(text, out ScramFinalMessage? final) || final.Proof.Length != hash.Bytes) return Refusal;
-        // librdkafka before 2.6.1 says its own nonce twice. That of the server is signed all the same.
+        // librdkafka before 2.6.1 sends its own nonce twice. The proof still covers the server's nonce.
         string both = _first!.Nonce + nonce;
         if (final.Nonce != both && final.Nonce != _first.Nonce + both) return Refusal;
         string said = $"{_first.Bare},{_challenge},{final.WithoutProof}";

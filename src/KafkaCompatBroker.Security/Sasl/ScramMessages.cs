@@ -11,7 +11,7 @@ internal sealed record ScramFirstMessage(string Bare, string AuthorizationId, st
     {
         message = null;
         string[] header = text.Split(',', 3);
-        // Another first letter wants channel binding, which nobody offers.
+        // Any other first letter asks for channel binding, which is not supported.
         if (header.Length != 3 || header[0] != "n" || (header[1].Length > 0 && !header[1].StartsWith("a=", StringComparison.Ordinal)))
             return false;
         string[] parts = header[2].Split(',');

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace KafkaCompatBroker.Security.Tls;
 
-/// <summary>A certificate's subject as Java prints it (RFC 2253): ACLs and mapping rules name it so.</summary>
+/// <summary>Formats a certificate's subject as Java does (RFC 2253), because ACLs and mapping rules use that form.</summary>
 public static class DistinguishedName
 {
     private const string Escaped = ",=+<>#;\"\\";
@@ -22,7 +22,7 @@ public static class DistinguishedName
         _ => null,
     };
 
-    /// <summary>Prints a name, the most exact part first.</summary>
+    /// <summary>Prints a name, the most specific part first.</summary>
     /// <exception cref="AsnContentException">The bytes are no name.</exception>
     public static string Print(ReadOnlyMemory<byte> der)
     {

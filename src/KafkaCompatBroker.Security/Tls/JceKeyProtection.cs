@@ -5,7 +5,9 @@ using System.Text;
 
 namespace KafkaCompatBroker.Security.Tls;
 
-/// <summary>How a JCEKS store locks a private key: Triple DES, with key and vector from one chain of MD5 for each half of a salt.</summary>
+/// <summary>
+/// How a JCEKS store encrypts a private key: Triple DES, with key and IV derived by one MD5 chain for each half of the salt.
+/// </summary>
 [SuppressMessage("Security", "CA5350", Justification = "The format has it so.")]
 [SuppressMessage("Security", "CA5351", Justification = "The format has it so.")]
 internal static class JceKeyProtection

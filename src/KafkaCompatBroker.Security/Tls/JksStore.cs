@@ -33,13 +33,15 @@ public sealed class JksStore
 
     /// <summary>Reads a store.</summary>
     /// <param name="bytes">All of the file.</param>
-    /// <param name="password">Of the store; null leaves it unchecked, which is enough for certificates.</param>
-    /// <param name="keyPassword">Of its keys; null when it is the store's.</param>
+    /// <param name="password">The store's password; null skips the integrity check, which is enough for certificates.</param>
+    /// <param name="keyPassword">The password of the keys; null when it is the store's.</param>
     /// <exception cref="FormatException">It is damaged, or a password is wrong.</exception>
     public static JksStore Read(byte[] bytes, string? password, string? keyPassword = null) =>
         Open(bytes, password, keyPassword ?? password);
 
-    /// <summary>What Java trusts of a store: its certificates, and the own one of each key, which stays locked.</summary>
+    /// <summary>
+    /// The certificates that Java trusts in a store: the trusted entries and each key's own certificate. Keys are not decrypted.
+    /// </summary>
     /// <exception cref="FormatException">It is damaged, or the password is wrong.</exception>
     public static IReadOnlyList<byte[]> ReadTrusted(byte[] bytes, string? password)
     {

@@ -3,8 +3,9 @@ using KafkaCompatBroker.Security.Patterns;
 namespace KafkaCompatBroker.Security.Tls;
 
 /// <summary>
-/// ssl.principal.mapping.rules: what a certificate's subject is called in ACLs. Rules are DEFAULT (the whole subject) or
-/// RULE:PATTERN/REPLACEMENT/ with L or U behind it for small or capital letters; the first whose pattern is the whole subject counts.
+/// ssl.principal.mapping.rules: maps a certificate's subject to a principal name. A rule is DEFAULT (the whole subject) or
+/// RULE:PATTERN/REPLACEMENT/, optionally followed by L or U for lower or upper case. The first rule whose pattern matches the whole subject
+/// applies.
 /// </summary>
 public sealed class PrincipalRules
 {
@@ -27,7 +28,7 @@ public sealed class PrincipalRules
         if (_rules.Count == 0) _rules.Add(new Rule(null, "", default));
     }
 
-    /// <summary>The name of a subject; null when no rule is for it.</summary>
+    /// <summary>The principal name for a subject; null when no rule matches.</summary>
     public string? NameOf(string subject)
     {
         foreach (Rule rule in _rules)

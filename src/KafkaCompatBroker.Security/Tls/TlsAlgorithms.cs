@@ -15,7 +15,7 @@ internal sealed record TlsAlgorithms(SslProtocols Protocols, CipherSuitesPolicy?
     public static TlsAlgorithms From(ListenerProperties properties)
     {
         SslProtocols protocols = ProtocolsOf(properties.Items(ProtocolsProperty));
-        // Java lists a signal among the suites.
+        // Java lists this signalling value among the cipher suites.
         TlsCipherSuite[] suites =
             [.. properties.Items(SuitesProperty).Where(static name => name != "TLS_EMPTY_RENEGOTIATION_INFO_SCSV").Select(SuiteOf)];
         if (suites.Length == 0) return new TlsAlgorithms(protocols, null);

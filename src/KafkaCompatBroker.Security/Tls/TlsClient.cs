@@ -13,10 +13,13 @@ public sealed class TlsClient(ListenerProperties properties, Action<string> warn
 
     internal TlsStores Stores { get; } = new(properties, warn, isServer: false);
 
-    /// <summary>A node connects for one of its users: it does not lend its certificate, and knows itself by it under any name.</summary>
+    /// <summary>
+    /// Whether the node connects on behalf of a user. It then sends no client certificate, and trusts its own certificate under any host
+    /// name.
+    /// </summary>
     public bool IsForUser { get; init; }
 
-    /// <exception cref="IOException">The other side is not who it should be.</exception>
+    /// <exception cref="IOException">The handshake failed, or the peer's certificate is not trusted.</exception>
     public async Task<Stream> SecureAsync(Stream connection, string host, CancellationToken token)
     {
         string? problem = null;
@@ -33,9 +36,9 @@ public sealed class TlsClient(ListenerProperties properties, Action<string> warn
         }
     }
 
-    /// <summary>What one handshake goes by.</summary>
-    /// <param name="host">Who the other side should be.</param>
-    /// <param name="distrusted">Told what is wrong with its certificate.</param>
+    /// <summary>The options for one handshake.</summary>
+    /// <param name="host">The expected host name of the peer.</param>
+    /// <param name="distrusted">Called with the reason when the peer's certificate is rejected.</param>
     public SslClientAuthenticationOptions Options(string host, Action<string> distrusted)
     {
         (TlsStores.Contents contents, TlsAlgorithms algorithms) = (Stores.Now(), _algorithms.Current);

@@ -62,7 +62,7 @@ public sealed class TlsStores
     /// <summary>Checks that the stores of other properties could replace these.</summary>
     /// <param name="changed">The other properties.</param>
     /// <param name="isBetweenBrokers">Brokers change one by one, so the old stores and the new ones must trust each other.</param>
-    /// <exception cref="BrokerConfigException">They could not.</exception>
+    /// <exception cref="BrokerConfigException">The new stores cannot replace the current ones.</exception>
     public void CheckChange(ListenerProperties changed, bool isBetweenBrokers)
     {
         (Contents now, Contents then) = (Now(), new TlsStores(changed, _warn, _isServer)._state.Contents);

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Tools.Formatting;
 
-/// <summary>Whether a node's directories are formatted, and formatting those that are empty for whoever runs the node.</summary>
+/// <summary>Checks whether a node's directories are formatted, and formats the empty ones for the host or an embedded broker.</summary>
 public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<string, string> properties)
 {
     private const string IdentityFile = "meta.properties";
@@ -11,7 +11,7 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
     private readonly InitialQuorum _quorum = new(config, properties);
     private readonly string[] _directories = [.. config.LogDirectories.Append(config.MetadataDirectory).Distinct(StringComparer.Ordinal)];
 
-    /// <summary>Directories without identity. One that is a file or that cannot be entered is no news of this kind.</summary>
+    /// <summary>The directories without meta.properties. Whether a path is a file or is inaccessible is not checked here.</summary>
     public IReadOnlyList<string> Unformatted => [.. _directories.Where(directory => !File.Exists(Path.Combine(directory, IdentityFile)))];
 
     /// <summary>Why they cannot be formatted without a further choice about the quorum; null if they can.</summary>
@@ -22,12 +22,14 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
         $"bin/kafka-storage.sh format -t {ClusterId(null)} -c "
         + $"{propertiesFile}{string.Concat((QuorumOptions() ?? Template).Select(option => " " + option))}";
 
-    /// <summary>Formats what is empty; the cluster id is the one that other directories have, else the wish, else a random one.</summary>
+    /// <summary>
+    /// Formats the empty directories. The cluster id is that of the other directories, or else the requested one, or else a random one.
+    /// </summary>
     /// <param name="clusterIdWish">The id for a cluster that has none yet; null for a random one.</param>
     /// <param name="time">For the time stamps in files.</param>
-    /// <param name="quorumOptions">Options of format about the quorum; null for what the node's properties ask for.</param>
+    /// <param name="quorumOptions">The quorum options of the format command; null derives them from the node's properties.</param>
     /// <param name="scramCredentials">The first users of a new cluster, as values of --add-scram.</param>
-    /// <exception cref="FormatFailure">It cannot be done; the message is for the user.</exception>
+    /// <exception cref="FormatFailure">Formatting failed; the message is for the user.</exception>
     public void Format(string? clusterIdWish, TimeProvider time, string[]? quorumOptions = null, string[]? scramCredentials = null)
     {
         quorumOptions ??= QuorumOptions() ?? throw Failure(_quorum.Refusal);

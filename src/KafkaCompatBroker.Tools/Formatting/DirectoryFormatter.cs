@@ -9,8 +9,8 @@ using KafkaCompatBroker.Storage.Metadata;
 namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>
-/// Formats log directories. Everything is synced, and meta.properties, which says that a directory is formatted, comes last: a crash leaves
-/// a directory formatted or not, nothing between.
+/// Formats log directories. Everything is synced, and meta.properties, which marks a directory as formatted, is written last. A crash
+/// therefore never leaves a directory partly formatted.
 /// </summary>
 internal sealed class DirectoryFormatter(TextWriter output, TimeProvider time)
 {

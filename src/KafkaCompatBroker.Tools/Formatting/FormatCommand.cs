@@ -4,7 +4,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Formatting;
 
-/// <summary>The command format: what a cluster begins with, from the arguments, and the directories that get it.</summary>
+/// <summary>The format command: derives the initial cluster metadata from the arguments and writes it to the directories.</summary>
 internal static class FormatCommand
 {
     public static void Run(CommandArguments given, NodeSettings node, TextWriter output, TimeProvider time)

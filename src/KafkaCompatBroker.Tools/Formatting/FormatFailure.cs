@@ -1,4 +1,4 @@
 namespace KafkaCompatBroker.Tools.Formatting;
 
-/// <summary>A storage command cannot do what it was asked; the message is one line for the operator.</summary>
+/// <summary>A storage command failed; the message is one line for the operator.</summary>
 public sealed class FormatFailure(string message) : Exception(message);

@@ -47,7 +47,7 @@ public sealed class InitialQuorum(BrokerConfig config, IReadOnlyDictionary<strin
         int colon = server.LastIndexOf(':');
         string host = server[..colon].Trim('[', ']');
         int port = int.Parse(server.AsSpan(colon + 1), CultureInfo.InvariantCulture);
-        // Nobody can be reached on port 0; embedded nodes name it because the kernel chooses their ports.
+        // Port 0 cannot be another controller's address; embedded nodes use it because the kernel chooses their ports.
         return port == 0 || config.Listeners.Any(listener =>
             listener.IsController && (listener.Port == port || listener.AdvertisedPort == port) && IsHostOf(listener, host));
     }

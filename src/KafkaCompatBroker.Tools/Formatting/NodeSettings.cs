@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Tools.Formatting;
 /// <param name="LogDirectories">log.dirs and metadata.log.dir, each once, in the order of their names.</param>
 /// <param name="MetadataDirectory">Where the metadata log is: metadata.log.dir or the first of log.dirs.</param>
 /// <param name="ControllerListener">The first of controller.listener.names.</param>
-/// <param name="ControllerEndpoint">Where that listener is to be reached, null when listeners do not say.</param>
+/// <param name="ControllerEndpoint">The address of that listener; null when the listeners do not include it.</param>
 /// <param name="HasStaticVoters">Whether controller.quorum.voters is set.</param>
 /// <param name="AllowsUnstable">unstable.feature.versions.enable</param>
 internal sealed record NodeSettings(
@@ -21,8 +21,8 @@ internal sealed record NodeSettings(
     bool HasStaticVoters,
     bool AllowsUnstable)
 {
-    /// <summary>Takes the properties as a start does, so that what is formatted here also starts.</summary>
-    /// <exception cref="BrokerConfigException">A property is missing or bad; the message names it.</exception>
+    /// <summary>Reads the properties as startup does, so that a node that can be formatted can also start.</summary>
+    /// <exception cref="BrokerConfigException">A property is missing or invalid; the message names it.</exception>
     public static NodeSettings From(IReadOnlyDictionary<string, string> properties)
     {
         BrokerConfig config = BrokerConfig.From(properties);

@@ -15,7 +15,7 @@ internal static class ScramArgument
     private const int IterationsMax = 16384;
     private const int SaltBytes = 24;
 
-    /// <exception cref="FormatFailure">The text is no such credential.</exception>
+    /// <exception cref="FormatFailure">The text is not a valid credential.</exception>
     public static UserScramCredentialRecord Parse(string text)
     {
         text = text.Trim();

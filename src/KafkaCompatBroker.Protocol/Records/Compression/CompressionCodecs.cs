@@ -21,7 +21,7 @@ public static class CompressionCodecs
         _ => throw new RecordFormatException($"Compression type {(int)type} is not defined."),
     };
 
-    /// <summary>Compresses at once.</summary>
+    /// <summary>Compresses a whole buffer.</summary>
     public static byte[] Compress(this ICompressionCodec codec, ReadOnlySpan<byte> bytes, int? level = null)
     {
         var output = new ArrayBufferWriter<byte>();
@@ -31,8 +31,8 @@ public static class CompressionCodecs
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>Expands at once, never to more than <paramref name="bytesMax"/>.</summary>
-    /// <exception cref="RecordFormatException">Not of the format, or larger than allowed.</exception>
+    /// <summary>Decompresses a whole buffer, to at most <paramref name="bytesMax"/>.</summary>
+    /// <exception cref="RecordFormatException">The input is malformed, or larger than allowed.</exception>
     public static byte[] Decompress(this ICompressionCodec codec, ReadOnlySpan<byte> compressed, int bytesMax)
     {
         var output = new ArrayBufferWriter<byte>();

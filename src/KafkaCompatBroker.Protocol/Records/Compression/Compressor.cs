@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
-/// <summary>Compresses what is written to it. For one thread and one run of bytes.</summary>
+/// <summary>Compresses what is written to it. Not thread-safe; an instance writes one stream.</summary>
 public abstract class Compressor : IDisposable
 {
     /// <summary>Takes more bytes to compress.</summary>
@@ -16,7 +16,7 @@ public abstract class Compressor : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Gives buffers and contexts back.</summary>
+    /// <summary>Releases buffers and contexts.</summary>
     /// <param name="disposing">Always true: there are no finalizers.</param>
     protected abstract void Dispose(bool disposing);
 }
