@@ -21,7 +21,7 @@ public sealed class RequestParserTests
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 5\r\nTransfer-Encoding: chunked", 400)]
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 2097153", 413)]
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 99999999999999999999", 413)]
-    public void What_a_proxy_might_read_differently_is_refused(string head, int status) => Assert.Equal(status, StatusOf(head));
+    public void Requests_that_a_proxy_might_parse_differently_are_refused(string head, int status) => Assert.Equal(status, StatusOf(head));
 
     [Fact]
     public void Limits_hold_even_when_everything_arrives_at_once()

@@ -57,7 +57,7 @@ public sealed class RouteTests
     }
 
     [Fact]
-    public async Task A_handler_that_fails_costs_one_request()
+    public async Task A_failing_handler_fails_only_its_request()
     {
         await using TestServer server = new(
             _clock, new HttpRoute("GET", "/{n}", new RequestQueue(1, null, _clock), static (request, _) => Task.FromResult(
@@ -67,7 +67,7 @@ public sealed class RouteTests
     }
 
     [Fact]
-    public async Task Work_ends_when_its_client_leaves_or_its_time_is_over()
+    public async Task Work_is_cancelled_when_its_client_disconnects_or_it_times_out()
     {
         int started = 0, ended = 0;
         await using TestServer server = new(_clock, new HttpRoute("GET", "/", new RequestQueue(1, null, _clock), async (_, cancellation) =>

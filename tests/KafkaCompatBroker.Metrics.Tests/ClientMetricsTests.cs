@@ -19,7 +19,7 @@ public sealed class ClientMetricsTests
     private readonly ClientMetrics _metrics = new(TimeProvider.System);
 
     [Fact]
-    public async Task Pushes_are_offered_while_a_subscription_exists_and_what_they_say_stays_text()
+    public async Task Pushes_are_offered_while_a_subscription_exists_and_their_content_stays_text()
     {
         await using TestBroker node = await WatchedNode.StartAsync();
         using TestClient client = await node.ConnectAsync();
@@ -57,7 +57,7 @@ public sealed class ClientMetricsTests
     [Theory]
     [InlineData(1_010, 1, 1_000)]
     [InlineData(30, 1_000, 22)]
-    public async Task Clients_beyond_the_room_are_counted_and_not_kept(int clients, int values, int kept)
+    public async Task Clients_beyond_the_limit_are_counted_and_not_kept(int clients, int values, int kept)
     {
         List<PushedValue> push =
             [.. Enumerable.Range(0, values).Select(static index => new PushedValue(Name, [new("k", $"{index,255}")], 1, false, false))];

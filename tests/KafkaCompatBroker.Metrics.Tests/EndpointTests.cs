@@ -25,7 +25,7 @@ public sealed class EndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Metrics_tell_what_went_through_a_topic()
+    public async Task Metrics_report_the_traffic_of_a_topic()
     {
         await _broker.CreateTopicAsync("orders", 2);
         using TestClient client = await _broker.ConnectAsync();
@@ -143,7 +143,7 @@ public sealed class EndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Stopping_is_no_good_while_a_partition_has_its_only_replica_here()
+    public async Task Stopping_is_unsafe_while_a_partition_has_its_only_replica_here()
     {
         Assert.Equal("""{"status":"stoppable"}""", await _http.GetStringAsync("/health/stoppable?accept=unavoidable"));
         await _broker.CreateTopicAsync("orders", 2);
@@ -154,7 +154,7 @@ public sealed class EndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_role_can_be_asked_for()
+    public async Task One_role_can_be_queried()
     {
         string broker = await _http.GetStringAsync("/metrics?collect=broker");
         string controller = await _http.GetStringAsync("/metrics?collect=controller");
@@ -171,7 +171,7 @@ public sealed class EndpointTests : IAsyncLifetime
     [InlineData("/v1/ready", 204)]
     [InlineData("/v1/broker-state/", 200)]
     [InlineData("/elsewhere", 404)]
-    public async Task Health_is_told_under_the_usual_paths(string path, int status)
+    public async Task Health_is_reported_under_the_usual_paths(string path, int status)
     {
         using HttpResponseMessage answer = await _http.GetAsync(path);
         Assert.Equal(status, (int)answer.StatusCode);
@@ -183,7 +183,7 @@ public sealed class EndpointTests : IAsyncLifetime
     [InlineData("GET http://elsewhere/ HTTP/1.1\r\n\r\n", "400")]
     [InlineData("nonsense\r\n\r\n", "400")]
     [InlineData("GET /health/live HTTP/1.0\r\n\r\n", "200")]
-    public async Task Whatever_else_arrives_is_answered_and_the_connection_closed(string request, string status)
+    public async Task Any_other_input_gets_a_response_and_the_connection_is_closed(string request, string status)
     {
         using TcpClient socket = new();
         await socket.ConnectAsync(_broker.Server.HttpEndpoint!);

@@ -13,7 +13,7 @@ public sealed class MetricsLogInTests
     private static readonly (string, string) Required = ("metrics.login.required", "true");
 
     [Fact]
-    public async Task Names_need_a_user_who_may_describe_the_cluster_and_health_needs_nobody()
+    public async Task Names_need_a_user_who_may_describe_the_cluster_and_health_needs_no_authentication()
     {
         await using TestBroker node = await SecuredBroker.StartAsync(Browser.Endpoint, Required);
         await node.CreateTopicAsync("hidden");
@@ -60,7 +60,7 @@ public sealed class MetricsLogInTests
     [Theory]
     [InlineData("root=secret", 0, "LeaderCount:Value")]
     [InlineData("root=wrong", 1, "needs a user who may describe the cluster")]
-    public async Task The_JMX_tool_logs_in(string credentials, int exitCode, string text)
+    public async Task The_JMX_tool_authenticates(string credentials, int exitCode, string text)
     {
         await using TestBroker node = await SecuredBroker.StartAsync(Browser.Endpoint, Required);
         string[] arguments =
@@ -74,7 +74,7 @@ public sealed class MetricsLogInTests
     }
 
     [Fact]
-    public async Task A_client_certificate_is_a_log_in()
+    public async Task A_client_certificate_authenticates()
     {
         using TestCertificates certificates = new();
         await using TestBroker node = await TestBroker.StartAsync(Browser.Properties(
@@ -95,7 +95,7 @@ public sealed class MetricsLogInTests
     }
 
     [Fact]
-    public async Task A_node_where_nobody_could_log_in_does_not_start()
+    public async Task A_node_on_which_no_client_could_authenticate_does_not_start()
     {
         Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => TestBroker.StartAsync(Browser.Properties(Required)));
         Assert.StartsWith("metrics.login.required=true, but nobody could log in", refusal.Message, StringComparison.Ordinal);

@@ -14,7 +14,7 @@ public sealed class SeriesTests
     private const string MessagesIn = "kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec";
 
     [Fact]
-    public async Task Confluents_names_stand_on_a_page_of_their_own()
+    public async Task Confluents_names_are_on_a_separate_page()
     {
         await using TestBroker node = await WatchedNode.StartAsync();
         await node.AppendAsync("orders", Batches.Of("a", "b"));
@@ -38,7 +38,7 @@ public sealed class SeriesTests
     }
 
     [Fact]
-    public async Task Batches_that_are_made_anew_or_are_too_large_are_counted()
+    public async Task Batches_that_are_rebuilt_or_too_large_are_counted()
     {
         await using TestBroker node = await WatchedNode.StartAsync();
         await node.CreateTopicAsync("packed", 1, ("compression.type", "gzip"), ("max.message.bytes", "1000"));
@@ -57,7 +57,7 @@ public sealed class SeriesTests
     }
 
     [Fact]
-    public async Task Folded_lag_still_tells_records_and_time()
+    public async Task Aggregated_lag_still_reports_records_and_time()
     {
         await using TestBroker node = await WatchedNode.StartAsync(["metrics.series.max=2"]);
         await node.AppendAsync("orders", Batches.Of("a"));
@@ -100,7 +100,7 @@ public sealed class SeriesTests
         StringComparison.Ordinal);
 
     [Fact]
-    public async Task A_quota_tells_what_is_used_of_it_and_how_long_it_throttles()
+    public async Task A_quota_reports_its_usage_and_throttle_time()
     {
         await using TestBroker node = await WatchedNode.StartAsync(["quota.window.size.seconds=100"]);
         using TestClient client = await node.ConnectAsync();
@@ -127,7 +127,7 @@ public sealed class SeriesTests
     }
 
     [Fact]
-    public async Task The_meter_tells_lag_without_an_endpoint_and_anew_each_time()
+    public async Task The_meter_reports_current_lag_without_an_endpoint()
     {
         await using TestBroker node = await TestBroker.StartAsync(
             new Dictionary<string, string>(WatchedNode.Properties()) { ["http.listener"] = "" });

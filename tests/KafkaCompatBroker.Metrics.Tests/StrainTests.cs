@@ -6,7 +6,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Metrics.Tests;
 
-/// <summary>What a node tells while disks, threads or readers hold it up.</summary>
+/// <summary>What a node reports while disks, threads or readers delay it.</summary>
 public sealed class StrainTests
 {
     [Fact]
@@ -49,6 +49,6 @@ public sealed class StrainTests
     [Theory]
     [InlineData(29, true)]
     [InlineData(30, false)]
-    public void A_node_with_a_thread_that_hangs_does_not_live(int seconds, bool lives) =>
+    public void A_node_with_a_hanging_thread_fails_the_liveness_check(int seconds, bool lives) =>
         Assert.Equal(lives, new NodeHealth { Threads = () => [default, new(0, TimeSpan.FromSeconds(seconds))] }.WhyNotLive() is null);
 }

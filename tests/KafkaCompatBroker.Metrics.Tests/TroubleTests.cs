@@ -12,7 +12,7 @@ public sealed class TroubleTests
     private readonly LineLog _log = new();
 
     [Fact]
-    public async Task Damage_is_told_and_so_is_how_far_the_recovery_has_come()
+    public async Task Damage_and_recovery_progress_are_reported()
     {
         string endpoint = $"127.0.0.1:{Ports.Next()}";
         await using TestBroker node = await TestBroker.StartAsync(new Dictionary<string, string> { ["http.listener"] = endpoint }, _log);
@@ -42,7 +42,7 @@ public sealed class TroubleTests
     }
 
     [Fact]
-    public async Task Failed_handshakes_and_log_ins_are_told()
+    public async Task Failed_handshakes_and_authentications_are_reported()
     {
         using TestCertificates certificates = new();
         await using TestBroker node = await TestBroker.StartAsync(
@@ -59,7 +59,7 @@ public sealed class TroubleTests
     }
 
     [Fact]
-    public async Task A_member_that_falls_silent_is_told()
+    public async Task A_member_that_stops_sending_heartbeats_is_reported()
     {
         await using TestBroker node =
             await WatchedNode.StartAsync(["group.min.session.timeout.ms=1", "group.initial.rebalance.delay.ms=0"], _log);

@@ -83,7 +83,7 @@ public sealed class BackPressureTests
     }
 
     [Fact]
-    public async Task Unread_answers_are_given_up_when_all_together_hold_too_much()
+    public async Task Unread_responses_are_dropped_when_together_they_hold_too_much_memory()
     {
         var time = new ManualTime();
         await using var server = new TestServer(
@@ -116,7 +116,7 @@ public sealed class BackPressureTests
     }
 
     [Fact]
-    public async Task Leases_are_released_once_after_the_answer_is_sent()
+    public async Task Leases_are_released_once_after_the_response_is_sent()
     {
         var lease = new CountingLease();
         await using var server = new TestServer((connection, _) =>
@@ -140,7 +140,7 @@ public sealed class BackPressureTests
     }
 
     [Fact]
-    public async Task An_answer_that_completes_after_the_close_releases_its_leases()
+    public async Task A_response_that_completes_after_the_close_releases_its_leases()
     {
         var opened = new System.Collections.Concurrent.BlockingCollection<ResponseSlot>();
         await using var server = new TestServer((connection, _) =>
@@ -213,7 +213,8 @@ public sealed class BackPressureTests
         await UntilAsync(
             () =>
             {
-                // The clock stops with the first close: who gets the memory has waited as long, and needs a moment to take it.
+                // The clock stops at the first close: the connection that gets the memory has waited as long, and needs a moment to take
+                // it.
                 time.Advance(server.Network.ConnectionCount == 2 ? 50 : 0);
                 return server.Network.ConnectionCount == 1 && server.Network.ReceiveMemoryUsedBytes == Large;
             },

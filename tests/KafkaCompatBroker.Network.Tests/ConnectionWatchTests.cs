@@ -13,7 +13,7 @@ public sealed class ConnectionWatchTests
     private static readonly ConnectionSample Quiet = new(0, 0, 0, 0, 0, 0, IsReading: true, WaitsForMemory: false);
 
     [Fact]
-    public void A_frame_above_the_slowest_rate_lives()
+    public void A_frame_above_the_minimum_rate_is_kept()
     {
         var watch = new ConnectionWatch();
         for (int second = 0; second < 60; second++)
@@ -24,7 +24,7 @@ public sealed class ConnectionWatchTests
     }
 
     [Fact]
-    public void A_frame_below_the_slowest_rate_dies_after_its_grace()
+    public void A_frame_below_the_minimum_rate_is_closed_after_its_grace_period()
     {
         var watch = new ConnectionWatch();
         for (int second = 0; second <= 10; second++)
@@ -69,7 +69,7 @@ public sealed class ConnectionWatchTests
     }
 
     [Fact]
-    public void A_negative_time_never_comes()
+    public void A_negative_timeout_never_expires()
     {
         var watch = new ConnectionWatch();
         NetworkOptions options = Options with { IdleMsMax = -1 };
@@ -77,7 +77,7 @@ public sealed class ConnectionWatchTests
     }
 
     [Fact]
-    public void Waiting_for_memory_ends()
+    public void Waiting_for_memory_times_out()
     {
         var watch = new ConnectionWatch();
         ConnectionSample sample = Quiet with { WaitsForMemory = true, IsReading = false };

@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Network.Tests;
 
-/// <summary>Answers whose bytes stay in a file until they are sent.</summary>
+/// <summary>Responses whose bytes stay in a file until they are sent.</summary>
 public sealed class FileAnswerTests : IDisposable
 {
     private readonly string _path = Path.GetTempFileName();

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Network.Tests;
 public sealed class FrameTests
 {
     [Fact]
-    public async Task Answers_a_frame_that_arrives_byte_by_byte()
+    public async Task Responds_to_a_frame_that_arrives_byte_by_byte()
     {
         await using var server = new TestServer(TestServer.Echo);
         using RawClient client = server.Connect();
@@ -101,7 +101,7 @@ public sealed class FrameTests
     }
 
     [Fact]
-    public async Task A_handler_that_throws_costs_its_own_connection_only()
+    public async Task A_handler_that_throws_closes_only_its_own_connection()
     {
         await using var server = new TestServer((connection, frame) =>
             frame.Span[0] == 66 ? throw new InvalidOperationException("boom") : TestServer.Echo(connection, frame));

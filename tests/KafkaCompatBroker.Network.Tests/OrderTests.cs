@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Network.Tests;
 public sealed class OrderTests
 {
     [Fact]
-    public async Task Answers_leave_in_request_order_when_handlers_complete_in_any_order()
+    public async Task Responses_are_sent_in_request_order_when_handlers_complete_in_any_order()
     {
         const int Count = 100;
         var slots = new ConcurrentQueue<(ResponseSlot Slot, byte[] Body)>();
@@ -25,7 +25,7 @@ public sealed class OrderTests
     }
 
     [Fact]
-    public async Task A_request_without_answer_keeps_its_place_and_sends_nothing()
+    public async Task A_request_without_a_response_keeps_its_place_and_sends_nothing()
     {
         await using var server = new TestServer((connection, frame) =>
         {
@@ -89,7 +89,7 @@ public sealed class OrderTests
     }
 
     [Fact]
-    public async Task Close_after_completion_sends_earlier_answers_first_and_reads_no_further_request()
+    public async Task Close_after_completion_sends_earlier_responses_first_and_reads_no_further_request()
     {
         int handled = 0;
         await using var server = new TestServer((connection, frame) =>

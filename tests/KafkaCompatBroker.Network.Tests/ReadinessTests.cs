@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Network.Tests;
 public sealed class ReadinessTests
 {
     [Fact]
-    public async Task A_thread_tells_for_how_long_a_handler_has_held_it()
+    public async Task A_thread_reports_how_long_a_handler_has_blocked_it()
     {
         using var held = new ManualResetEventSlim();
         using var released = new ManualResetEventSlim();
@@ -30,7 +30,7 @@ public sealed class ReadinessTests
     }
 
     [Fact]
-    public async Task Connections_that_come_and_go_leave_their_places_to_others()
+    public async Task Slots_of_closed_connections_are_reused()
     {
         await using var server = new TestServer(TestServer.Echo, new NetworkOptions { ListenBacklog = 200 });
         for (int round = 0; round < 5; round++)
@@ -50,7 +50,7 @@ public sealed class ReadinessTests
     }
 
     [Fact]
-    public async Task An_end_wakes_those_who_wait_in_either_direction()
+    public async Task A_close_wakes_pending_reads_and_writes()
     {
         using var answered = new SemaphoreSlim(0);
         await using var server = new TestServer((connection, _) =>
@@ -70,7 +70,7 @@ public sealed class ReadinessTests
     }
 
     [Fact]
-    public async Task An_end_right_behind_a_frame_is_noticed()
+    public async Task A_close_right_after_a_frame_is_noticed()
     {
         using var mayServe = new ManualResetEventSlim();
         await using var server = new TestServer((connection, frame) =>

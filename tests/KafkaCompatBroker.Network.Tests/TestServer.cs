@@ -31,14 +31,14 @@ internal sealed class TestServer : IAsyncDisposable
 
     public RecordingLog Log { get; } = new();
 
-    /// <summary>Answers each frame with itself.</summary>
+    /// <summary>Echoes each frame as its response.</summary>
     public static bool Echo(Connection connection, ReadOnlyMemory<byte> frame)
     {
         connection.OpenSlot().Complete(new ResponseFrame(frame.ToArray()));
         return true;
     }
 
-    /// <summary>A server that answers nothing by itself: the test completes what was opened.</summary>
+    /// <summary>A server that sends no response by itself: the test completes the opened response slots.</summary>
     public static TestServer WithOpenSlots(out BlockingCollection<ResponseSlot> opened)
     {
         var slots = new BlockingCollection<ResponseSlot>();

@@ -43,7 +43,7 @@ public sealed class UnauthenticatedTests
     [Theory]
     [InlineData(2, int.MaxValue)]
     [InlineData(100, 3)]
-    public async Task An_unauthenticated_connection_gives_way_after_its_grace(int unauthenticatedMax, int connectionsMax)
+    public async Task An_unauthenticated_connection_is_evicted_after_its_grace_period(int unauthenticatedMax, int connectionsMax)
     {
         await using TestServer server =
             Start(Limits with { ConnectionsMax = unauthenticatedMax }, new() { ConnectionsMax = connectionsMax });
@@ -60,7 +60,7 @@ public sealed class UnauthenticatedTests
     }
 
     [Fact]
-    public async Task No_connection_gives_way_while_the_node_itself_is_behind()
+    public async Task No_connection_is_evicted_while_the_node_itself_is_behind()
     {
         await using TestServer server = Start(Limits with { ConnectionsMax = 1, GraceMs = 0 });
         using RawClient first = Call(server.Connect(), 0);

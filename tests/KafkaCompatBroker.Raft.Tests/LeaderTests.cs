@@ -54,7 +54,7 @@ public sealed class LeaderTests
     [InlineData(2, 0, 2, 1)]
     [InlineData(5, 1, 2, 1)]
     [InlineData(9, 2, 3, 2)]
-    public void A_replica_whose_log_differs_is_told_where(long offset, int epoch, long endOffset, int endEpoch)
+    public void A_replica_whose_log_diverges_gets_the_diverging_epoch(long offset, int epoch, long endOffset, int endEpoch)
     {
         var node = Elect();
         var answer = Assert.IsType<RaftFetchResponse>(Assert.Single(Step(node, Fetch(Second, new LogPosition(offset, epoch)))));
@@ -89,7 +89,7 @@ public sealed class LeaderTests
     }
 
     [Fact]
-    public void A_leader_votes_for_nobody_in_its_epoch_and_for_anybody_complete_in_a_later_one()
+    public void A_leader_grants_no_vote_in_its_epoch_and_votes_for_any_up_to_date_candidate_in_a_later_one()
     {
         var node = Elect();
         Assert.False(Vote(node, 2));

@@ -5,7 +5,7 @@ public sealed class ReadyTests
     private static readonly ReplicaKey Local = new(1, new DirectoryId(7, 1));
 
     [Fact]
-    public void What_is_proposed_while_a_sync_is_under_way_is_not_committed_by_it()
+    public void Records_proposed_during_a_sync_are_not_committed_by_it()
     {
         var node = StartAlone();
         node.Propose(1, new byte[1]);
@@ -27,7 +27,7 @@ public sealed class ReadyTests
     }
 
     [Fact]
-    public void Nothing_is_given_out_before_the_last_is_carried_out()
+    public void No_new_Ready_is_returned_before_the_last_one_is_processed()
     {
         var node = StartAlone();
         node.Propose(1, new byte[1]);

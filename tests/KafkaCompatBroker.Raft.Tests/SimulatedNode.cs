@@ -25,7 +25,7 @@ internal sealed class SimulatedNode(int id, VoterSet staticVoters, int seed, IRe
 
     public ReplicaKey Key => new(Id, new DirectoryId(7 + _wipes, (ulong)Id));
 
-    /// <summary>Whether the node asks to be a voter by itself.</summary>
+    /// <summary>Whether the node requests to become a voter by itself.</summary>
     public bool JoinsByItself { get; set; }
 
     /// <summary>The voters that a whole snapshot records; a snapshot's bytes mean nothing here.</summary>

@@ -40,7 +40,7 @@ internal sealed class SimulatedQuorum
         foreach (var id in voters) _nodes[id].Disk.BootstrapVoters = [(-1, recorded)];
     }
 
-    /// <summary>Answers to <see cref="Ask"/>, oldest first.</summary>
+    /// <summary>Responses to <see cref="Ask"/>, oldest first.</summary>
     public IReadOnlyList<RaftResponse> Answers => _answers;
 
     /// <summary>A client's request to a node.</summary>
@@ -142,7 +142,7 @@ internal sealed class SimulatedQuorum
         }
         if (message is KRaftVersionRequest ask)
         {
-            // The shell of the new voter answers this one.
+            // The shell of the new voter responds to this request.
             if (_nodes[ask.Destination].Node is not null)
                 Post([new KRaftVersionResponse(ask.CorrelationId, ask.Destination, ask.Source, RaftError.None, 0, 1)]);
             return;

@@ -42,7 +42,7 @@ public sealed class SnapshotTests
     [InlineData(RaftError.None, 0, 0, 100)]
     [InlineData(RaftError.None, 0, 101, 100)]
     [InlineData(RaftError.PositionOutOfRange, 0, 0, 0)]
-    public void A_piece_that_does_not_fit_is_thrown_away_and_a_fetch_asks_what_there_is(
+    public void A_mismatched_chunk_is_discarded_and_the_follower_fetches_again(
         RaftError error, long position, int length, long size)
     {
         var node = Follow(new LogPosition(10, 2));
@@ -69,7 +69,7 @@ public sealed class SnapshotTests
     [InlineData(9, 5)]
     [InlineData(10, 2)]
     [InlineData(90, 1)]
-    public void A_snapshot_that_would_take_records_away_is_not_asked_for(long offset, int epoch)
+    public void A_snapshot_that_would_remove_records_is_not_requested(long offset, int epoch)
     {
         var node = Follow(new LogPosition(10, 2));
         Fetched(node, answer => answer with { HighWatermark = 10 });
@@ -81,7 +81,7 @@ public sealed class SnapshotTests
     [Theory]
     [InlineData(100, 3)]
     [InlineData(40, 4)]
-    public void A_node_that_stopped_before_it_cut_its_log_does_so_at_the_start(long endOffset, int epoch)
+    public void A_node_that_stopped_before_truncating_its_log_does_so_at_startup(long endOffset, int epoch)
     {
         var disk = new RaftLogState(0, endOffset, [new EpochStart(epoch, 0)], Snapshot, Snapshot, []);
         var node = new RaftNode(new RaftOptions(Local), disk, new QuorumStateRecord(5, -1, null), Voters, new Random(1), 0);
@@ -90,7 +90,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void A_leader_serves_a_snapshot_to_whom_follows_it_and_not_the_bootstrap_one()
+    public void A_leader_serves_snapshots_to_its_followers_but_not_the_bootstrap_snapshot()
     {
         var node = new RaftNode(
             new RaftOptions(Local), new RaftLogState(0, 0, [], null, null, []), null, new VoterSet([new Voter(Local, [], 0, 0)]),
@@ -119,7 +119,7 @@ public sealed class SnapshotTests
         return new RaftNode(new RaftOptions(Local), disk, new QuorumStateRecord(5, 2, null), Voters, new Random(1), 0);
     }
 
-    /// <summary>Answers the follower's first fetch.</summary>
+    /// <summary>Responds to the follower's first fetch.</summary>
     private void Fetched(RaftNode node, Func<RaftFetchResponse, RaftFetchResponse> change)
     {
         Tick(node, 0);

@@ -72,7 +72,7 @@ public sealed class VoterChangeTests
     }
 
     [Fact]
-    public void An_answer_that_need_not_wait_for_the_commit_leaves_when_the_set_is_written()
+    public void A_response_that_need_not_wait_for_the_commit_is_sent_when_the_voter_set_is_written()
     {
         var node = Lead(isRecorded: true);
         Fetch(node, 4, node.EndOffset);
@@ -103,7 +103,7 @@ public sealed class VoterChangeTests
     }
 
     [Fact]
-    public void A_leader_that_steps_down_answers_what_is_under_way()
+    public void A_leader_that_steps_down_responds_to_the_pending_change()
     {
         var node = Lead(isRecorded: true);
         Step(node, new RemoveVoterRequest(1, -1, 1, KeyOf(3)));
@@ -129,7 +129,7 @@ public sealed class VoterChangeTests
     }
 
     [Fact]
-    public void An_upgrade_records_what_the_configured_voters_told()
+    public void An_upgrade_records_what_the_configured_voters_reported()
     {
         var node = Lead(isRecorded: false);
         Assert.Equal(RaftError.InvalidUpdateVersion, node.UpgradeKRaftVersion(1, onlyCheck: false, 0).Error);

@@ -9,7 +9,7 @@ public sealed class VoterTests
     private static readonly LogPosition Log = new(2, 1);
 
     [Fact]
-    public void A_vote_is_given_once_an_epoch_and_leaves_after_it_is_saved()
+    public void A_vote_is_granted_once_per_epoch_and_sent_after_it_is_persisted()
     {
         var node = Start(new QuorumStateRecord(1, -1, null));
         node.Step(Ask(2, 5), 0);
@@ -33,7 +33,7 @@ public sealed class VoterTests
     }
 
     [Fact]
-    public void A_vote_is_remembered_through_a_sounding_out_that_failed()
+    public void A_vote_is_remembered_through_a_failed_pre_vote()
     {
         var node = Start(new QuorumStateRecord(1, -1, null));
         Assert.True(Vote(node, Ask(2, 5)));
@@ -58,7 +58,7 @@ public sealed class VoterTests
     }
 
     [Fact]
-    public void A_candidate_with_a_rival_does_not_wait_for_a_voter_that_says_nothing()
+    public void A_candidate_with_a_rival_does_not_wait_for_an_unresponsive_voter()
     {
         var node = Start(new QuorumStateRecord(1, -1, null));
         var nowMs = 5_000L;
@@ -80,7 +80,7 @@ public sealed class VoterTests
     }
 
     [Fact]
-    public void A_sounding_out_that_is_refused_is_soon_tried_again_when_a_voter_says_nothing()
+    public void A_rejected_pre_vote_is_soon_retried_when_a_voter_does_not_respond()
     {
         var node = Start(new QuorumStateRecord(1, -1, null));
         node.Tick(5_000);
@@ -93,7 +93,7 @@ public sealed class VoterTests
     }
 
     [Fact]
-    public void Who_knows_the_leader_of_an_epoch_votes_for_nobody_in_it_even_after_losing_it()
+    public void A_voter_that_knows_the_leader_of_an_epoch_grants_no_vote_in_it_even_after_losing_the_leader()
     {
         var node = Start(new QuorumStateRecord(5, 2, null));
         Assert.False(Vote(node, Ask(3, 5)));
@@ -159,7 +159,7 @@ public sealed class VoterTests
     }
 
     [Fact]
-    public void A_follower_takes_no_gap_and_nothing_from_the_future()
+    public void A_follower_accepts_no_gap_and_no_batch_of_a_later_epoch()
     {
         var node = Start(new QuorumStateRecord(5, 2, null));
         foreach (var entry in new RaftEntry[] { new(3, 1, 5, default), new(1, 1, 5, default), new(2, 1, 6, default),
@@ -173,7 +173,7 @@ public sealed class VoterTests
     }
 
     [Fact]
-    public void A_follower_cuts_to_the_end_of_the_last_epoch_that_both_have()
+    public void A_follower_truncates_to_the_end_of_the_last_common_epoch()
     {
         var node = Start(
             new QuorumStateRecord(5, 2, null), new RaftLogState(0, 6, [new EpochStart(1, 0), new EpochStart(3, 2)], null, null, []));
@@ -186,7 +186,7 @@ public sealed class VoterTests
     }
 
     [Fact]
-    public void What_is_committed_is_never_cut()
+    public void Committed_records_are_never_truncated()
     {
         var node = Start(new QuorumStateRecord(5, 2, null));
         Answer(node, fetch => fetch with { HighWatermark = 2 });
@@ -194,7 +194,7 @@ public sealed class VoterTests
         Assert.Equal((2, 2), (node.EndOffset, node.HighWatermark));
     }
 
-    /// <summary>Answers the follower's next fetch; each answer is followed by another fetch, at once or after a pause.</summary>
+    /// <summary>Responds to the follower's next fetch. Another fetch follows each response, at once or after a backoff.</summary>
     private static void Answer(RaftNode node, Func<RaftFetchResponse, RaftFetchResponse> change)
     {
         for (var nowMs = 0; nowMs < 1_900; nowMs += 50)

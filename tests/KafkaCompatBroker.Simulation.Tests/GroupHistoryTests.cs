@@ -8,7 +8,7 @@ public sealed class GroupHistoryTests
     private const ulong Seeds = 6_000;
 
     [Fact]
-    public void Every_history_keeps_owners_and_offsets_and_comes_to_rest()
+    public void Every_history_keeps_owners_and_offsets_and_converges()
     {
         int upgrades = 0, downgrades = 0;
         for (ulong seed = 0; seed < Seeds; seed++)

@@ -8,7 +8,7 @@ public sealed class LogHistoryTests
     private const ulong Seeds = 3_000;
 
     [Fact]
-    public void Every_history_keeps_what_must_be_there_and_comes_to_rest()
+    public void Every_history_keeps_the_required_records_and_becomes_idle()
     {
         long records = 0;
         for (ulong seed = 0; seed < Seeds; seed++)

@@ -14,7 +14,7 @@ public sealed class LogTruncationTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void What_is_left_has_no_gap_and_what_was_cut_off_stays_away(bool isMovedFirst)
+    public void The_remaining_log_has_no_gap_and_truncated_records_do_not_return(bool isMovedFirst)
     {
         int finished = 0;
         for (int seed = 0; seed < 100; seed++)
@@ -36,7 +36,7 @@ public sealed class LogTruncationTests
     }
 
     [Fact]
-    public void A_log_without_room_to_start_anew_stays_as_it_was()
+    public void A_log_without_space_to_restart_stays_as_it_was()
     {
         LogBroker broker = WithFlushedSegments(seed: 0);
         Array.ForEach(broker.Disks, disk => disk.IsFull = true);

@@ -206,7 +206,7 @@ public class AppendAndReadTests
     }
 
     [Fact]
-    public void Answers_where_leader_epochs_end()
+    public void Returns_the_end_offsets_of_leader_epochs()
     {
         using TestLog test = TestLog.Create();
         test.Append(Batches.Of("a", "b"), leaderEpoch: 1);

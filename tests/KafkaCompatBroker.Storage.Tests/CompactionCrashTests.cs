@@ -92,7 +92,7 @@ public class CompactionCrashTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(4)]
-    public void A_topic_that_is_deleted_under_a_round_harms_nobody_else(int changesBefore)
+    public void A_topic_that_is_deleted_during_a_round_does_not_affect_others(int changesBefore)
     {
         FaultyFileStore? steps = null;
         using TestLog test = TestLog.Create(Config(), path => steps = new FaultyFileStore(path));

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
-/// <summary>What of a log may be compacted at a moment, and that the cleaner comes to rest when there is nothing more.</summary>
+/// <summary>Which part of a log may be compacted at a moment, and that the cleaner goes idle when nothing is left.</summary>
 public class CompactionRangeTests
 {
     private const int Endless = 20;

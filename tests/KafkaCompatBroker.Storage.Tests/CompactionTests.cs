@@ -77,7 +77,7 @@ public class CompactionTests
     }
 
     [Fact]
-    public void Tombstones_hide_older_values_and_go_themselves_after_the_retention()
+    public void Tombstones_hide_older_values_and_are_removed_after_the_retention()
     {
         using TestLog test = TestLog.Create(Config() with { DeleteRetentionMs = Day });
         test.Append(Keyed.Batch("gone", "old"));
@@ -106,7 +106,7 @@ public class CompactionTests
     }
 
     [Fact]
-    public void Records_of_aborted_transactions_go_and_do_not_hide_what_was_committed()
+    public void Records_of_aborted_transactions_are_removed_and_do_not_hide_committed_ones()
     {
         using TestLog test = TestLog.Create(Config() with { DeleteRetentionMs = Day });
         test.Append(Keyed.Batch("key", "committed"));
@@ -224,7 +224,7 @@ public class CompactionTests
     }
 
     [Fact]
-    public void A_log_that_is_hardly_dirty_waits_unless_the_longest_lag_is_over()
+    public void A_log_that_is_hardly_dirty_waits_until_the_max_compaction_lag_expires()
     {
         using TestLog test = TestLog.Create(Config() with { MaxCompactionLagMs = Day });
         for (int at = 0; at < 40; at++)
@@ -244,7 +244,7 @@ public class CompactionTests
     }
 
     [Fact]
-    public void The_longest_lag_makes_segments_roll_in_time()
+    public void The_max_compaction_lag_makes_segments_roll_in_time()
     {
         using TestLog test = TestLog.Create(Config() with { SegmentBytes = 1_000_000, MaxCompactionLagMs = 1_000 });
         test.Append(Keyed.At(TestLog.NowMs, "key", "first"));
@@ -277,7 +277,7 @@ public class CompactionTests
     }
 
     [Fact]
-    public void How_far_a_log_is_clean_survives_restarts_and_goes_back_with_a_truncation()
+    public void The_cleaner_offset_survives_restarts_and_moves_back_with_a_truncation()
     {
         using var home = new TestDirectory();
         long cleaned;

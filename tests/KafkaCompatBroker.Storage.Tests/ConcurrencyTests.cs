@@ -9,7 +9,7 @@ public class ConcurrencyTests
     private const int Batches = 3_000;
 
     [Fact]
-    public async Task Readers_see_whole_valid_batches_in_order_while_the_log_rolls_rests_and_is_trimmed()
+    public async Task Readers_see_whole_valid_batches_in_order_while_the_log_rolls_idles_and_is_trimmed()
     {
         using var home = new TestDirectory();
         LogConfig config =

@@ -48,7 +48,7 @@ public class DamageDetectionTests
     }
 
     [Fact]
-    public void Fresh_bytes_are_checked_only_when_a_follower_keeps_asking_for_them()
+    public void Fresh_bytes_are_checked_only_when_a_follower_keeps_fetching_them()
     {
         using TestLog test = TestLog.Create(Config);
         Fill(test);
@@ -141,7 +141,7 @@ public class DamageDetectionTests
     }
 
     [Fact]
-    public void The_offline_check_tells_damage_from_an_unfinished_write()
+    public void The_offline_check_distinguishes_damage_from_an_unfinished_write()
     {
         using var home = new TestDirectory();
         WriteAndClose(home.Path);

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
-/// <summary>Who may write how far into the last free bytes of a volume.</summary>
+/// <summary>How far each kind of writer may use the last free bytes of a volume.</summary>
 public sealed class DiskReserveTests : IDisposable
 {
     private const long Reserve = 1_000_000;

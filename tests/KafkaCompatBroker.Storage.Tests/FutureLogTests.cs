@@ -3,11 +3,11 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
-/// <summary>Copies of logs on their way to another directory.</summary>
+/// <summary>Future logs: copies of logs that are moving to another directory.</summary>
 public class FutureLogTests
 {
     [Fact]
-    public void A_copy_with_everything_takes_the_place_of_the_log()
+    public void A_caught_up_future_log_replaces_the_log()
     {
         using var disks = new TwoDisks();
         using LogStore store = disks.Open();
@@ -30,7 +30,7 @@ public class FutureLogTests
     }
 
     [Fact]
-    public void A_copy_starts_where_the_log_starts()
+    public void A_future_log_starts_where_the_log_starts()
     {
         using var disks = new TwoDisks();
         using LogStore store = disks.Open();
@@ -45,7 +45,7 @@ public class FutureLogTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_restart_finds_a_copy_that_is_on_its_way(bool clean)
+    public void A_restart_finds_an_unfinished_future_log(bool clean)
     {
         using var disks = new TwoDisks();
         using (LogStore store = disks.Open())
@@ -67,7 +67,7 @@ public class FutureLogTests
     }
 
     [Fact]
-    public void A_copy_goes_with_its_topic_and_a_move_can_be_given_up()
+    public void A_future_log_is_deleted_with_its_topic_and_a_move_can_be_cancelled()
     {
         using var disks = new TwoDisks();
         using LogStore store = disks.Open();
@@ -82,7 +82,7 @@ public class FutureLogTests
     }
 
     [Fact]
-    public void A_copy_of_a_log_that_is_not_here_is_left_alone()
+    public void A_future_log_without_a_current_log_is_left_alone()
     {
         using var disks = new TwoDisks();
         string orphan = Path.Combine(disks.Second.Path, "topic-0.0123456789abcdef0123456789abcdef-future");

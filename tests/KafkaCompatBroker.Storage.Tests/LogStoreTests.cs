@@ -66,7 +66,7 @@ public class LogStoreTests
     }
 
     [Fact]
-    public void Who_deletes_a_log_does_not_wait_for_its_flush_and_who_makes_it_again_does()
+    public void Deleting_a_log_does_not_wait_for_its_flush_but_recreating_it_does()
     {
         FaultyFileStore? disk = null;
         using TestLog test = TestLog.Create(makeFileStore: path => disk = new FaultyFileStore(path));

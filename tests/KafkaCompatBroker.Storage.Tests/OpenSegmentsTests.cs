@@ -11,7 +11,7 @@ public class OpenSegmentsTests
     private const int Most = 4;
 
     [Fact]
-    public void Segments_beyond_the_limit_let_go_and_come_back()
+    public void Segments_beyond_the_limit_close_their_files_and_reopen_them()
     {
         using var home = new TestDirectory();
         var open = new OpenSegments(Most);
@@ -84,7 +84,7 @@ public class OpenSegmentsTests
     }
 
     [Fact]
-    public void When_the_system_refuses_more_half_of_them_let_go()
+    public void Half_of_the_files_are_closed_when_the_system_refuses_more_descriptors()
     {
         using var home = new TestDirectory();
         var open = new OpenSegments(1000);

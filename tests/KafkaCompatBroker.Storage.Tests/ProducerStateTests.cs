@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Storage.Tests;
 public class ProducerStateTests
 {
     [Fact]
-    public void A_resend_of_the_last_five_batches_gets_its_first_offsets()
+    public void A_retry_of_the_last_five_batches_gets_the_original_offsets()
     {
         using TestLog test = TestLog.Create();
         for (int at = 0; at < 6; at++)
@@ -179,7 +179,7 @@ public class ProducerStateTests
     }
 
     [Fact]
-    public void Aborted_transactions_go_with_their_segment_and_not_before()
+    public void Aborted_transactions_are_deleted_with_their_segment_and_not_before()
     {
         using var home = new TestDirectory();
         LogConfig config = TestLog.Config() with { SegmentBytes = 200, FileDeleteDelayMs = 0 };

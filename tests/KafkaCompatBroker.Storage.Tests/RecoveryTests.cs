@@ -8,7 +8,7 @@ public class RecoveryTests
     private static readonly LogConfig Config = TestLog.Config() with { IndexIntervalBytes = 100 };
 
     [Fact]
-    public void Cuts_a_tail_torn_at_any_byte_of_the_last_three_batches()
+    public void Truncates_a_tail_torn_at_any_byte_of_the_last_three_batches()
     {
         using var home = new TestDirectory();
         int[] ends = Write(home.Path, batches: 6);
@@ -109,7 +109,7 @@ public class RecoveryTests
     }
 
     [Fact]
-    public void Epochs_of_a_past_that_was_cut_off_do_not_come_back()
+    public void Truncated_epochs_do_not_come_back()
     {
         using var home = new TestDirectory();
         using TestLog test = TestLog.Open(home.Path, Config);

@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Storage.Tests;
 public class RetentionTests
 {
     [Fact]
-    public void Old_segments_go_by_the_time_of_their_records_the_active_one_too()
+    public void Old_segments_are_deleted_by_record_time_including_the_active_one()
     {
         using TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 150, RetentionMs = 1_000 });
         for (int at = 0; at < 5; at++)

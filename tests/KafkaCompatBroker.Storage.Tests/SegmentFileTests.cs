@@ -44,7 +44,7 @@ public class SegmentFileTests
     }
 
     [Fact]
-    public void A_segment_that_is_renamed_while_it_rests_is_read_under_its_new_name()
+    public void A_segment_that_is_renamed_while_its_file_is_closed_is_read_under_its_new_name()
     {
         using var home = new TestDirectory();
         var disk = new FaultyFileStore(home.Path);

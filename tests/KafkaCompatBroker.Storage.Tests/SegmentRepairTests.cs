@@ -144,7 +144,7 @@ public class SegmentRepairTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Transactions_are_made_anew_when_recovery_had_to_skip_a_marker(bool isInLastSegment)
+    public void Transactions_are_rebuilt_when_recovery_had_to_skip_a_marker(bool isInLastSegment)
     {
         using var home = new TestDirectory();
         byte[] good = WriteAndClose(home.Path, isInLastSegment ? AbortThenCommit : AbortThenCommitAndFill, 1);

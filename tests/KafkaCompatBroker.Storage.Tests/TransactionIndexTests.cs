@@ -12,7 +12,7 @@ public class TransactionIndexTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Index_files_that_are_damaged_or_gone_are_made_anew_with_every_aborted_transaction(bool clean)
+    public void Damaged_or_missing_index_files_are_rebuilt_with_every_aborted_transaction(bool clean)
     {
         using var home = new TestDirectory();
         AbortedTransaction[] expected = Write(home.Path, clean);
@@ -34,7 +34,7 @@ public class TransactionIndexTests
                 }
                 else
                 {
-                    // As operators do who want Kafka to make them again.
+                    // Operators do this to make Kafka rebuild them.
                     File.Delete(path);
                     File.Delete(Path.ChangeExtension(path, SegmentName.OffsetIndexSuffix));
                     File.Delete(Path.ChangeExtension(path, SegmentName.TimeIndexSuffix));

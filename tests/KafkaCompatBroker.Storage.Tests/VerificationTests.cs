@@ -64,7 +64,7 @@ public class VerificationTests
     }
 
     [Fact]
-    public void A_producer_that_bumps_its_epoch_begins_at_zero_even_where_nobody_knows_it()
+    public void A_producer_that_bumps_its_epoch_begins_at_zero_even_where_it_is_unknown()
     {
         using TestLog test = TestLog.Create(Verifying);
         VerificationGuard? guard = test.Log.Producers.BeginVerification(7, 3, 4, startsAtZero: true, 0);
@@ -87,7 +87,7 @@ public class VerificationTests
     }
 
     [Fact]
-    public void A_marker_of_the_last_epoch_of_all_ends_records_of_that_epoch()
+    public void A_marker_with_the_maximum_epoch_ends_records_of_that_epoch()
     {
         using TestLog test = TestLog.Create();
         test.Append(Batches.Produced(7, short.MaxValue, 0, transactional: true));

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Testing;
 
 /// <summary>
-/// Counts what a broker says in its log, and hands it on. A broker that comes to rest when nothing is asked of it says the same thing a few
-/// times, one with a lane that works without end soon has said it thousands of times.
+/// Counts the events that a broker logs, and forwards them. A broker that goes idle without requests logs the same event a few times; one
+/// with a lane in an endless loop soon logs it thousands of times.
 /// </summary>
 public sealed class EventCounts(ILoggerFactory inner) : ILoggerFactory
 {
@@ -17,7 +17,7 @@ public sealed class EventCounts(ILoggerFactory inner) : ILoggerFactory
 
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 
-    /// <exception cref="InvalidOperationException">Some event was logged without end.</exception>
+    /// <exception cref="InvalidOperationException">Some event was logged so often that it indicates an endless loop.</exception>
     public void ThrowIfEndless()
     {
         foreach (((string category, EventId id), int count) in _counts)

@@ -3,7 +3,9 @@ using System.Runtime.CompilerServices;
 
 namespace KafkaCompatBroker.Testing;
 
-/// <summary>Waits for what other threads or processes bring about. The limit only turns a hang into a failure that says why.</summary>
+/// <summary>
+/// Waits for conditions that other threads or processes establish. The timeout only turns a hang into a failure with a reason.
+/// </summary>
 public static class Eventually
 {
     private const int PauseMsMax = 50;
@@ -14,14 +16,16 @@ public static class Eventually
         UntilAsync(holds, () => what);
 
     /// <param name="holds">The condition.</param>
-    /// <param name="state">Tells how things are when the wait is given up.</param>
+    /// <param name="state">Describes the current state when the wait times out.</param>
     public static Task UntilAsync(Func<bool> holds, Func<string> state) =>
         UntilAsync(() => Task.FromResult(holds()), static seen => seen, _ => state());
 
     public static Task UntilAsync(Func<Task<bool>> holds, [CallerArgumentExpression(nameof(holds))] string what = "") =>
         UntilAsync(holds, static seen => seen, _ => what);
 
-    /// <summary>Repeats reads and assertions about them until all hold at once: for facts that come about one after the other.</summary>
+    /// <summary>
+    /// Repeats reads and their assertions until all pass at once. Use it for conditions that become true one after the other.
+    /// </summary>
     public static Task UntilPassesAsync(Func<Task> readAndAssert) => UntilAsync<Exception?>(
         async () =>
         {
@@ -37,8 +41,8 @@ public static class Eventually
         },
         static failure => failure is null);
 
-    /// <summary>Asks again and again, and gives the first answer that is right.</summary>
-    /// <exception cref="TimeoutException">None was; the message describes the last.</exception>
+    /// <summary>Polls repeatedly and returns the first result that satisfies the condition.</summary>
+    /// <exception cref="TimeoutException">No result satisfied the condition; the message describes the last one.</exception>
     public static async Task<T> UntilAsync<T>(Func<Task<T>> ask, Func<T, bool> isRight, Func<T, string>? describe = null)
     {
         long started = Stopwatch.GetTimestamp();

@@ -10,7 +10,7 @@ public sealed class FaultyFileStore(string root) : IFileStore
 {
     private readonly MappedFileStore _inner = new(root);
 
-    /// <summary>Every allocation and every write of a side file is refused for lack of room.</summary>
+    /// <summary>Every allocation and every write of a side file fails for lack of space.</summary>
     public bool IsFull { get; set; }
 
     /// <summary>Every read of a segment fails as on a broken device.</summary>
@@ -31,10 +31,10 @@ public sealed class FaultyFileStore(string root) : IFileStore
     /// <summary>Called before every change of names and every write of a side file.</summary>
     public Action? BeforeChange { get; set; }
 
-    /// <summary>Called between the renaming of a file and the return to who asked for it.</summary>
+    /// <summary>Called after a file is renamed and before the call returns.</summary>
     public Action<string>? AfterRename { get; set; }
 
-    /// <summary>Says how large and how full the volume is, in the place of the real one.</summary>
+    /// <summary>Reports the size and usage of the volume in place of the real values.</summary>
     public Func<DiskSpace>? MeasureSpace { get; init; }
 
     public int Flushes { get; private set; }
@@ -42,7 +42,7 @@ public sealed class FaultyFileStore(string root) : IFileStore
     /// <summary>Side files that were read from one end to the other.</summary>
     public IList<string> ReadWhole { get; } = [];
 
-    /// <summary>Side files whose present contents a power cut could take away.</summary>
+    /// <summary>Side files whose current contents a power cut could lose.</summary>
     public ISet<string> Unflushed { get; } = new HashSet<string>();
 
     public string Root => _inner.Root;

@@ -11,7 +11,7 @@ public static class Fuzz
 {
     private const int QuickSeeds = 2_000;
 
-    // Inputs have a few kilobytes. A parser that allocates this much has believed a length field.
+    // Inputs have a few kilobytes. A parser that allocates this much has trusted a length field.
     private const long AllocatedBytesMax = 32 * 1024 * 1024;
 
     private static readonly byte[][] Fragments =

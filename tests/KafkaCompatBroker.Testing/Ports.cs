@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace KafkaCompatBroker.Testing;
 
 /// <summary>
-/// Hands out ports that nobody takes between here and a node's bind: they lie below those of outgoing connections, in blocks that a test
-/// process reserves against others by listening on the first port.
+/// Allocates ports that no other process takes before a node binds them. They lie below the ephemeral port range, in blocks that a test
+/// process reserves by listening on the first port.
 /// </summary>
 public static class Ports
 {

@@ -28,13 +28,13 @@ public sealed partial class PowerCutDisk : IDisposable
             throw new InvalidOperationException("There is no loop device.");
     }
 
-    /// <summary>Why there is no such disk here, or null.</summary>
+    /// <summary>The reason why such a disk is not available here, or null.</summary>
     public static string? Impossible { get; } = CanMount() ? null : "loop devices cannot be mounted here";
 
     /// <summary>Where it is mounted.</summary>
     public string Directory { get; }
 
-    /// <summary>Takes the power away; whoever has files open gets errors from now on.</summary>
+    /// <summary>Cuts the power; processes with open files get errors from now on.</summary>
     public void CutPower() => Send(Shutdown, NoLogFlush);
 
     /// <summary>Makes every write hang until the result is disposed. A process that hangs so cannot be killed.</summary>
@@ -44,11 +44,11 @@ public sealed partial class PowerCutDisk : IDisposable
         return new Frozen(this);
     }
 
-    /// <summary>Brings the disk back after whoever used it is gone.</summary>
+    /// <summary>Restores the disk after the processes that used it have ended.</summary>
     public void Restore()
     {
-        // As a copy: a process that was started meanwhile may hold the files, or the mount in a namespace of its own, and while it does
-        // the same image would come back without power.
+        // Restores a copy of the image: a process that was started meanwhile may hold the files, or the mount in its own namespace, and
+        // while it does the same image would still be shut down.
         Run("umount", "-l", Directory);
         string dead = _image;
         _image = Path.GetTempFileName();

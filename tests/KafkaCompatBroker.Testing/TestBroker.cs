@@ -24,7 +24,7 @@ public sealed class TestBroker : IAsyncDisposable
 
     public int Port => Server.Endpoints["PLAINTEXT"].Port;
 
-    /// <param name="properties">What differs from a single node.</param>
+    /// <param name="properties">Overrides of the default properties of a single node.</param>
     /// <param name="loggers">Where the node logs to.</param>
     /// <param name="clusterId">The cluster that it belongs to; null for one of its own.</param>
     public static async Task<TestBroker> StartAsync(
@@ -36,17 +36,17 @@ public sealed class TestBroker : IAsyncDisposable
     }
 
     /// <summary>Formats a node that does not run yet.</summary>
-    /// <param name="properties">What differs from a single node; {directory} in a value is its directory.</param>
+    /// <param name="properties">Overrides of the default properties of a single node; {directory} in a value is its directory.</param>
     /// <param name="loggers">Where the node logs to.</param>
     /// <param name="clusterId">The cluster that it belongs to; null for one of its own.</param>
-    /// <param name="quorum">Arguments of format about the quorum; null for what the node's roles ask for.</param>
+    /// <param name="quorum">The quorum arguments of the format command; null for the default of the node's roles.</param>
     public static TestBroker Prepare(
         IReadOnlyDictionary<string, string>? properties = null, ILoggerFactory? loggers = null, string? clusterId = null,
         string[]? quorum = null)
     {
         EventCounts counts = new(loggers ?? NullLoggerFactory.Instance);
         Dictionary<string, string> all = new(properties ?? new Dictionary<string, string>());
-        // The batches of tests are years old: retention would take them from a test that lasts half a minute.
+        // Test batches have timestamps that are years old: retention would delete them in a test that lasts half a minute.
         all.TryAdd("log.initial.task.delay.ms", "3600000");
         TestBroker broker = new(new LocalNode(all, counts), counts);
         broker._node.Format(clusterId, quorum);
@@ -55,14 +55,14 @@ public sealed class TestBroker : IAsyncDisposable
 
     public Task<TestClient> ConnectAsync() => TestClient.ConnectAsync(Port);
 
-    /// <summary>Stops the node and starts it again on what it left.</summary>
+    /// <summary>Stops the node and restarts it on the same directory.</summary>
     public async Task RestartAsync()
     {
         await Server.StopAsync();
         await RunAsync();
     }
 
-    /// <summary>Creates a topic and gives its id.</summary>
+    /// <summary>Creates a topic and returns its id.</summary>
     public async Task<Uuid> CreateTopicAsync(string name, int partitions = 1, params (string Name, string Value)[] configs)
     {
         using TestClient client = await ConnectAsync();

@@ -6,8 +6,8 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Testing;
 
 /// <summary>
-/// A wire client without opinions: sends what it is given in the version it is given, and reads answers in order. For tests over real
-/// sockets; one thread at a time.
+/// A minimal wire client: it sends the given request in the given version, and reads responses in order. For tests over real sockets; use
+/// it from one thread at a time.
 /// </summary>
 public sealed class TestClient : IDisposable
 {
@@ -26,9 +26,9 @@ public sealed class TestClient : IDisposable
 
     public string ClientId { get; set; } = "test-client";
 
-    /// <param name="port">Where the broker listens.</param>
-    /// <param name="host">On which address.</param>
-    /// <param name="secure">Puts the connection behind TLS.</param>
+    /// <param name="port">The broker's port.</param>
+    /// <param name="host">The broker's address.</param>
+    /// <param name="secure">Wraps the connection in TLS.</param>
     public static async Task<TestClient> ConnectAsync(int port, string host = "127.0.0.1", Func<Stream, Task<Stream>>? secure = null)
     {
         TcpClient socket = new() { NoDelay = true };
@@ -36,7 +36,7 @@ public sealed class TestClient : IDisposable
         return new TestClient(socket, secure is null ? socket.GetStream() : await secure(socket.GetStream()));
     }
 
-    /// <summary>Sends a request and reads its answer.</summary>
+    /// <summary>Sends a request and reads its response.</summary>
     public async Task<TResponse> CallAsync<TRequest, TResponse>(TRequest request, short version)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
@@ -72,9 +72,9 @@ public sealed class TestClient : IDisposable
         await _stream.WriteAsync(bytes);
     }
 
-    /// <summary>Reads the next answer.</summary>
+    /// <summary>Reads the next response.</summary>
     /// <exception cref="EndOfStreamException">The broker closed the connection.</exception>
-    /// <exception cref="TimeoutException">No answer came.</exception>
+    /// <exception cref="TimeoutException">No response arrived in time.</exception>
     public async Task<TResponse> ReceiveAsync<TResponse>(ApiKey api, short version)
         where TResponse : IMessage<TResponse>
     {

@@ -4,9 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Testing;
 
-/// <summary>
-/// Nodes in this process that are brokers and voters of one quorum each, with the ids 1, 2 and so on. Removed when disposed.
-/// </summary>
+/// <summary>In-process nodes with the ids 1, 2 and so on, each a broker and a voter of one quorum. Removed when disposed.</summary>
 public sealed class TestQuorum : IAsyncDisposable
 {
     private readonly List<TestBroker> _nodes = [];
@@ -20,7 +18,7 @@ public sealed class TestQuorum : IAsyncDisposable
     /// <summary>Starts the nodes; every one serves when the task completes.</summary>
     /// <param name="count">How many voters.</param>
     /// <param name="isDynamic">True for voters in the log (KIP-853), false for controller.quorum.voters.</param>
-    /// <param name="properties">What all nodes have besides.</param>
+    /// <param name="properties">Additional properties of all nodes.</param>
     /// <param name="loggers">Where the nodes log to.</param>
     public static async Task<TestQuorum> StartAsync(
         int count, bool isDynamic, IReadOnlyDictionary<string, string>? properties = null, ILoggerFactory? loggers = null)
@@ -51,8 +49,8 @@ public sealed class TestQuorum : IAsyncDisposable
         return quorum;
     }
 
-    /// <summary>Formats a further node that is told no voters and does not run yet.</summary>
-    /// <param name="properties">What differs from the other nodes.</param>
+    /// <summary>Formats another node without initial voters, and does not start it.</summary>
+    /// <param name="properties">Properties that differ from those of the other nodes.</param>
     public TestBroker Prepare(IReadOnlyDictionary<string, string>? properties = null)
     {
         Dictionary<string, string> all = new(properties ?? new Dictionary<string, string>(), StringComparer.Ordinal)

@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Tests;
 public sealed class KafkaClusterTests
 {
     [Fact]
-    public async Task Clients_go_on_when_a_node_is_killed()
+    public async Task Clients_continue_when_a_node_is_killed()
     {
         await using KafkaCluster cluster = await StartAsync();
         await Client.ProduceAsync(cluster.BootstrapServers, "t", "a");
@@ -65,7 +65,7 @@ public sealed class KafkaClusterTests
             await Task.Delay(200, deadline.Token);
     }
 
-    // A new client each time: one that knows the cluster may ask the silent node.
+    // A new client each time: one that knows the cluster may send its request to the unresponsive node.
     private static List<PartitionMetadata> Partitions(KafkaBroker witness)
     {
         using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = witness.BootstrapServers }).Build();

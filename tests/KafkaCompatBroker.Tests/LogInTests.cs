@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Tests;
 public sealed class LogInTests
 {
     [Fact]
-    public async Task Confluent_Kafka_logs_in_over_tls_by_each_mechanism_and_is_told_when_it_is_refused()
+    public async Task Confluent_Kafka_authenticates_over_tls_with_each_mechanism_and_reports_failures()
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using X509Certificate2 certificate = new CertificateRequest("CN=broker", key, HashAlgorithmName.SHA256)

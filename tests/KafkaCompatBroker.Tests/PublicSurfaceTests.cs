@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace KafkaCompatBroker.Tests;
 
-/// <summary>What a released package offers stays: a name that goes or changes breaks the build of those who use it.</summary>
+/// <summary>The public surface of a released package must stay: a removed or changed name breaks its users' builds.</summary>
 public sealed class PublicSurfaceTests
 {
     [Fact]

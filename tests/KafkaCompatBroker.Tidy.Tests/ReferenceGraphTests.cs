@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Tidy.Tests;
 
 public sealed class ReferenceGraphTests
 {
-    /// <summary>Who may reference whom: one way, siblings never meet.</summary>
+    /// <summary>The projects that each project may reference. References go one way, and siblings never reference each other.</summary>
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
         ["Protocol.Generator"] = [],

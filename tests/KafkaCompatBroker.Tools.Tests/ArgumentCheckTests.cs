@@ -45,7 +45,7 @@ public sealed class ArgumentCheckTests
     [InlineData("transactions abort --topic a --partition 0 --producer-id 1 --producer-epoch 65536", "65536 is out of range")]
     [InlineData("console-consumer --topic a --partition -1", "must not be negative")]
     [InlineData("e2e-latency --topic a --num-records 1 --producer-acks 1 --record-size -1", "--record-size must be")]
-    public async Task A_doubtful_command_is_refused_by_name(string line, string reason)
+    public async Task An_invalid_command_is_refused_with_the_name_of_the_problem(string line, string reason)
     {
         using UnusedPort server = new();
         string[] words = line.Split(' ', 2);

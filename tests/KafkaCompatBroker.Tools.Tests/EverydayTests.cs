@@ -32,7 +32,7 @@ public sealed class EverydayTests(ToolCluster cluster)
     }
 
     [Fact]
-    public async Task A_refused_record_costs_none_of_the_others()
+    public async Task A_refused_record_does_not_fail_the_others()
     {
         await cluster.RunAsync("topics --create --topic small --config max.message.bytes=1000");
         string large = new('x', 70_000);
@@ -44,7 +44,7 @@ public sealed class EverydayTests(ToolCluster cluster)
     [Theory]
     [InlineData("classic")]
     [InlineData("consumer")]
-    public async Task A_group_goes_on_where_it_was_and_its_offsets_can_be_moved(string protocol)
+    public async Task A_group_resumes_from_its_offsets_and_they_can_be_reset(string protocol)
     {
         string topic = await cluster.NewTopicAsync("1\n2\n3\n");
         string read = $"console-consumer --topic {topic} --group {topic} --command-property group.protocol={protocol} --from-beginning";

@@ -40,7 +40,7 @@ public sealed class MembershipTests(ToolCluster cluster)
     }
 
     [Fact]
-    public async Task A_tool_that_leads_gives_librdkafka_its_share()
+    public async Task A_tool_that_leads_the_group_assigns_partitions_to_librdkafka()
     {
         string topic = await cluster.NewTopicAsync(replicas: "1,2,1,2");
         using ScratchDirectory files = new();
@@ -60,7 +60,7 @@ public sealed class MembershipTests(ToolCluster cluster)
     }
 
     [Fact]
-    public async Task A_share_group_delivers_again_what_was_released_and_not_what_was_rejected()
+    public async Task A_share_group_redelivers_released_records_and_not_rejected_ones()
     {
         string topic = await cluster.NewTopicAsync("a\nb\nc\n");
         string read = $"console-share-consumer --topic {topic} --group {topic} --formatter-property print.delivery=true --max-messages";
@@ -81,7 +81,7 @@ public sealed class MembershipTests(ToolCluster cluster)
     }
 
     [Fact]
-    public async Task A_renewed_record_comes_again_and_takes_the_next_verdict()
+    public async Task A_renewed_record_is_returned_again_and_gets_the_next_acknowledgement_type()
     {
         string topic = await cluster.NewTopicAsync("a\nb\n");
         await cluster.UntilShownAsync($"share-groups --reset-offsets --group {topic} --topic {topic} --to-earliest --execute", "NEW-");

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Tools.Tests;
 
-/// <summary>--command-config against listeners with TLS and log-ins.</summary>
+/// <summary>--command-config against listeners with TLS and authentication.</summary>
 public sealed class SecuredToolTests : IAsyncLifetime, IDisposable
 {
     private const string Plain = "org.apache.kafka.common.security.plain.PlainLoginModule required";
@@ -48,7 +48,7 @@ public sealed class SecuredToolTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_token_logs_in_until_it_is_expired()
+    public async Task A_token_authenticates_until_it_is_expired()
     {
         string tokens = $"delegation-tokens {At("SASL_SSL", AsAda)}";
         string made = await ToolRun.OutputAsync($"{tokens} --create --max-life-time-period -1 --renewer-principal User:bob");
@@ -63,7 +63,7 @@ public sealed class SecuredToolTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task What_is_wrong_with_a_connection_is_named()
+    public async Task The_cause_of_a_connection_failure_is_reported()
     {
         using TestCertificates strangers = new();
         Assert.Contains("SaslAuthenticationException", await FailureAsync(AsAda.Replace("secret", "wrong")));

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Tools.Tests;
 public sealed class TerminalTests(ToolCluster cluster)
 {
     [Fact]
-    public async Task A_broker_that_is_down_is_named_and_each_tool_keeps_its_own_limit()
+    public async Task A_broker_that_is_down_is_named_and_each_tool_keeps_its_own_timeout()
     {
         using Socket deaf = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         deaf.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -41,14 +41,14 @@ public sealed class TerminalTests(ToolCluster cluster)
     [InlineData("topics --create --partition 3", "partition is not a recognized option; did you mean --partitions?")]
     [InlineData("metadata-quorum describe --staus", "did you mean --status?")]
     [InlineData("features --comand-config file describe", "did you mean --command-config?")]
-    public async Task A_mistyped_option_is_answered_with_the_nearest_one(string line, string hint)
+    public async Task A_mistyped_option_gets_the_nearest_one_as_a_suggestion(string line, string hint)
     {
         CommandResult result = await ToolRun.ToEndAsync(line);
         Assert.Equal((1, ""), (result.ExitCode, result.Output));
         Assert.Contains(hint, result.Errors);
     }
 
-    /// <summary>A clock on which any work is long.</summary>
+    /// <summary>A fast clock, on which any work appears to take long.</summary>
     private sealed class Hurry : TimeProvider
     {
         private int _seconds;

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Tools.Tests;
 
-/// <summary>Two brokers in this process, with groups that answer quickly.</summary>
+/// <summary>Two in-process brokers whose groups respond quickly.</summary>
 public sealed class ToolCluster : IAsyncLifetime
 {
     private int _names;

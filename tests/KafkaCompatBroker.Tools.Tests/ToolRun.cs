@@ -13,7 +13,7 @@ internal sealed class ToolRun : IAsyncDisposable
 
     /// <param name="line">The tool and its words, with a blank between them.</param>
     /// <param name="input">Standard input.</param>
-    /// <param name="isTerminal">Whether a person looks at its output.</param>
+    /// <param name="isTerminal">Whether its output goes to a terminal.</param>
     /// <param name="time">Its clock.</param>
     public ToolRun(string line, string input = "", bool isTerminal = false, TimeProvider? time = null)
     {

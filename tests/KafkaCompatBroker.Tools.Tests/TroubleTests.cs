@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 namespace KafkaCompatBroker.Tools.Tests;
 
-/// <summary>The tools while a broker is away or silent, or a reader is slow.</summary>
+/// <summary>The tools while a broker is down or unresponsive, or a reader is slow.</summary>
 public sealed class TroubleTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
@@ -25,7 +25,7 @@ public sealed class TroubleTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_silent_server_does_not_hold_up_the_next_one()
+    public async Task An_unresponsive_bootstrap_server_does_not_delay_the_next_one()
     {
         using TcpListener silent = new(IPAddress.Loopback, 0);
         silent.Start();
@@ -36,7 +36,7 @@ public sealed class TroubleTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_consumer_sends_heartbeats_while_nobody_takes_its_output()
+    public async Task A_consumer_sends_heartbeats_while_its_output_is_blocked()
     {
         string lines = string.Concat(Enumerable.Range(0, 500).Select(number => $"{number,1000}\n"));
         string topic = await _cluster.NewTopicAsync(lines);

@@ -61,7 +61,7 @@ public sealed class ConsoleAccessTests
     }
 
     [Fact]
-    public async Task A_user_has_the_rights_of_the_acls_even_beside_an_open_listener()
+    public async Task A_user_has_the_permissions_of_the_acls_even_beside_an_open_listener()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync(Browser.Endpoint, ("console.mode", "full"));
         using Browser ann = new(broker), root = new(broker);
@@ -117,7 +117,7 @@ public sealed class ConsoleAccessTests
     }
 
     [Fact]
-    public async Task A_certificate_gives_the_rights_of_its_subject_at_every_broker_and_at_the_controller()
+    public async Task A_certificate_has_the_permissions_of_its_subject_at_every_broker_and_the_controller()
     {
         using TestCertificates certificates = new(), strangers = new();
         await using TestCluster cluster = await TestCluster.StartAsync(2, Browser.Properties(
@@ -182,7 +182,7 @@ public sealed class ConsoleAccessTests
     }
 
     [Fact]
-    public async Task A_token_logs_in_its_subject()
+    public async Task A_token_authenticates_its_subject()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync(
             Browser.Endpoint, ("sasl.enabled.mechanisms", "OAUTHBEARER"),
@@ -202,7 +202,7 @@ public sealed class ConsoleAccessTests
     [InlineData("SASL_SSL", "required", "", "")]
     [InlineData("PLAINTEXT", "none", StandardAuthorizer, "")]
     [InlineData("SSL", "requested", StandardAuthorizer, "CLIENTS")]
-    public async Task Nobody_gets_the_rights_of_the_node(string protocol, string clientAuth, string authorizer, string listener)
+    public async Task No_user_gets_the_permissions_of_the_node(string protocol, string clientAuth, string authorizer, string listener)
     {
         using TestCertificates certificates = new();
         await using TestBroker broker = await SecuredBroker.StartAsync(
@@ -217,7 +217,7 @@ public sealed class ConsoleAccessTests
     }
 
     [Fact]
-    public async Task Other_brokers_are_asked_as_the_user_and_one_that_stops_is_named()
+    public async Task Other_brokers_are_queried_as_the_user_and_one_that_stops_is_named()
     {
         using TestCertificates certificates = new();
         Dictionary<string, string> properties = Browser.Properties(

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.WebConsole.Tests;
 
-/// <summary>What other machines can read by HTTP without logging in, and what the operator is told about it.</summary>
+/// <summary>What other machines can read over HTTP without authentication, and the warnings that the operator gets about it.</summary>
 public sealed class ExposureTests
 {
     [Theory]

@@ -55,7 +55,7 @@ public sealed class DeadlineQueueTests
     }
 
     [Fact]
-    public void One_that_an_earlier_one_cancels_or_moves_does_not_run()
+    public void A_deadline_that_an_earlier_one_cancels_or_moves_does_not_run()
     {
         Deadline? moved = null;
         Deadline? cancelled = null;
@@ -73,7 +73,7 @@ public sealed class DeadlineQueueTests
     }
 
     [Fact]
-    public void What_came_to_nothing_is_due_again_unless_it_set_itself_anew()
+    public void A_deadline_whose_work_failed_is_due_again_unless_it_rescheduled_itself()
     {
         Make("a", 10);
         Run(10);
@@ -92,7 +92,7 @@ public sealed class DeadlineQueueTests
     }
 
     [Fact]
-    public void Heartbeats_ask_for_few_looks()
+    public void Heartbeats_cause_few_timer_wakeups()
     {
         const int SessionMs = 45_000;
         Deadline[] sessions = [.. Enumerable.Range(0, 300).Select(_ => _queue.Make(_ => _reached.Add("fenced")))];

@@ -6,7 +6,8 @@ using KafkaCompatBroker.Simulation.Groups;
 namespace KafkaCompatBroker.Coordination.Tests.Groups;
 
 /// <summary>
-/// Clients that make up group ids: nothing is kept for those who ask, and what is kept for those who join goes when they do not come back.
+/// Clients that make up group ids: the coordinator keeps nothing for groups that are only queried, and drops joined groups whose members do
+/// not return.
 /// </summary>
 public sealed class FloodTests
 {
@@ -15,7 +16,7 @@ public sealed class FloodTests
     private readonly GroupRun _run = new(new GroupSettings { InitialRebalanceDelayMs = 0, OffsetMetadataMaxBytes = 100 });
 
     [Fact]
-    public void Nothing_is_kept_of_groups_that_are_only_asked_for()
+    public void Nothing_is_kept_for_groups_that_are_only_queried()
     {
         for (int i = 0; i < Groups; i++)
         {
@@ -45,7 +46,7 @@ public sealed class FloodTests
     }
 
     [Fact]
-    public void Groups_whose_members_never_come_are_gone_after_a_while()
+    public void Groups_whose_members_never_return_expire()
     {
         for (int i = 0; i < Groups; i++) Assert.Equal(ErrorCode.MemberIdRequired, Join($"joined-{i}", "").ErrorCode);
         Assert.Equal(Groups, _run.List().Length);

@@ -26,7 +26,7 @@ public sealed class ShareGroupTests
     }
 
     [Fact]
-    public void Members_are_gone_when_their_session_is_over()
+    public void Members_are_removed_when_their_session_expires()
     {
         Write("g", withMember: true);
         _run.Reload();
@@ -66,7 +66,7 @@ public sealed class ShareGroupTests
     }
 
     [Fact]
-    public void Deleting_tells_whose_state_goes_first_and_leaves_nothing()
+    public void Deletion_names_the_share_state_to_delete_first_and_leaves_nothing()
     {
         Write("g", withMember: false);
         Assert.Equal([(Topic, 0), (Topic, 1)], Partitions("g").Partitions);
@@ -80,7 +80,7 @@ public sealed class ShareGroupTests
     }
 
     [Fact]
-    public void A_deletion_that_was_interrupted_is_begun_again()
+    public void An_interrupted_deletion_is_restarted()
     {
         Write("g", withMember: false);
         BeginDeletion("g");

@@ -20,14 +20,14 @@ public sealed class ShareHeartbeatTests
         Assert.Equal("2 []", Text(Beat("a", 0, "t")));
         Assert.Equal("3 [0,1]", Text(Beat("a", 2)));
         Assert.Equal("3 -", Text(Beat("a", 3)));
-        // The last answer may have been lost.
+        // The last response may have been lost.
         Assert.Equal("3 [0,1]", Text(Beat("a", 2)));
         _run.Reload();
         Assert.Equal("3 -", Text(Beat("a", 3)));
     }
 
     [Fact]
-    public void Partitions_without_state_are_asked_for_again()
+    public void Initialization_of_partitions_without_state_is_retried()
     {
         _run.InitializesShares = false;
         Text(Beat("a", 0, "t"));
@@ -80,7 +80,7 @@ public sealed class ShareHeartbeatTests
     }
 
     [Fact]
-    public void A_topic_that_is_given_up_goes_before_the_next_assignment_is_due()
+    public void An_unsubscribed_topic_is_revoked_before_the_next_assignment_is_due()
     {
         Beat("a", 0, "t");
         Assert.Equal("3 [0,1]", Text(Beat("a", 2)));
@@ -99,7 +99,7 @@ public sealed class ShareHeartbeatTests
     [InlineData("g", "a", 11, "t", ErrorCode.FencedMemberEpoch,
         "The share group member has a greater member epoch (11) than the one known by the group coordinator (2). "
         + "The member must abandon all its partitions and rejoin.")]
-    public void Refusals_are_those_of_Kafka(string group, string member, int epoch, string? topic, ErrorCode code, string? message)
+    public void Errors_match_those_of_Kafka(string group, string member, int epoch, string? topic, ErrorCode code, string? message)
     {
         Beat("a", 0, "t");
         ShareGroupHeartbeatResponse answer = Beat(member, epoch, topic, group);

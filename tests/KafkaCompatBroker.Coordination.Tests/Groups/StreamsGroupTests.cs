@@ -49,7 +49,7 @@ public sealed class StreamsGroupTests
     }
 
     [Fact]
-    public void Members_that_nobody_hears_are_gone_and_the_group_stays()
+    public void Silent_members_are_removed_and_the_group_stays()
     {
         Write();
         _run.Reload();

@@ -53,7 +53,7 @@ public sealed class StreamsHeartbeatTests
     [InlineData("1", "in", "unfilled", null)]
     [InlineData("1", null, "loop", "loop")]
     [InlineData("0", "in", null, null)]
-    public void A_topology_that_can_never_run_makes_no_group(string id, string? source, string? from, string? sink)
+    public void A_topology_that_can_never_run_creates_no_group(string id, string? source, string? from, string? sink)
     {
         StreamsThread thread = new(_run, "m", "p") { Topology = [Part("0", "in"), Part(id, source, from, sink)] };
 
@@ -62,7 +62,7 @@ public sealed class StreamsHeartbeatTests
     }
 
     [Fact]
-    public void State_is_kept_in_another_zone_and_who_keeps_it_takes_over()
+    public void A_standby_is_placed_in_another_zone_and_takes_over()
     {
         StreamsThread[] threads = [.. "xxyy".Select((zone, at) => new StreamsThread(_run, $"m{at}", $"p{at}") { Zone = $"{zone}" })];
         Rest(threads);
@@ -101,7 +101,7 @@ public sealed class StreamsHeartbeatTests
     }
 
     [Fact]
-    public void A_small_topology_cannot_ask_for_tasks_without_end()
+    public void A_small_topology_cannot_request_unbounded_tasks()
     {
         _run.SetTopic("wide", 501);
         StreamsThread thread = new(_run, "m", "p") { Topology = [.. Enumerable.Range(0, 500).Select(id => Part($"{id}", "wide"))] };

@@ -7,10 +7,10 @@ public sealed class ByteRateTests
     private readonly ByteRate _rate = new(windows: 3, windowMs: 1000);
 
     [Fact]
-    public void Nothing_counted_is_no_rate() => Assert.Equal(0, _rate.PerSecond(5));
+    public void Rate_is_zero_when_nothing_was_counted() => Assert.Equal(0, _rate.PerSecond(5));
 
     [Fact]
-    public void First_window_counts_whole_however_short_it_is_yet()
+    public void First_window_counts_as_a_whole_window()
     {
         _rate.Add(500, 10_000);
 
@@ -30,7 +30,7 @@ public sealed class ByteRateTests
     }
 
     [Fact]
-    public void Windows_out_of_reach_are_forgotten()
+    public void Old_windows_expire()
     {
         _rate.Add(500, 10_000);
         _rate.Add(300, 11_000);
@@ -41,7 +41,7 @@ public sealed class ByteRateTests
     }
 
     [Fact]
-    public void Counting_begins_anew_after_a_long_rest()
+    public void Counting_restarts_after_a_long_idle_time()
     {
         _rate.Add(500, 10_000);
         _rate.Add(700, 60_000);

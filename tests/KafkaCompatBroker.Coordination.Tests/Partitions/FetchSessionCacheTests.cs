@@ -42,7 +42,7 @@ public sealed class FetchSessionCacheTests
     }
 
     [Fact]
-    public void Larger_session_replaces_the_smallest_one_that_had_its_time()
+    public void Larger_session_evicts_the_smallest_one_that_is_old_enough()
     {
         FetchSession small = Open(1, 1, 0)!;
         FetchSession large = Open(2, 5, 0)!;
@@ -86,7 +86,7 @@ public sealed class FetchSessionCacheTests
     }
 
     [Fact]
-    public void Size_is_taken_again_at_use()
+    public void Size_is_updated_when_a_session_is_used()
     {
         FetchSession session = Open(1, 1, 0)!;
         session.Ask(new FetchedPartition(new(Uuid.Zero, "other", 0)));

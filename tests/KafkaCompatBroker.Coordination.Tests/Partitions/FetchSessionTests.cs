@@ -9,7 +9,7 @@ public sealed class FetchSessionTests
     private static readonly FetchedPartitionAnswer Nothing = new(false, false, 0, 10, 0);
 
     [Fact]
-    public void A_follower_that_had_to_cut_its_log_is_told_the_high_watermark_again()
+    public void A_follower_that_had_to_truncate_gets_the_high_watermark_again()
     {
         FetchedPartition partition = new(new(default, "t", 0));
         FetchedPartitionAnswer plain = new(HasError: false, IsDiverging: false, 0, HighWatermark: 24, 0);
@@ -46,7 +46,7 @@ public sealed class FetchSessionTests
     }
 
     [Fact]
-    public void Asking_again_keeps_the_place_and_takes_the_new_offset()
+    public void A_partition_that_is_requested_again_keeps_its_position_and_takes_the_new_offset()
     {
         FetchSession session = Open(Named("t", 0), Named("t", 1));
 
@@ -69,7 +69,7 @@ public sealed class FetchSessionTests
     }
 
     [Fact]
-    public void Partition_that_gave_records_is_read_last_next_time()
+    public void Partition_that_returned_records_is_read_last_next_time()
     {
         FetchSession session = Open(Named("t", 0), Named("t", 1), Named("t", 2));
 
@@ -79,7 +79,7 @@ public sealed class FetchSessionTests
     }
 
     [Fact]
-    public void Unchanged_partition_has_no_news()
+    public void Unchanged_partition_is_left_out_of_the_response()
     {
         FetchedPartition partition = Named("t", 0);
         Assert.True(partition.HasNews(Nothing));
@@ -94,7 +94,7 @@ public sealed class FetchSessionTests
     }
 
     [Fact]
-    public void Error_is_told_again_and_so_is_recovery_from_it()
+    public void Error_is_reported_again_and_so_is_recovery_from_it()
     {
         FetchedPartition partition = Named("t", 0);
         FetchedPartitionAnswer error = new(true, false, 0, 10, 0);

@@ -6,15 +6,15 @@ namespace KafkaCompatBroker.Coordination.Tests.Partitions;
 public sealed class FollowerTruncationTests
 {
     [Theory]
-    // Both know the epoch: the shorter history of it counts.
+    // Both know the epoch: the smaller end offset applies.
     [InlineData(3, 50, 3, 70, 70, 50)]
     [InlineData(3, 50, 3, 40, 60, 40)]
-    // The copy does not know it: to the end of its largest older one, and compare again.
+    // The follower does not know the epoch: truncate to the end of its largest older one, and compare again.
     [InlineData(3, 50, 2, 30, 70, 30)]
     // One of them knows no epochs.
     [InlineData(3, 50, -1, -1, 70, 50)]
     [InlineData(-1, 50, 2, 30, 70, 50)]
-    // Never beyond the end of the copy.
+    // Never beyond the follower's log end offset.
     [InlineData(3, 90, 3, 70, 70, 70)]
     public void Cut_is_where_the_histories_part(int leaderEpoch, long leaderEnd, int ownEpoch, long ownEnd, long logEnd, long expected) =>
         Assert.Equal(expected, FollowerTruncation.Target(leaderEpoch, leaderEnd, ownEpoch, ownEnd, logEnd));
@@ -24,7 +24,7 @@ public sealed class FollowerTruncationTests
     [InlineData(0, 100, 40, 160, 100, false)]
     [InlineData(0, 100, 140, 160, 140, true)]
     [InlineData(50, 100, 0, 20, 0, true)]
-    public void Copy_outside_of_the_leaders_log_is_cut_or_starts_anew(
+    public void Follower_log_outside_of_the_leaders_range_is_truncated_or_restarted(
         long start, long end, long leaderStart, long leaderEnd, long expected, bool startsAnew)
     {
         Assert.Equal(expected, FollowerTruncation.EndInside(new(start, end, 1), leaderStart, leaderEnd, out bool isNew));
@@ -32,7 +32,7 @@ public sealed class FollowerTruncationTests
     }
 
     [Fact]
-    public void Batches_of_later_epochs_are_not_taken()
+    public void Batches_of_later_epochs_are_not_appended()
     {
         byte[] first = WithEpoch(4);
         byte[] second = WithEpoch(5);

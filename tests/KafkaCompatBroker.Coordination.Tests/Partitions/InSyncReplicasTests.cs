@@ -10,7 +10,7 @@ public sealed class InSyncReplicasTests
     private const long BrokerEpoch = 77;
 
     [Fact]
-    public void Follower_that_lags_too_long_is_to_leave()
+    public void Follower_that_lags_too_long_is_removed_from_the_ISR()
     {
         LocalReplica leader = Leader([Local, 2, 3], [Local, 2, 3]);
         leader.Appended(10, 100);
@@ -33,7 +33,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void Follower_with_nothing_but_deleted_records_enters_when_it_has_deleted_them_too()
+    public void Follower_with_only_deleted_records_joins_the_ISR_when_it_has_deleted_them_too()
     {
         LocalReplica leader = Leader([Local, 2], [Local]);
         leader.Appended(10, 100);
@@ -47,7 +47,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void Follower_that_was_never_heard_leaves_although_nothing_was_appended()
+    public void Follower_that_never_fetched_leaves_although_nothing_was_appended()
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
 
@@ -56,7 +56,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void Follower_with_everything_stays_however_long_it_was_silent()
+    public void Caught_up_follower_stays_however_long_it_was_silent()
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
         leader.Appended(10, 100);
@@ -79,7 +79,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void High_watermark_waits_for_a_laggard_until_the_controller_let_it_go()
+    public void High_watermark_waits_for_a_lagging_follower_until_the_controller_shrinks_the_ISR()
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
         leader.Appended(10, 100);
@@ -93,7 +93,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void Follower_that_reaches_the_high_watermark_is_to_enter_and_counts_at_once()
+    public void Follower_that_reaches_the_high_watermark_is_proposed_for_the_ISR_and_counts_at_once()
     {
         LocalReplica leader = Leader([Local, 2], [Local]);
         leader.Appended(10, 100);
@@ -106,7 +106,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void Follower_behind_the_start_of_the_leader_epoch_may_not_enter()
+    public void Follower_behind_the_start_of_the_leader_epoch_may_not_join_the_ISR()
     {
         LocalReplica leader = new(Local);
         leader.Open(0, 10, 5);
@@ -117,7 +117,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void Broker_that_is_fenced_or_shutting_down_may_not_enter()
+    public void Broker_that_is_fenced_or_shutting_down_may_not_join_the_ISR()
     {
         LocalReplica leader = Leader([Local, 2], [Local]);
 
@@ -139,7 +139,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void One_proposal_is_under_way_at_a_time()
+    public void Only_one_proposal_is_in_flight_at_a_time()
     {
         LocalReplica leader = Leader([Local, 2, 3], [Local]);
 
@@ -151,7 +151,7 @@ public sealed class InSyncReplicasTests
     [Theory]
     [InlineData(ErrorCode.IneligibleReplica)]
     [InlineData(ErrorCode.OperationNotAttempted)]
-    public void Proposal_that_was_surely_not_carried_out_is_dropped(ErrorCode error)
+    public void Proposal_that_was_certainly_not_applied_is_dropped(ErrorCode error)
     {
         LocalReplica leader = Leader([Local, 2], [Local]);
         IsrProposal proposal = Fetch(leader, 2, 0, 1)!;
@@ -169,7 +169,7 @@ public sealed class InSyncReplicasTests
     [InlineData(ErrorCode.FencedLeaderEpoch)]
     [InlineData(ErrorCode.NewLeaderElected)]
     [InlineData(ErrorCode.UnknownTopicId)]
-    public void Proposal_that_may_have_been_carried_out_counts_until_the_metadata_tells(ErrorCode error)
+    public void Proposal_that_may_have_been_applied_counts_until_new_metadata_arrives(ErrorCode error)
     {
         LocalReplica leader = Leader([Local, 2], [Local]);
         IsrProposal proposal = Fetch(leader, 2, 0, 1)!;
@@ -210,7 +210,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void Answer_to_a_proposal_of_an_earlier_epoch_is_ignored()
+    public void Response_to_a_proposal_of_an_earlier_epoch_is_ignored()
     {
         LocalReplica leader = Leader([Local, 2], [Local]);
         IsrProposal proposal = Fetch(leader, 2, 0, 1)!;
@@ -223,7 +223,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void High_watermark_waits_for_a_follower_that_keeps_up_so_that_it_can_enter()
+    public void High_watermark_waits_for_a_follower_that_keeps_up_so_that_it_can_join_the_ISR()
     {
         LocalReplica leader = Leader([Local, 2], [Local]);
         leader.Appended(5, 10);
@@ -238,7 +238,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void Follower_that_stops_on_its_way_in_is_not_waited_for()
+    public void Follower_that_stops_while_catching_up_is_not_waited_for()
     {
         LocalReplica leader = Leader([Local, 2], [Local]);
         leader.Appended(5, 10);
@@ -269,7 +269,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void Follower_wakes_when_the_high_watermark_is_above_what_it_was_told()
+    public void Follower_wakes_when_the_high_watermark_is_above_the_last_one_sent_to_it()
     {
         LocalReplica leader = Leader([Local, 2, 3], [Local, 2, 3]);
         leader.Appended(10, 100);
@@ -287,7 +287,7 @@ public sealed class InSyncReplicasTests
     [Theory]
     [InlineData(-1, ErrorCode.NotLeaderOrFollower)]
     [InlineData(0, ErrorCode.UnknownLeaderEpoch)]
-    public void Broker_without_a_replica_is_told_so(int epoch, ErrorCode expected)
+    public void Broker_without_a_replica_gets_an_error(int epoch, ErrorCode expected)
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
 
@@ -296,7 +296,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void Low_watermark_does_not_wait_for_the_dead()
+    public void Low_watermark_does_not_wait_for_dead_brokers()
     {
         LocalReplica leader = Leader([Local, 2, 3], [Local, 2]);
         leader.Appended(10, 100);
@@ -307,7 +307,7 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
-    public void Reader_is_sent_to_the_in_sync_replica_of_its_rack_that_reaches_furthest()
+    public void Consumer_is_sent_to_the_most_caught_up_in_sync_replica_of_its_rack()
     {
         LocalReplica leader = Leader([Local, 2, 3, 4], [Local, 2, 3]);
         leader.Appended(10, 100);

@@ -98,7 +98,7 @@ public sealed class LocalReplicaTests
     }
 
     [Fact]
-    public void Waiting_produces_are_handed_back_in_order_when_committed()
+    public void Waiting_produces_complete_in_order_when_committed()
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
         Produce first = Park(leader, 3);
@@ -116,7 +116,7 @@ public sealed class LocalReplicaTests
     }
 
     [Fact]
-    public void Produces_that_park_out_of_order_are_handed_back_in_order()
+    public void Produces_that_park_out_of_order_complete_in_order()
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
         Produce last = Park(leader, 9);
@@ -162,7 +162,7 @@ public sealed class LocalReplicaTests
     }
 
     [Fact]
-    public void Waits_are_handed_back_with_an_error_when_the_leader_changes()
+    public void Waiting_requests_fail_when_the_leader_changes()
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
         Produce produce = Park(leader, 3);
@@ -203,7 +203,7 @@ public sealed class LocalReplicaTests
     }
 
     [Fact]
-    public void Fetch_is_not_parked_when_bytes_came_since_it_looked()
+    public void Fetch_is_not_parked_when_bytes_arrived_since_its_read()
     {
         LocalReplica leader = Leader([Local], [Local]);
         Fetch wait = new();
@@ -215,7 +215,7 @@ public sealed class LocalReplicaTests
     }
 
     [Fact]
-    public void Fetch_is_not_parked_when_the_waits_were_ended_since_it_looked()
+    public void Fetch_is_not_parked_when_the_waits_were_ended_since_its_read()
     {
         LocalReplica leader = Leader([Local], [Local]);
         long seenBytes = leader.ReadableBytes(ReadLimit.HighWatermark);
@@ -260,7 +260,7 @@ public sealed class LocalReplicaTests
     }
 
     [Fact]
-    public void A_log_start_above_an_open_transaction_takes_the_last_stable_offset_along()
+    public void A_log_start_above_an_open_transaction_advances_the_last_stable_offset()
     {
         LocalReplica leader = Leader([Local], [Local]);
         leader.Appended(10, 100);

@@ -16,7 +16,7 @@ public sealed class OutgoingFetchesTests
         new(BrokerId: 3, BytesMin: 1, PartitionBytesMax: 1000, BytesMax: 5000, WaitMsMax: 500, BackoffMs));
 
     [Fact]
-    public void First_request_names_everything_and_who_asks()
+    public void First_request_names_all_partitions_and_the_fetching_replica()
     {
         _fetches.Follow(new Copy(0) { At = new(2, 10, 4) });
         _fetches.Follow(new Copy(1));
@@ -54,7 +54,7 @@ public sealed class OutgoingFetchesTests
     }
 
     [Fact]
-    public void What_is_not_followed_any_more_is_forgotten_once()
+    public void A_partition_that_is_no_longer_followed_is_sent_as_forgotten_once()
     {
         _fetches.Follow(new Copy(0));
         _fetches.Follow(new Copy(1));
@@ -67,7 +67,7 @@ public sealed class OutgoingFetchesTests
     }
 
     [Fact]
-    public void New_epoch_is_asked_and_not_forgotten_in_the_same_request()
+    public void New_epoch_is_requested_and_not_forgotten_in_the_same_request()
     {
         _fetches.Follow(new Copy(0));
         Exchange();
@@ -80,7 +80,7 @@ public sealed class OutgoingFetchesTests
     }
 
     [Fact]
-    public void Answer_to_an_older_epoch_is_left_out()
+    public void Response_to_an_older_epoch_is_ignored()
     {
         _fetches.Follow(new Copy(0));
         _fetches.Next(BrokerEpoch, 0);
@@ -91,7 +91,7 @@ public sealed class OutgoingFetchesTests
     }
 
     [Fact]
-    public void Answers_become_steps()
+    public void Responses_become_steps()
     {
         _fetches.Follow(new Copy(0));
         _fetches.Next(BrokerEpoch, 0);
@@ -110,7 +110,7 @@ public sealed class OutgoingFetchesTests
     [InlineData(ErrorCode.UnknownLeaderEpoch)]
     [InlineData(ErrorCode.NotLeaderOrFollower)]
     [InlineData(ErrorCode.UnknownTopicId)]
-    public void A_leader_that_does_not_know_yet_is_asked_again_soon_and_ever_more_rarely(ErrorCode error)
+    public void A_leader_with_stale_metadata_is_retried_soon_with_growing_backoff(ErrorCode error)
     {
         _fetches.Follow(new Copy(0));
         _fetches.Follow(new Copy(1));
@@ -127,7 +127,7 @@ public sealed class OutgoingFetchesTests
     [Theory]
     [InlineData(ErrorCode.FencedLeaderEpoch)]
     [InlineData(ErrorCode.KafkaStorageError)]
-    public void Errors_let_the_partition_rest(ErrorCode error)
+    public void Errors_make_the_partition_back_off(ErrorCode error)
     {
         _fetches.Follow(new Copy(0));
         _fetches.Follow(new Copy(1));
@@ -142,7 +142,7 @@ public sealed class OutgoingFetchesTests
     }
 
     [Fact]
-    public void Nothing_is_asked_while_everything_rests()
+    public void No_request_is_sent_while_all_partitions_back_off()
     {
         Copy copy = new(0);
         _fetches.Follow(copy);
@@ -156,7 +156,7 @@ public sealed class OutgoingFetchesTests
     }
 
     [Fact]
-    public void What_is_held_back_leaves_the_session_until_it_may_go_on()
+    public void A_held_back_partition_leaves_the_session_until_it_may_fetch_again()
     {
         Copy throttled = new(0);
         _fetches.Follow(throttled);
@@ -170,7 +170,7 @@ public sealed class OutgoingFetchesTests
     }
 
     [Fact]
-    public void Nothing_is_asked_while_everything_is_held_back()
+    public void No_request_is_sent_while_all_partitions_are_held_back()
     {
         _fetches.Follow(new Copy(0) { IsThrottled = true });
 
@@ -179,7 +179,7 @@ public sealed class OutgoingFetchesTests
     }
 
     [Fact]
-    public void Lost_answer_begins_a_new_session_in_the_place_of_the_old()
+    public void Lost_response_replaces_the_session_with_a_new_one()
     {
         _fetches.Follow(new Copy(0));
         Exchange();
@@ -193,7 +193,7 @@ public sealed class OutgoingFetchesTests
     }
 
     [Fact]
-    public void Refused_session_is_opened_anew_and_a_second_refusal_pauses()
+    public void Refused_session_is_reopened_and_a_second_refusal_backs_off()
     {
         _fetches.Follow(new Copy(0));
         Exchange();
@@ -210,7 +210,7 @@ public sealed class OutgoingFetchesTests
     }
 
     [Fact]
-    public void Leader_without_room_for_a_session_is_asked_everything_each_time()
+    public void Leader_without_a_free_session_slot_gets_full_fetch_requests()
     {
         _fetches.Follow(new Copy(0));
         Exchange(session: 0);

@@ -41,7 +41,7 @@ public sealed class RepairTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void What_one_replica_has_given_up_is_taken_from_the_next(bool isCompacted)
+    public void Offsets_that_one_replica_has_lost_are_fetched_from_the_next(bool isCompacted)
     {
         RangeCopy copy = Copy(isCompacted);
         Assert.Empty(Take(copy, LostBatch.Build(10, 15, Epoch), Batch(16)));
@@ -82,7 +82,7 @@ public sealed class RepairTests
     }
 
     [Fact]
-    public void Offsets_are_given_up_only_when_every_replica_has_lacked_them_for_a_while_or_the_timeout_is_over()
+    public void Offsets_are_given_up_only_when_all_replicas_have_lacked_them_for_a_while_or_on_timeout()
     {
         RepairSchedule schedule = new(startedMs: 0, timeoutMs: -1);
         Assert.True(schedule.MayGiveUp(otherReplicas: 0, unavailable: 0, nowMs: 0));
@@ -97,7 +97,7 @@ public sealed class RepairTests
     }
 
     [Fact]
-    public void A_leader_hands_over_once_and_only_if_producers_can_go_on()
+    public void A_leader_gives_up_leadership_once_and_only_if_producers_can_continue()
     {
         RepairSchedule schedule = new(startedMs: 0, timeoutMs: -1);
         Assert.Equal(RepairAction.Repair, schedule.Decide(isLeader: true, othersInSync: 1, inSyncRequired: 2, nowMs: 0));

@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Coordination.Tests.Partitions;
 public sealed class ThrottledReplicasTests
 {
     [Fact]
-    public void Those_of_the_broker_are_throttled()
+    public void Listed_replicas_of_this_broker_are_throttled()
     {
         ThrottledReplicas throttled = ThrottledReplicas.Of(["0:1", "1:2", "3:1", "10:12"], brokerId: 1);
 
@@ -13,8 +13,8 @@ public sealed class ThrottledReplicasTests
     }
 
     [Fact]
-    public void Asterisk_is_all_of_them() => Assert.True(ThrottledReplicas.Of(["*"], brokerId: 1).Contains(7));
+    public void Asterisk_throttles_all_replicas() => Assert.True(ThrottledReplicas.Of(["*"], brokerId: 1).Contains(7));
 
     [Fact]
-    public void Empty_list_is_none_of_them() => Assert.False(ThrottledReplicas.Of([], brokerId: 1).Contains(0));
+    public void Empty_list_throttles_no_replica() => Assert.False(ThrottledReplicas.Of([], brokerId: 1).Contains(0));
 }

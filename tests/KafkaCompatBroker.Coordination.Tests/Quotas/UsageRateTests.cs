@@ -10,7 +10,7 @@ public class UsageRateTests
     private static readonly QuotaWindows Windows = new(11, 1000);
 
     [Fact]
-    public void Who_has_just_come_may_use_at_once_what_ten_seconds_allow()
+    public void A_new_client_may_use_ten_seconds_of_quota_at_once()
     {
         UsageRate rate = new(Windows);
         rate.Add(5000, StartMs);
@@ -58,7 +58,7 @@ public class UsageRateTests
     }
 
     [Fact]
-    public void What_was_used_long_ago_is_forgotten()
+    public void Old_usage_expires()
     {
         UsageRate rate = new(Windows);
         rate.Add(1_000_000, StartMs);

@@ -49,7 +49,7 @@ public sealed class AclAuthorizerTests
             .IsAllowed);
 
     [Fact]
-    public void A_super_user_is_not_denied_and_reasons_are_told()
+    public void A_super_user_is_not_denied_and_reasons_are_reported()
     {
         AclIndex acls = Index(Acl(principal: "User:*", operation: AclOperation.All, permission: AclPermission.Deny));
         Assert.Equal("SuperUser", Rules.Decide(acls, "User:root", Here, AclOperation.Read, AclResourceType.Topic, "t").Reason);
@@ -60,12 +60,12 @@ public sealed class AclAuthorizerTests
         Assert.Equal("DefaultDeny", Ask(AclIndex.Empty, AclOperation.Read).Reason);
     }
 
-    /// <summary>The tree of names against a look at every ACL, for names that share beginnings.</summary>
+    /// <summary>Compares the tree of names with a scan of every ACL, for names with common prefixes.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Decides_as_a_look_at_every_acl_would(int seed)
+    public void Decides_as_a_scan_of_every_acl_would(int seed)
     {
         Random random = new(seed);
         string[] names = ["*", "a", "ab", "abc", "abcd", "abd", "b", "*a", "hardcode"];

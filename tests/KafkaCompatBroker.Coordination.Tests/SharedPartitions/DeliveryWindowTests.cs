@@ -23,7 +23,7 @@ public sealed class DeliveryWindowTests
     }
 
     [Fact]
-    public void Aborted_records_and_holes_between_batches_are_nobodys_and_hold_nothing_up()
+    public void Aborted_records_and_gaps_between_batches_are_not_acquired_and_block_nothing()
     {
         DeliveryWindow window = new(0, []);
         IReadOnlyList<AcquiredRange> acquired = window.Acquire(
@@ -34,7 +34,7 @@ public sealed class DeliveryWindowTests
     }
 
     [Fact]
-    public void A_record_limit_is_kept_exactly_only_when_it_is_asked_for()
+    public void A_record_limit_is_exact_only_when_that_is_requested()
     {
         ReadBatch[] read = [new(0, 9, true), new(10, 19, true)];
         Assert.Equal([new AcquiredRange(0, 9, 1)], new DeliveryWindow(0, []).Acquire(new("1", 5, 5, false), 0, read, Limits, 1));
@@ -42,7 +42,7 @@ public sealed class DeliveryWindowTests
     }
 
     [Fact]
-    public void Records_go_out_in_lots_of_whole_batches_and_again_with_their_lot()
+    public void Records_are_acquired_in_ranges_of_whole_batches_and_redelivered_with_their_range()
     {
         ReadBatch[] read = [new(0, 1, true), new(2, 3, true), new(4, 5, true), new(6, 7, true), new(8, 10, true)];
         DeliveryWindow window = new(0, []);
@@ -52,7 +52,7 @@ public sealed class DeliveryWindowTests
     }
 
     [Fact]
-    public void A_lot_that_comes_back_again_and_again_goes_out_by_halves_and_at_last_record_by_record()
+    public void A_range_that_is_redelivered_repeatedly_is_halved_and_finally_delivered_record_by_record()
     {
         DeliveryLimits limits = Limits with { Deliveries = 7 };
         DeliveryWindow window = new(0, []);

@@ -26,7 +26,7 @@ public sealed class ShareStateShardTests
     }
 
     [Fact]
-    public void An_update_changes_what_it_says_and_nothing_else()
+    public void An_update_changes_only_the_ranges_that_it_names()
     {
         Apply(SnapshotKey(), new ShareSnapshotValue { StateEpoch = 2, LeaderEpoch = 5, StartOffset = 10, DeliveryCompleteCount = 1 });
         Apply(UpdateKey(), new ShareUpdateValue { LeaderEpoch = -1, StartOffset = 13, DeliveryCompleteCount = -1 });
@@ -40,7 +40,7 @@ public sealed class ShareStateShardTests
         Assert.Equal((ErrorCode.None, -1L), (Read(Key).Error, Read(Key).State.StartOffset));
 
     [Fact]
-    public void Partitions_that_cannot_be_are_refused()
+    public void Invalid_partitions_are_refused()
     {
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, Read(Key with { Partition = 1 }).Error);
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, Read(Key with { TopicId = new Uuid(9, 9) }).Error);
@@ -49,7 +49,7 @@ public sealed class ShareStateShardTests
     }
 
     [Fact]
-    public void A_deleted_state_stays_away_although_its_updates_are_still_in_the_log()
+    public void A_deleted_state_stays_deleted_although_its_updates_are_still_in_the_log()
     {
         Apply(SnapshotKey(), new ShareSnapshotValue { StartOffset = 10 });
         Assert.Equal(ErrorCode.None, Delete(Key));
@@ -67,7 +67,7 @@ public sealed class ShareStateShardTests
     }
 
     [Fact]
-    public void The_state_of_a_deleted_topic_goes()
+    public void The_state_of_a_deleted_topic_is_removed()
     {
         Apply(SnapshotKey(), new ShareSnapshotValue { StartOffset = 10 });
         MetadataChanges changes = new();
@@ -96,7 +96,7 @@ public sealed class ShareStateShardTests
     }
 
     [Fact]
-    public void After_some_updates_a_snapshot_says_everything()
+    public void After_some_updates_a_snapshot_holds_the_whole_state()
     {
         Run((step, reply) => _shard.Initialize(step, Key, 1, 0, reply));
         for (int offset = 1; offset < 6; offset++) Write(0, 0, (offset, offset, 2, 1));
@@ -107,7 +107,7 @@ public sealed class ShareStateShardTests
     }
 
     [Fact]
-    public void Who_asks_again_for_state_to_be_kept_does_not_lose_it()
+    public void A_repeated_initialization_does_not_lose_the_state()
     {
         Run((step, reply) => _shard.Initialize(step, Key, 1, -1, reply));
         Write(0, 4);
@@ -119,7 +119,7 @@ public sealed class ShareStateShardTests
     }
 
     [Fact]
-    public void Merged_batches_say_the_strongest_of_every_record()
+    public void Merged_batches_keep_the_strongest_state_of_every_record()
     {
         Random random = new(7);
         for (int round = 0; round < 2_000; round++)

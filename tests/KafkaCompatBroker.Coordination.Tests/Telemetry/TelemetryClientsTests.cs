@@ -40,7 +40,7 @@ public class TelemetryClientsTests
     }
 
     [Fact]
-    public void A_subscription_that_changed_is_told_at_once_and_makes_the_old_id_unknown()
+    public void A_changed_subscription_is_returned_at_once_and_makes_the_old_id_unknown()
     {
         Subscribe(Client(1), out TelemetryTerms before);
         Set("all", ("metrics", "a."));
@@ -52,7 +52,7 @@ public class TelemetryClientsTests
     }
 
     [Fact]
-    public void A_push_comes_right_after_asking_or_an_interval_after_the_last()
+    public void A_push_is_accepted_right_after_a_subscription_request_or_an_interval_after_the_last()
     {
         Subscribe(Client(1), out TelemetryTerms terms);
         _nowMs += 1;
@@ -63,7 +63,7 @@ public class TelemetryClientsTests
     }
 
     [Fact]
-    public void A_client_says_goodbye_once_and_at_any_time()
+    public void A_terminating_push_is_accepted_once_and_at_any_time()
     {
         Subscribe(Client(1), out TelemetryTerms terms);
         Assert.Equal(ErrorCode.None, Push(Client(1), terms.SubscriptionId));
@@ -72,7 +72,7 @@ public class TelemetryClientsTests
     }
 
     [Fact]
-    public void Pushes_that_nobody_could_use_are_refused()
+    public void Unusable_pushes_are_refused()
     {
         Assert.Equal(ErrorCode.InvalidRequest, Push(Client(0), 1));
         Assert.Equal(ErrorCode.UnknownSubscriptionId, Push(Client(5), 1));

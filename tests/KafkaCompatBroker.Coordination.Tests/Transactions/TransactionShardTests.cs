@@ -100,7 +100,7 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
-    public void Who_waits_too_long_for_markers_is_told_to_come_again()
+    public void A_request_that_waits_too_long_for_markers_gets_a_retriable_error()
     {
         ShardRun run = new();
         ProducerClaim claim = Begin(run, "x", 0, First);
@@ -118,7 +118,7 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
-    public void Those_who_waited_go_on_in_their_order_each_seeing_what_the_one_before_did()
+    public void Waiting_requests_resume_in_order_and_each_sees_the_effect_of_the_previous_one()
     {
         ShardRun run = new();
         ProducerClaim claim = Begin(run, "x", 0, First);
@@ -133,7 +133,7 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
-    public void A_transaction_out_of_time_is_aborted_and_its_producer_fenced()
+    public void A_timed_out_transaction_is_aborted_and_its_producer_fenced()
     {
         ShardRun run = new();
         ProducerClaim claim = Begin(run, "x", 2, First);
@@ -167,7 +167,7 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
-    public void A_transaction_that_ran_out_while_nobody_coordinated_it_is_left_a_little_time()
+    public void A_transaction_that_timed_out_without_a_coordinator_gets_a_grace_period()
     {
         ShardRun run = new();
         ProducerClaim claim = Begin(run, "x", 2, First);
@@ -180,7 +180,7 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
-    public void Two_phase_commit_needs_its_property_and_then_never_runs_out_of_time()
+    public void Two_phase_commit_must_be_enabled_and_then_never_times_out()
     {
         ShardRun run = new(new TransactionSettings { MaxTimeoutMs = 10_000 });
         Assert.Equal(ErrorCode.TransactionalIdAuthorizationFailed, run.InitTwoPhase("x").Response!.Error);
@@ -233,7 +233,7 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
-    public void A_commit_that_overtakes_the_first_records_comes_again_behind_them()
+    public void A_commit_that_overtakes_the_first_records_is_retried_after_them()
     {
         ShardRun run = new();
         ProducerClaim claim = Begin(run, "x", 2);
@@ -323,7 +323,7 @@ public sealed class TransactionShardTests
         Assert.Equal(0, run.State("x").ProducerEpoch);
         Assert.Equal(ErrorCode.NotCoordinator, successor?.Response!.Error ?? ErrorCode.NotCoordinator);
 
-        // Who was fenced learns by its retry how to go on, as with any other epoch.
+        // A fenced producer learns how to continue from its retry, as with any other epoch.
         ProducerAnswer retried = run.End(claim, false, true).Response!;
         Assert.Equal((ErrorCode.None, run.State("x").ProducerId, (short)0), (retried.Error, retried.ProducerId, retried.ProducerEpoch));
         ProducerAnswer renewed = run.Init("x", claim.ProducerId, claim.ProducerEpoch).Response!;
@@ -331,7 +331,7 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
-    public void The_last_epoch_of_all_is_given_to_nobody()
+    public void The_maximum_epoch_is_never_assigned_to_a_producer()
     {
         ShardRun run = new();
         ProducerClaim former = Known(run, "x", short.MaxValue, TransactionStatus.CompleteAbort) with
@@ -349,7 +349,7 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
-    public void A_client_that_has_the_last_epoch_of_all_can_still_end_its_transaction()
+    public void A_client_that_has_the_maximum_epoch_can_still_end_its_transaction()
     {
         ShardRun run = new();
         ProducerClaim claim = Known(run, "x", short.MaxValue);
@@ -377,7 +377,7 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
-    public void Repeated_word_of_written_markers_does_not_complete_the_next_transaction_of_the_epoch()
+    public void A_duplicate_marker_completion_does_not_complete_the_next_transaction_of_the_epoch()
     {
         ShardRun run = new();
         ProducerClaim claim = Begin(run, "x", 0, First);
@@ -394,7 +394,7 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
-    public void Markers_are_asked_for_again_until_they_are_written()
+    public void Markers_are_retried_until_they_are_written()
     {
         ShardRun run = new();
         run.End(Begin(run, "x", 2, First), true, true);
@@ -448,7 +448,7 @@ public sealed class TransactionShardTests
     }
 
     [Fact]
-    public void Unload_sends_those_who_wait_to_the_next_coordinator()
+    public void Unload_redirects_waiting_requests_to_the_next_coordinator()
     {
         ShardRun run = new();
         ProducerClaim claim = Begin(run, "x", 0, First);

@@ -37,7 +37,7 @@ public sealed class GeneratedCodeTests
     }
 
     [Fact]
-    public void An_edit_of_one_spec_makes_only_its_own_message_again()
+    public void An_edit_of_one_spec_regenerates_only_its_own_message()
     {
         const string Edited = "rpc/12-Heartbeat.json";
         string[] specs = [Edited, "rpc/13-LeaveGroup.json", "rpc/59-FetchSnapshot.json", "errors.json"];
@@ -50,7 +50,7 @@ public sealed class GeneratedCodeTests
     }
 
     [Fact]
-    public void An_edit_that_changes_no_fact_makes_nothing_again()
+    public void An_edit_that_changes_no_fact_regenerates_nothing()
     {
         const string Edited = "rpc/12-Heartbeat.json";
         var run = new GeneratorRun((Edited, SpecFolder.Read(Edited)), ("errors.json", SpecFolder.Read("errors.json")));

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Protocol.Tests.Records;
 
-/// <summary>What a running Kafka answered to each golden batch on six topics, and what it stored.</summary>
+/// <summary>The response of a running Kafka to each golden batch on six topics, and what it stored.</summary>
 public class GoldenAppendTests
 {
     private const long NowMs = 1_780_000_000_000;

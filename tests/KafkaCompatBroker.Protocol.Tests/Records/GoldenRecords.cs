@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace KafkaCompatBroker.Protocol.Tests.Records;
 
-/// <summary>The vectors under Golden/records: what Apache Kafka reads from, and answers to, some bytes.</summary>
+/// <summary>The vectors under Golden/records: how Apache Kafka reads some bytes and responds to them.</summary>
 internal static class GoldenRecords
 {
     internal static IEnumerable<JsonElement> Lines(string file)

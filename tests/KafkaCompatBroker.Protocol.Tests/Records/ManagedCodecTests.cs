@@ -46,7 +46,7 @@ public class ManagedCodecTests
             {
                 byte[] damaged = [.. records];
                 damaged[random.Next(damaged.Length)] ^= (byte)random.Next(1, 256);
-                // Any answer but a crash or an endless expansion: two versions of a library may differ in what they still accept.
+                // Any result but a crash or an endless expansion is fine: two versions of a library may differ in what they still accept.
                 Outcome(managed, damaged);
             }
         }

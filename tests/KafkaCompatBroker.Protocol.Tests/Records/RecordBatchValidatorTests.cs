@@ -25,7 +25,7 @@ public class RecordBatchValidatorTests
 
     [Theory]
     [MemberData(nameof(Codecs))]
-    public void Builds_a_batch_anew_in_the_codec_of_the_topic(CompressionType target)
+    public void Rebuilds_a_batch_in_the_codec_of_the_topic(CompressionType target)
     {
         foreach (var source in Enum.GetValues<CompressionType>())
         {
@@ -102,7 +102,7 @@ public class RecordBatchValidatorTests
     }
 
     [Fact]
-    public void A_batch_that_shrinks_very_well_is_taken()
+    public void A_batch_that_compresses_very_well_is_accepted()
     {
         var batch = Bomb(CompressionType.Zstd);
         Assert.InRange(batch.Length, 1_000, 50_000);

@@ -33,7 +33,7 @@ public class RecordBatchViewTests
     [InlineData(60, RecordBatchStatus.NeedMoreBytes)]
     [InlineData(69, RecordBatchStatus.NeedMoreBytes)]
     [InlineData(-1, RecordBatchStatus.Ok)]
-    public void Asks_for_more_bytes_when_a_batch_is_cut(int length, RecordBatchStatus status)
+    public void Needs_more_bytes_when_a_batch_is_truncated(int length, RecordBatchStatus status)
     {
         var bytes = OneRecord();
         Assert.Equal(status, RecordBatchView.TryRead(length < 0 ? bytes : bytes.AsSpan(0, length), out _));

@@ -64,7 +64,7 @@ public sealed class HostileInputTests
     }
 
     [Fact]
-    public void Steps_over_as_many_unknown_tagged_fields_as_allowed()
+    public void Skips_as_many_unknown_tagged_fields_as_allowed()
     {
         MessageCodec header = MessageCodec.For(nameof(RequestHeader));
 

@@ -75,7 +75,7 @@ public sealed class JwtTokenTests
     [InlineData("!.!.!")]
     [InlineData("e30.W10.")]
     [InlineData("e30.e30.*")]
-    public void What_is_no_token_is_refused(string text) => Assert.Null(JwtToken.Parse(text));
+    public void Malformed_tokens_are_refused(string text) => Assert.Null(JwtToken.Parse(text));
 
     /// <summary>RFC 7628: an error in JSON first, and the refusal when the client has acknowledged it.</summary>
     [Fact]

@@ -12,7 +12,7 @@ public sealed class SaslExchangeTests
 
     /// <summary>The example of RFC 7677.</summary>
     [Fact]
-    public void Scram_goes_as_its_rfc_shows()
+    public void Scram_matches_the_example_of_its_rfc()
     {
         ScramExchange exchange = Exchange();
         Assert.Equal(

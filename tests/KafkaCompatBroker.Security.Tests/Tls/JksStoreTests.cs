@@ -60,7 +60,7 @@ public sealed class JksStoreTests
     [Theory]
     [InlineData("wrong", "keypass1")]
     [InlineData("storepass", "wrong")]
-    public void A_wrong_password_is_told(string storePassword, string keyPassword) => Assert.Contains(
+    public void A_wrong_password_is_reported(string storePassword, string keyPassword) => Assert.Contains(
         "password",
         Assert.Throws<FormatException>(() => JksStore.Read(Convert.FromBase64String(KeyStore), storePassword, keyPassword)).Message,
         StringComparison.Ordinal);

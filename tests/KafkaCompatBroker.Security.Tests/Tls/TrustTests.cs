@@ -14,7 +14,7 @@ public sealed class TrustTests : IDisposable
     public void Dispose() => _tls.Dispose();
 
     [Fact]
-    public async Task A_pinned_certificate_signs_for_nobody_whatever_its_key_usage()
+    public async Task A_pinned_certificate_cannot_sign_others_whatever_its_key_usage()
     {
         X509KeyUsageExtension signing = new(X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyCertSign, critical: false);
         TestCertificate[] pinned = [new("ann", null, 100, signing), new("bob", _authority, 100, signing)];
@@ -109,7 +109,7 @@ public sealed class TrustTests : IDisposable
     }
 
     [Fact]
-    public async Task A_trust_store_from_which_the_last_authority_is_deleted_trusts_nobody()
+    public async Task A_trust_store_whose_last_authority_is_deleted_trusts_no_certificate()
     {
         _tls.Trust(_authority);
         Assert.True(await _tls.AcceptsAsync(new TestCertificate("ann", _authority)));

@@ -21,7 +21,7 @@ public sealed class ConsumerHeartbeatTests
     }
 
     [Fact]
-    public void Second_member_waits_until_the_first_has_given_up()
+    public void Second_member_waits_until_the_first_has_revoked_the_partitions()
     {
         _run.Text(Join("m1", "t"));
         Assert.Equal("3 ", _run.Text(Join("m2", "t")));
@@ -34,7 +34,7 @@ public sealed class ConsumerHeartbeatTests
     }
 
     [Fact]
-    public void Member_that_does_not_give_up_in_time_is_removed()
+    public void Member_that_does_not_revoke_in_time_is_removed()
     {
         _run.Text(Join("m1", "t"));
         _run.Text(Join("m2", "t"));
@@ -48,7 +48,7 @@ public sealed class ConsumerHeartbeatTests
     }
 
     [Fact]
-    public void Silent_member_is_removed_after_its_session()
+    public void Silent_member_is_removed_when_its_session_expires()
     {
         _run.Text(Join("m1", "t"));
         _run.Advance(40_000);
@@ -76,7 +76,7 @@ public sealed class ConsumerHeartbeatTests
     }
 
     [Fact]
-    public void Session_goes_on_after_a_reload_and_after_a_failed_append()
+    public void Session_timeout_still_applies_after_a_reload_and_after_a_failed_append()
     {
         _run.Text(Join("m1", "t"));
         _run.Advance(40_000);
@@ -100,7 +100,7 @@ public sealed class ConsumerHeartbeatTests
         _run.Text(Beat("m1", 2, (_topic, [0, 1])));
         _run.Text(Beat("m1", 2, (_topic, [0])));
 
-        // The answer with epoch 3 got lost: the epoch before counts while the member owns no more than it should.
+        // The response with epoch 3 was lost: the previous epoch is accepted while the member owns no more than it should.
         Assert.Equal("3 -", _run.Text(Beat("m1", 2, (_topic, [0]))));
         Assert.Equal("FencedMemberEpoch", _run.Text(Beat("m1", 2, (_topic, [0, 1]))));
         Assert.Equal("FencedMemberEpoch", _run.Text(Beat("m1", 1, (_topic, [0]))));
@@ -144,7 +144,7 @@ public sealed class ConsumerHeartbeatTests
     }
 
     [Fact]
-    public void Full_group_takes_no_more_members()
+    public void Full_group_refuses_new_members()
     {
         _run.Settings = _run.Settings with { ConsumerMaxSize = 1 };
         _run.Text(Join("m1", "t"));
@@ -210,7 +210,7 @@ public sealed class ConsumerHeartbeatTests
     }
 
     [Fact]
-    public void Properties_of_the_group_count_before_those_of_the_broker()
+    public void Group_configs_override_those_of_the_broker()
     {
         _run.SetGroupConfig("consumer.heartbeat.interval.ms", "7000");
         Assert.Equal(7_000, _run.Send(Join("m1", "t")).HeartbeatIntervalMs);
@@ -225,7 +225,7 @@ public sealed class ConsumerHeartbeatTests
     }
 
     [Fact]
-    public void Most_wanted_assignor_is_used()
+    public void Assignor_that_most_members_prefer_is_used()
     {
         ConsumerGroupHeartbeatRequest request = Join("m1", "t");
         request.ServerAssignor = "range";
@@ -267,7 +267,7 @@ public sealed class ConsumerHeartbeatTests
         _run.Text(Beat("m1", 2, (_topic, [0])));
         _run.Text(Beat("m2", 3));
 
-        // Epoch 2 is over, but partition 0 is the member's since then.
+        // Epoch 2 has ended, but the member has owned partition 0 since then.
         Assert.Equal(ErrorCode.None, _run.Commit("m1", 2, "t", 0));
         Assert.Equal(ErrorCode.StaleMemberEpoch, _run.Commit("m1", 2, "t", 1));
     }

@@ -26,7 +26,7 @@ public sealed class MigrationTests
         Assert.Equal(ErrorCode.None, _run.Heartbeat(member, 3));
         Assert.Equal("", Assignment(_run.Sync(ClassicSync(member, 3))!));
 
-        // The other gives up a partition: this one hears that there is something to fetch.
+        // The other member revokes a partition, and this one learns that it has a new assignment to fetch.
         _run.Text(Beat("m1", 2, (_topic, [0, 1])));
         Assert.Equal(ErrorCode.None, _run.Heartbeat(member, 3));
         _run.Text(
@@ -143,7 +143,7 @@ public sealed class MigrationTests
     }
 
     [Fact]
-    public void Members_who_wait_for_a_rebalance_are_told_to_join_again()
+    public void Members_that_wait_for_a_rebalance_must_rejoin()
     {
         _run.Settings = _run.Settings with { InitialRebalanceDelayMs = 3_000 };
         string member = _run.Join(ClassicJoin("", "t"))!.MemberId;
@@ -168,7 +168,7 @@ public sealed class MigrationTests
     }
 
     [Fact]
-    public void Policy_forbids_the_change()
+    public void Migration_policy_forbids_the_conversion()
     {
         string member = JoinClassic("t");
         _run.Settings = _run.Settings with { ConsumerMigrationPolicy = GroupMigrationPolicy.Downgrade };
@@ -255,7 +255,7 @@ public sealed class MigrationTests
         Assert.Equal("1 1[0,1]", _run.Text(join));
         Assert.Equal(["m1"], _run.Describe().Members.Select(static member => member.MemberId));
 
-        // Back to the classic protocol: nothing but the protocol changes, so nobody has to rebalance.
+        // Back to the classic protocol: only the protocol changes, so no member has to rebalance.
         JoinGroupResponse back = _run.Join(classic)!;
         Assert.Equal((ErrorCode.None, 1), (back.ErrorCode, back.GenerationId));
         DescribeGroupsResponse.DescribedGroup group = _run.DescribeClassic();

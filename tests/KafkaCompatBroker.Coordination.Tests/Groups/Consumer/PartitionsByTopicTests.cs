@@ -8,7 +8,7 @@ public sealed class PartitionsByTopicTests
     private static readonly Uuid One = new(0, 1), Two = new(0, 2);
 
     [Fact]
-    public void Sorts_topics_and_partitions_and_drops_what_is_there_twice()
+    public void Sorts_topics_and_partitions_and_drops_duplicates()
     {
         PartitionsByTopic partitions = PartitionsByTopic.Of([(Two, 3), (One, 2), (One, 2), (Two, 1), (One, 0), (Two, 3)]);
         Assert.Equal([One, Two], partitions.Topics.Select(static topic => topic.Topic));
@@ -19,7 +19,7 @@ public sealed class PartitionsByTopicTests
     }
 
     [Fact]
-    public void A_topic_that_comes_in_parts_is_one_and_one_without_partitions_is_none()
+    public void Entries_of_one_topic_are_merged_and_a_topic_without_partitions_is_dropped()
     {
         PartitionsByTopic partitions = PartitionsByTopic.Of([(Two, (IEnumerable<int>)[2, 1]), (One, []), (Two, [0, 2])]);
         (Uuid topic, int[] whole) = Assert.Single(partitions.Topics);

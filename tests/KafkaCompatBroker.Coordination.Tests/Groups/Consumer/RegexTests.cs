@@ -88,7 +88,7 @@ public sealed class RegexTests
         Assert.Equal($"2 {first.Low}[0]", _run.Text(Beat("m1", 1)));
         Uuid second = _run.SetTopic("t2", 1);
 
-        // Not before ten seconds have passed, and only after the heartbeat that asks for it.
+        // Not before ten seconds have passed, and only after the heartbeat that triggers the refresh.
         Assert.Equal("2 -", _run.Text(Beat("m1", 2)));
         _run.Advance(11_000);
         Assert.Equal("2 -", _run.Text(Beat("m1", 2)));

@@ -3,7 +3,7 @@ using static KafkaCompatBroker.Simulation.Groups.ConsumerRun;
 
 namespace KafkaCompatBroker.Coordination.Tests.Groups.Consumer;
 
-/// <summary>The hash of a group's topics, as it stands in the log. The values are those of Kafka 4.4's own class.</summary>
+/// <summary>The hash of a group's topics, as it is stored in the log. The expected values come from Kafka 4.4's own class.</summary>
 public sealed class TopicHashTests
 {
     private readonly ConsumerRun _run = new();
@@ -19,7 +19,7 @@ public sealed class TopicHashTests
     [InlineData("topic", 60, true, 5284566075438414385L)]
     [InlineData("t", 3, true, 5963212251159882867L)]
     [InlineData("a-topic", 300, false, 233948263004761110L)]
-    public void Of_one_topic_is_that_of_Kafka(string topic, int partitions, bool hasRacks, long expected)
+    public void Hash_of_one_topic_matches_Kafka(string topic, int partitions, bool hasRacks, long expected)
     {
         _run.SetBroker(1, hasRacks ? "rack-b" : null);
         _run.SetBroker(2, hasRacks ? "rack-a" : null);
@@ -29,7 +29,7 @@ public sealed class TopicHashTests
     }
 
     [Fact]
-    public void Of_two_topics_is_that_of_Kafka()
+    public void Hash_of_two_topics_matches_Kafka()
     {
         _run.SetTopic("t1", 1);
         _run.SetTopic("t2", 2);
@@ -38,7 +38,7 @@ public sealed class TopicHashTests
     }
 
     [Fact]
-    public void Of_no_topics_is_0()
+    public void Hash_of_no_topics_is_0()
     {
         _run.Text(Join("m1", "missing"));
         Assert.Equal(0, _run.MetadataHash());

@@ -20,7 +20,7 @@ public sealed class OffsetTests
     });
 
     [Fact]
-    public void A_simple_consumer_makes_its_group_by_committing()
+    public void A_simple_consumer_creates_its_group_by_committing()
     {
         Assert.Equal(ErrorCode.None, Commit("g", 5, metadata: "m"));
         Assert.Equal(
@@ -51,7 +51,7 @@ public sealed class OffsetTests
     }
 
     [Fact]
-    public void A_topic_made_anew_has_no_offsets()
+    public void A_recreated_topic_has_no_offsets()
     {
         Commit("g", 5);
         Assert.Equal(5, FetchById(Topic));
@@ -60,7 +60,7 @@ public sealed class OffsetTests
     }
 
     [Fact]
-    public void A_commit_that_is_not_written_does_not_count()
+    public void A_commit_whose_append_fails_has_no_effect()
     {
         Commit("g", 5);
         _run.FailsToAppend = true;
@@ -70,7 +70,7 @@ public sealed class OffsetTests
     }
 
     [Fact]
-    public void Offsets_of_a_transaction_count_from_its_commit_and_are_unstable_before()
+    public void Offsets_of_a_transaction_apply_at_its_commit_and_are_unstable_before()
     {
         Commit("g", 5);
         CommitInTransaction("g", 6, producerId: 1);
@@ -136,7 +136,7 @@ public sealed class OffsetTests
     }
 
     [Fact]
-    public void Offsets_of_a_simple_consumer_expire_by_their_own_age_and_the_group_goes_with_the_last()
+    public void Offsets_of_a_simple_consumer_expire_by_their_own_age_and_the_group_with_the_last()
     {
         Commit("g", 5, partition: 0);
         _run.Advance(60_000);
@@ -177,7 +177,7 @@ public sealed class OffsetTests
     }
 
     [Fact]
-    public void A_client_of_old_may_say_itself_how_long_its_offset_is_kept()
+    public void An_old_client_may_set_the_retention_time_of_its_offset()
     {
         OffsetCommitRequest request = Request("g", 5);
         request.RetentionTimeMs = 20_000;
@@ -190,7 +190,7 @@ public sealed class OffsetTests
     }
 
     [Fact]
-    public void Offsets_go_with_their_topic_but_not_those_of_another_topic_of_that_name()
+    public void Offsets_are_deleted_with_their_topic_but_not_those_of_another_topic_of_that_name()
     {
         Commit("g", 5);
         _run.DeleteTopic(new TopicImage("t", new Uuid(9, 9), []));
@@ -214,7 +214,7 @@ public sealed class OffsetTests
     }
 
     [Fact]
-    public void Members_commit_in_their_generation_and_not_while_the_next_one_is_made()
+    public void Members_commit_in_their_generation_and_not_while_the_next_one_is_forming()
     {
         (string memberId, int generation) = JoinAlone("g", "consumer", "t");
         Assert.Equal(ErrorCode.None, Commit("g", 5, memberId: memberId, generation: generation));
