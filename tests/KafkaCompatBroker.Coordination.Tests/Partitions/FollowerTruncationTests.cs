@@ -16,7 +16,7 @@ public sealed class FollowerTruncationTests
     [InlineData(-1, 50, 2, 30, 70, 50)]
     // Never beyond the follower's log end offset.
     [InlineData(3, 90, 3, 70, 70, 70)]
-    public void Cut_is_where_the_histories_part(int leaderEpoch, long leaderEnd, int ownEpoch, long ownEnd, long logEnd, long expected) =>
+    public void Truncates_where_logs_diverge(int leaderEpoch, long leaderEnd, int ownEpoch, long ownEnd, long logEnd, long expected) =>
         Assert.Equal(expected, FollowerTruncation.Target(leaderEpoch, leaderEnd, ownEpoch, ownEnd, logEnd));
 
     [Theory]

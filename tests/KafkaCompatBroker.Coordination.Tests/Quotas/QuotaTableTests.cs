@@ -23,7 +23,7 @@ public class QuotaTableTests
     [InlineData(5, "alice", null)]
     [InlineData(6, null, "app")]
     [InlineData(7, null, "app")]
-    public void The_most_specific_quota_applies_and_is_shared_by_whom_it_names(int mostSpecific, string? user, string? clientId)
+    public void Most_specific_quota_applies_and_matching_clients_share_it(int mostSpecific, string? user, string? clientId)
     {
         QuotaTable table = Table(
             [.. Precedence.Skip(mostSpecific).Select((entity, i) => (entity.User, entity.ClientId, "producer_byte_rate", 100.0 + i))]);

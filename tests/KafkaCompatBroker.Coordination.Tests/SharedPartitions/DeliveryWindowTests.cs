@@ -13,7 +13,7 @@ public sealed class DeliveryWindowTests
     [InlineData(1, 2, 4, 1, ErrorCode.InvalidRequest)]
     [InlineData(2, 1, 1, 1, ErrorCode.InvalidRecordState)]
     [InlineData(1, 0, 3, 1, ErrorCode.None)]
-    public void Only_who_has_records_may_acknowledge_them(int member, long first, long last, sbyte type, ErrorCode expected)
+    public void Only_the_holder_may_acknowledge_records(int member, long first, long last, sbyte type, ErrorCode expected)
     {
         DeliveryWindow window = new(0, []);
         Assert.Equal([new AcquiredRange(0, 3, 1)], window.Acquire(new("1", 500, 500, false), 0, [new(0, 3, true)], Limits, 1));

@@ -89,7 +89,7 @@ public sealed class JwtTokenTests
     }
 
     [Fact]
-    public void Nobody_logs_in_as_another() => Assert.NotNull(Exchange(Rules).Take([.. "n,a=bob"u8, .. Showing(Good).AsSpan(2)]).Refusal);
+    public void Impersonation_is_refused() => Assert.NotNull(Exchange(Rules).Take([.. "n,a=bob"u8, .. Showing(Good).AsSpan(2)]).Refusal);
 
     [Theory]
     [InlineData("write", "")]
