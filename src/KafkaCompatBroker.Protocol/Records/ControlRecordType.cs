@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Protocol.Records;
 
-/// <summary>What a control record says; the second field of its key.</summary>
+/// <summary>The type of a control record: the second field of its key.</summary>
 public enum ControlRecordType : short
 {
     /// <summary>The transaction of the batch's producer was aborted.</summary>

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace KafkaCompatBroker.Protocol.Records;
 
 /// <summary>
-/// Control records: what brokers write among the records of a partition for themselves. Their values are messages of the
-/// protocol; only the marker of a transaction, which every partition sees, is read and written here.
+/// Control records, which brokers write into a partition for their own use. Their values are protocol messages. Only transaction markers,
+/// which occur in any partition, are read and written here.
 /// </summary>
 public static class ControlRecords
 {
@@ -38,7 +38,7 @@ public static class ControlRecords
     }
 
     /// <summary>A batch with one control record.</summary>
-    /// <param name="type">What it says.</param>
+    /// <param name="type">The type of the control record.</param>
     /// <param name="value">Its value: the message of that type, which begins with its version.</param>
     /// <param name="timestampMs">ms since the epoch.</param>
     /// <param name="options">Offset, leader epoch and producer of the batch.</param>

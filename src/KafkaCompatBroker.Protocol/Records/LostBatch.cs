@@ -10,6 +10,6 @@ public static class LostBatch
     public static byte[] Build(long baseOffset, long lastOffset, int leaderEpoch) => new RecordBatchBuilder(
         new RecordBatchOptions { BaseOffset = baseOffset, LastOffset = lastOffset, PartitionLeaderEpoch = leaderEpoch }).Build();
 
-    /// <summary>Whether a batch is such a one.</summary>
+    /// <summary>Whether a batch is a placeholder for lost records.</summary>
     public static bool Is(in RecordBatchView batch) => batch.RecordCount == 0 && batch.MaxTimestamp == -1 && !batch.HasProducerId;
 }

@@ -20,7 +20,7 @@ public sealed class RecordBatchBuilder
     private long _maxTimestamp;
 
     /// <summary>Begins a batch.</summary>
-    /// <param name="options">What its header says.</param>
+    /// <param name="options">The fields of its header.</param>
     /// <param name="capacity">How many bytes are expected, header included.</param>
     public RecordBatchBuilder(RecordBatchOptions options, int capacity = 512)
     {
@@ -43,7 +43,7 @@ public sealed class RecordBatchBuilder
     /// <summary>
     /// Begins another batch; what <see cref="BuildInPlace"/> gave is no longer valid, and an unfinished batch is dropped.
     /// </summary>
-    /// <param name="options">What its header says.</param>
+    /// <param name="options">The fields of its header.</param>
     public void Restart(RecordBatchOptions options)
     {
         _compressor?.Dispose();

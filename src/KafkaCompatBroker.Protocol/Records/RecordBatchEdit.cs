@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace KafkaCompatBroker.Protocol.Records;
 
 /// <summary>
-/// Changes header fields of a batch of magic 2 in place. Base offset and leader epoch are outside the checksum; the others
-/// are inside and make it new, so the caller must have verified the old one before.
+/// Changes header fields of a batch of magic 2 in place. The checksum does not cover the base offset and leader epoch. Changing any other
+/// field recomputes it, so the caller must verify the old checksum first.
 /// </summary>
 public static class RecordBatchEdit
 {
@@ -22,7 +22,7 @@ public static class RecordBatchEdit
 
     /// <summary>Sets the type of the timestamps and the largest of them, in ms since the epoch.</summary>
     /// <param name="batch">The batch, or its beginning with the whole header.</param>
-    /// <param name="type">Whose clock the timestamps are of.</param>
+    /// <param name="type">CreateTime or LogAppendTime.</param>
     /// <param name="maxTimestampMs">The largest of them.</param>
     /// <param name="rest">What follows <paramref name="batch"/> when that is only the beginning.</param>
     public static void SetMaxTimestamp(Span<byte> batch, TimestampType type, long maxTimestampMs, ReadOnlySpan<byte> rest = default)

@@ -41,6 +41,6 @@ public sealed record RecordBatchOptions
     /// <summary>Whether the records are control records.</summary>
     public bool IsControl { get; init; }
 
-    /// <summary>When tombstones and markers may go, ms since the epoch (KIP-534); null for not set.</summary>
+    /// <summary>When compaction may remove tombstones and markers, in ms since the epoch (KIP-534); null when not set.</summary>
     public long? DeleteHorizonMs { get; init; }
 }

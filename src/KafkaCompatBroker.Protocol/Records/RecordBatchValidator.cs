@@ -4,8 +4,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Protocol.Records;
 
 /// <summary>
-/// Decides whether bytes that a producer sent for a partition may be appended, and as what. A good batch in the topic's
-/// codec is only looked at and appended as it is; one in another codec is built anew. Allocates nothing for each record.
+/// Validates the bytes that a producer sent for a partition. A valid batch in the topic's codec is appended as it is; one in another codec
+/// is recompressed. Does not allocate per record.
 /// </summary>
 public static class RecordBatchValidator
 {

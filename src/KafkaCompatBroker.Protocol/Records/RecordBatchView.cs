@@ -20,8 +20,8 @@ public readonly ref struct RecordBatchView
     public ReadOnlySpan<byte> RecordBytes => _bytes[RecordBatchLayout.Records..];
 
     /// <summary>
-    /// Offset of the first record. A message of magic 0 or 1 says only its own offset, which for a compressed wrapper is
-    /// that of the last record inside.
+    /// Offset of the first record. A message of magic 0 or 1 stores only its own offset, which for a compressed wrapper is that of the last
+    /// record inside.
     /// </summary>
     public long BaseOffset => ReadInt64(RecordBatchLayout.BaseOffset);
 
@@ -41,7 +41,7 @@ public readonly ref struct RecordBatchView
     public short Attributes =>
         IsLegacy ? _bytes[RecordBatchLayout.LegacyAttributes] : ReadInt16(RecordBatchLayout.Attributes);
 
-    /// <summary>The codec; values above 4 are not defined and must be refused by who reads records.</summary>
+    /// <summary>The codec. Values above 4 are undefined, and code that reads the records must reject them.</summary>
     public CompressionType Codec => (CompressionType)(Attributes & RecordBatchLayout.CodecMask);
 
     /// <summary>Whether the timestamps are the producer's or the leader's.</summary>
@@ -59,7 +59,7 @@ public readonly ref struct RecordBatchView
     /// <summary>Whether <see cref="DeleteHorizonMs"/> takes the place of the base timestamp (KIP-534).</summary>
     public bool HasDeleteHorizon => !IsLegacy && (Attributes & RecordBatchLayout.DeleteHorizonFlag) != 0;
 
-    /// <summary>When tombstones and markers of this batch may go, in ms since the epoch; null when not set.</summary>
+    /// <summary>When compaction may remove the tombstones and markers of this batch, in ms since the epoch; null when not set.</summary>
     public long? DeleteHorizonMs => HasDeleteHorizon ? ReadInt64(RecordBatchLayout.BaseTimestamp) : null;
 
     /// <summary>Last offset less base offset as the header has it; 0 for magic 0 and 1.</summary>

@@ -1,15 +1,15 @@
 namespace KafkaCompatBroker.Protocol.Records;
 
-/// <summary>Records or compressed bytes are malformed. The only exception that bytes can cause here.</summary>
+/// <summary>Records or compressed data are malformed. This is the only exception that invalid record bytes can cause.</summary>
 public sealed class RecordFormatException : Exception
 {
-    /// <summary>Says what is wrong with the bytes.</summary>
+    /// <summary>Creates the exception with a description of the problem.</summary>
     public RecordFormatException(string message)
         : base(message)
     {
     }
 
-    /// <summary>Says what is wrong with the bytes, as another library found.</summary>
+    /// <summary>Creates the exception for a problem that another library detected.</summary>
     public RecordFormatException(string message, Exception cause)
         : base(message, cause)
     {

@@ -12,10 +12,10 @@ public ref struct RecordHeaderEnumerator
         _left = count;
     }
 
-    /// <summary>The header that <see cref="MoveNext"/> came to.</summary>
+    /// <summary>The header at the current position of <see cref="MoveNext"/>.</summary>
     public RecordHeaderView Current { get; private set; }
 
-    /// <summary>This, so that <c>foreach</c> takes it.</summary>
+    /// <summary>Returns this instance, for <c>foreach</c>.</summary>
     public readonly RecordHeaderEnumerator GetEnumerator() => this;
 
     /// <summary>Goes to the next header; false after the last.</summary>

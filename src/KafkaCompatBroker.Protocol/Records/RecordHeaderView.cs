@@ -10,7 +10,7 @@ public readonly ref struct RecordHeaderView
         Value = value;
     }
 
-    /// <summary>The key, UTF-8 by agreement; nobody checks it.</summary>
+    /// <summary>The key. It is UTF-8 by convention, which is not validated.</summary>
     public ReadOnlySpan<byte> Key { get; }
 
     /// <summary>False when the value is null.</summary>

@@ -1,11 +1,11 @@
 namespace KafkaCompatBroker.Protocol.Records;
 
-/// <summary>Bounds on what record bytes may make a reader do.</summary>
+/// <summary>Limits on the resources that reading records may use.</summary>
 public static class RecordLimits
 {
     /// <summary>
-    /// Bytes that one batch may expand to: 1 GiB. Kafka's clients fill a batch by its compressed size, 16 KiB unless told otherwise, and no
-    /// codec makes more than half of the limit out of that.
+    /// Maximum decompressed size of one batch: 1 GiB. Kafka's clients fill a batch by its compressed size, 16 KiB by default, and no codec
+    /// expands that to more than half of this limit.
     /// </summary>
     public const long ExpandedBytesMax = 1L << 30;
 
@@ -13,7 +13,7 @@ public static class RecordLimits
     public const int ExpansionWindowBytes = 64 * 1024;
 
     /// <summary>
-    /// Record errors that an answer names. A batch may hold a million bad records; a producer needs to see the first.
+    /// Maximum number of record errors in a response. A batch may hold a million invalid records, but a producer only needs the first ones.
     /// </summary>
     public const int RecordErrorsMax = 1_000;
 }

@@ -13,7 +13,7 @@ public ref struct RecordReader
     private RecordStream _stream;
     private int _read;
 
-    /// <summary>Starts at the first record. The checksum of the batch is the caller's matter.</summary>
+    /// <summary>Starts at the first record. The caller is responsible for verifying the batch's checksum.</summary>
     /// <param name="batch">The batch, whose bytes must stay until the reader is disposed.</param>
     /// <param name="expandedBytesMax">What a compressed batch may expand to.</param>
     /// <exception cref="RecordFormatException">The codec is not defined or the number of records negative.</exception>
@@ -34,7 +34,7 @@ public ref struct RecordReader
             _stream = new RecordStream(batch.RecordBytes, batch.Codec, batch.Magic, expandedBytesMax);
     }
 
-    /// <summary>The record that <see cref="MoveNext"/> came to; valid until the next call.</summary>
+    /// <summary>The record at the current position of <see cref="MoveNext"/>; valid until the next call.</summary>
     public RecordView Current { get; private set; }
 
     /// <summary>Goes to the next record; false after the last, when nothing may follow it.</summary>
@@ -61,7 +61,7 @@ public ref struct RecordReader
         return true;
     }
 
-    /// <summary>Gives buffers back.</summary>
+    /// <summary>Returns the buffers to their pool.</summary>
     public void Dispose()
     {
         _stream.Dispose();

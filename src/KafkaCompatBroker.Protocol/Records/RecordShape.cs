@@ -21,7 +21,7 @@ internal struct RecordShape
     internal int HeadersStart;
 
     /// <summary>Reads over one body of <paramref name="size"/> bytes and checks that its parts fill it exactly.</summary>
-    /// <exception cref="RecordFormatException">They do not, or a length is impossible.</exception>
+    /// <exception cref="RecordFormatException">The parts do not fill the body exactly, or a length is invalid.</exception>
     internal static void Read(ref RecordStream stream, int size, out RecordShape shape)
     {
         var available = stream.Available;
@@ -31,9 +31,7 @@ internal struct RecordShape
             ReadStepwise(ref stream, size, out shape);
     }
 
-    /// <summary>
-    /// The usual case, fast: all bytes are there and right. When not, stepwise reading says what is wrong.
-    /// </summary>
+    /// <summary>The fast path, for a record that is contiguous and valid. If it fails, the stepwise reader reports the error.</summary>
     private static bool TryReadWhole(ReadOnlySpan<byte> body, out RecordShape shape)
     {
         shape = default;
@@ -135,7 +133,7 @@ internal struct RecordShape
     }
 
     /// <summary>The size of the body that follows.</summary>
-    /// <exception cref="RecordFormatException">It cannot be: an attribute, two deltas and three lengths need 6 bytes.</exception>
+    /// <exception cref="RecordFormatException">The size is too small: an attribute, two deltas and three lengths need 6 bytes.</exception>
     internal static int ReadSize(ref RecordStream stream)
     {
         const int smallest = 6;

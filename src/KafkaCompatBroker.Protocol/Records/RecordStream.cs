@@ -74,7 +74,7 @@ internal ref struct RecordStream
         return ZigZagVarint.Decode(ReadLongVarint(ZigZagVarint.LongestInt64));
     }
 
-    /// <summary>Passes over bytes without making them contiguous.</summary>
+    /// <summary>Skips bytes without making them contiguous.</summary>
     internal void Skip(int count)
     {
         while (count > _window.Length - _next)
@@ -154,7 +154,7 @@ internal ref struct RecordStream
         return left;
     }
 
-    // Doubling, not the wanted size at once: a length field alone must not make memory grow.
+    // The buffer doubles instead of growing to the requested size at once, so that a length field alone cannot force a large allocation.
     private void Grow(int filled)
     {
         byte[] larger = ArrayPool<byte>.Shared.Rent((int)Math.Min(2L * filled, Array.MaxLength));

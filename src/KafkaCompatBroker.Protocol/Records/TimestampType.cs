@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Protocol.Records;
 
-/// <summary>What the timestamps of a batch say (KIP-32).</summary>
+/// <summary>The meaning of a batch's timestamps (KIP-32).</summary>
 public enum TimestampType
 {
     /// <summary>Messages of magic 0 have no timestamp.</summary>

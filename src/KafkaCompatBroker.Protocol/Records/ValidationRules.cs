@@ -8,7 +8,7 @@ public sealed record ValidationRules
     /// </summary>
     public CompressionType? TargetCodec { get; init; }
 
-    /// <summary>Level of <see cref="TargetCodec"/> when a batch is compressed anew; null for the codec's default.</summary>
+    /// <summary>Level of <see cref="TargetCodec"/> when a batch is recompressed; null for the codec's default.</summary>
     public int? TargetLevel { get; init; }
 
     /// <summary><c>message.timestamp.type</c>.</summary>

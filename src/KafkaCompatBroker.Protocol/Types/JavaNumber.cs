@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace KafkaCompatBroker.Protocol.Types;
 
-/// <summary>Fractions as Java writes them: scripts read quotas as <c>1024.0</c> and <c>1.0E7</c>.</summary>
+/// <summary>Formats doubles as Java does, because scripts read quotas as <c>1024.0</c> and <c>1.0E7</c>.</summary>
 public static class JavaNumber
 {
     private const double PlainFrom = 1e-3;

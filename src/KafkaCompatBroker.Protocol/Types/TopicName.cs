@@ -48,10 +48,10 @@ public static class TopicName
     /// <summary>Topics that only coordinators write to.</summary>
     public static bool IsInternal(string name) => name is GroupMetadata or TransactionState or ShareGroupState;
 
-    /// <summary>Whether a name has a character for which names of metrics have only one: '.' and '_'.</summary>
+    /// <summary>Whether a name contains '.' or '_', which metric names do not distinguish.</summary>
     public static bool HasCollisionCharacters(string name) => name.AsSpan().ContainsAny('.', '_');
 
-    /// <summary>Whether two names would give the same names of metrics.</summary>
+    /// <summary>Whether two topic names would produce the same metric names.</summary>
     public static bool Collide(string left, string right) => CollisionKey(left) == CollisionKey(right);
 
     /// <summary>The form of a name that two colliding names share.</summary>

@@ -36,19 +36,21 @@ public interface IRequest<TSelf> : IMessage<TSelf>
 /// <summary>A response that says how long its client is throttled (KIP-13, KIP-219).</summary>
 public interface IThrottledResponse : IMessage
 {
-    /// <summary>For how many milliseconds the broker reads nothing more from the connection; left out where the version lacks it.</summary>
+    /// <summary>
+    /// The throttle time in milliseconds, during which the broker does not read from the connection; omitted in versions that lack it.
+    /// </summary>
     int ThrottleTimeMs { get; set; }
 }
 
 /// <summary>A response that has error codes, its own or those of its parts.</summary>
 public interface IErrorResponse : IMessage
 {
-    /// <summary>Tells every error to somebody who counts them.</summary>
-    /// <returns>How many codes say that there is none.</returns>
+    /// <summary>Adds every error code in the response to a counter.</summary>
+    /// <returns>The number of codes that are NONE.</returns>
     int CountErrors(IErrorCounts errors);
 }
 
-/// <summary>Counts errors as <see cref="IErrorResponse"/> tells them.</summary>
+/// <summary>Counts the errors that <see cref="IErrorResponse"/> reports.</summary>
 public interface IErrorCounts
 {
     void Add(ErrorCode code);

@@ -1,6 +1,8 @@
 namespace KafkaCompatBroker.Protocol.Wire;
 
-/// <summary>A message holds a value that its version cannot carry and that may not be dropped: a mistake of the writer.</summary>
+/// <summary>
+/// A message holds a non-ignorable value that its version cannot carry. This is a bug in the code that writes the message.
+/// </summary>
 public sealed class UnsupportedFieldException(string message) : InvalidOperationException(message)
 {
     internal static UnsupportedFieldException NotInVersion(string field, short version) =>

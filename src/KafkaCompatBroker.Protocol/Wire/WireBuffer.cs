@@ -248,7 +248,7 @@ public sealed class WireBuffer : IDisposable
         return frame;
     }
 
-    /// <summary>Empties the buffer for the next frame and gives its array back.</summary>
+    /// <summary>Empties the buffer for the next frame and returns its array to the pool.</summary>
     public void Reset()
     {
         if (_bytes.Length > 0)

@@ -8,9 +8,9 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Protocol.Wire;
 
 /// <summary>
-/// Reads the primitives of the protocol from one frame. Total: any bytes give a value or <see cref="WireFormatException"/>. Every length
-/// and count is checked against what is left before it is used, and the objects it makes are charged to a budget that is a small multiple
-/// of the frame, because one or two bytes on the wire can become a whole object.
+/// Reads the protocol's primitives from one frame. Any input yields either a value or a <see cref="WireFormatException"/>. Every length and
+/// count is checked against the remaining bytes before it is used. Allocations are charged to a budget that is a small multiple of the
+/// frame size, because one or two bytes on the wire can become a whole object.
 /// </summary>
 public ref struct WireReader
 {
@@ -290,10 +290,10 @@ public ref struct WireReader
         }
     }
 
-    /// <summary>Steps over what is left of a tagged field.</summary>
+    /// <summary>Skips the rest of a tagged field.</summary>
     public void SkipTo(int end) => _position = end;
 
-    /// <summary>Steps over all tagged fields of a struct that knows none.</summary>
+    /// <summary>Skips all tagged fields of a struct that defines none.</summary>
     public void SkipTaggedFields()
     {
         int previousTag = -1;
@@ -304,7 +304,7 @@ public ref struct WireReader
         }
     }
 
-    /// <summary>Takes bytes of objects about to be created from the budget of the frame.</summary>
+    /// <summary>Charges the size of objects about to be allocated to the frame's budget.</summary>
     public void Charge(long objectBytes)
     {
         _objectBytesLeft -= objectBytes;

@@ -2,14 +2,14 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Security.Kerberos;
 
-/// <summary>One side of one conversation in Kerberos. What the library refuses is an <see cref="IOException"/>.</summary>
+/// <summary>One side of a Kerberos security context. Errors of the library are thrown as <see cref="IOException"/>.</summary>
 internal sealed unsafe class GssContext() : SafeHandleZeroOrMinusOneIsInvalid(ownsHandle: true)
 {
     private const uint MutualInSequenceAndSigned = 2 | 8 | 32;
     private const byte NoLayer = 1;
     private const int LayerMessageBytes = 4;
 
-    /// <summary>This side knows who the other is.</summary>
+    /// <summary>Whether this side has authenticated the peer.</summary>
     public bool IsEstablished { get; private set; }
 
     /// <summary>A client's step; the first may wait for the KDC.</summary>
@@ -24,7 +24,7 @@ internal sealed unsafe class GssContext() : SafeHandleZeroOrMinusOneIsInvalid(ow
         }
     }
 
-    /// <summary>A server's step, which asks nobody; the client's principal comes with the last.</summary>
+    /// <summary>A server's step, which does not contact the KDC. The last step yields the client's principal.</summary>
     public byte[] Accept(GssCredential credential, ReadOnlySpan<byte> message, out string? principal)
     {
         fixed (byte* start = message)
@@ -48,7 +48,7 @@ internal sealed unsafe class GssContext() : SafeHandleZeroOrMinusOneIsInvalid(ow
         using (server) return server.Print();
     }
 
-    /// <summary>Signs that Kerberos is not to protect what follows (RFC 4752): Kafka has TLS for that.</summary>
+    /// <summary>Creates the signed message that selects no security layer (RFC 4752); Kafka uses TLS for that.</summary>
     public byte[] SayNoLayer()
     {
         byte* message = stackalloc byte[LayerMessageBytes] { NoLayer, 0, 0, 0 };
@@ -56,7 +56,7 @@ internal sealed unsafe class GssContext() : SafeHandleZeroOrMinusOneIsInvalid(ow
         return Result(status, minor, output);
     }
 
-    /// <summary>Checks that the other side has signed the same.</summary>
+    /// <summary>Verifies that the peer's signed message also allows no security layer.</summary>
     public void HearNoLayer(ReadOnlySpan<byte> message)
     {
         fixed (byte* start = message)

@@ -9,15 +9,17 @@ internal sealed class GssCredential() : SafeHandleZeroOrMinusOneIsInvalid(ownsHa
     private const int Initiates = 1;
     private const int Accepts = 2;
 
-    /// <summary>How long it was still good when it was opened.</summary>
+    /// <summary>The remaining lifetime at the time it was opened.</summary>
     public TimeSpan Lifetime { get; private set; }
 
     /// <summary>Opens a keytab. Null stands for any principal in it, and for the system's keytab.</summary>
     /// <exception cref="IOException">It has no such key.</exception>
     public static GssCredential OfServer(string? principal, string? keytab) => Acquire(principal, Accepts, ("keytab", keytab));
 
-    /// <summary>Opens a cache of tickets; with a keytab the library fills it, and again when half of their life is over.</summary>
-    /// <exception cref="IOException">There is no ticket, and none can be had.</exception>
+    /// <summary>
+    /// Opens a ticket cache. With a keytab, the library fills the cache, and refills it after half of the tickets' lifetime.
+    /// </summary>
+    /// <exception cref="IOException">There is no ticket, and none can be obtained.</exception>
     public static GssCredential OfClient(string? principal, string? cache, string? keytab) =>
         Acquire(principal, Initiates, ("ccache", cache), ("client_keytab", keytab));
 

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Security.Kerberos;
 
-/// <summary>A principal as the Kerberos library holds it. A new one is nobody in particular.</summary>
+/// <summary>A principal as the Kerberos library holds it. A new instance names no particular principal.</summary>
 internal sealed class GssName() : SafeHandleZeroOrMinusOneIsInvalid(ownsHandle: true)
 {
     /// <summary>NAME[/HOST][@REALM], taken as it is.</summary>

@@ -3,10 +3,10 @@ using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Security.Kerberos;
 
-/// <summary>The system's Kerberos as a whole. It is loaded only where GSSAPI is asked for.</summary>
+/// <summary>The system's Kerberos library, which is loaded only when GSSAPI is configured.</summary>
 public static partial class KerberosLibrary
 {
-    /// <summary>Names the file of realms in place of /etc/krb5.conf. As in Java there is one for the process.</summary>
+    /// <summary>Sets the file that replaces /etc/krb5.conf. As in Java, it applies to the whole process.</summary>
     public static void Configure(string file)
     {
         // .NET's own variables are a copy, which kinit gets and no native library sees.

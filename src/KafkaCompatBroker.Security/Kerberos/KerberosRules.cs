@@ -5,12 +5,13 @@ using KafkaCompatBroker.Security.Patterns;
 namespace KafkaCompatBroker.Security.Kerberos;
 
 /// <summary>
-/// sasl.kerberos.principal.to.local.rules: what NAME[/HOST]@REALM is called in ACLs. DEFAULT gives NAME in the default realm;
-/// RULE:[PARTS:FORM](FILTER)s/OLD/NEW/g/L puts a name of so many parts into a form ($0 is the realm) and edits what passes the filter.
+/// sasl.kerberos.principal.to.local.rules: maps NAME[/HOST]@REALM to a principal name. DEFAULT yields NAME in the default realm.
+/// RULE:[PARTS:FORM](FILTER)s/OLD/NEW/g/L formats a name with that number of parts ($0 is the realm), and applies the substitution if the
+/// result matches the filter.
 /// </summary>
 public sealed partial class KerberosRules
 {
-    // What a rule gives whose replacement is invalid: it ends the search, as in Kafka, and no name with this character is accepted.
+    // The result of a rule whose replacement is invalid. It ends the search, as in Kafka, and no name with this character is accepted.
     private const string Refused = "@";
 
     private readonly Func<string[], string?>[] _rules;
@@ -19,7 +20,7 @@ public sealed partial class KerberosRules
     public KerberosRules(IEnumerable<string> rules, string defaultRealm) => _rules =
         [.. rules.Select(rule => rule == "DEFAULT" ? parts => parts[0] == defaultRealm ? parts[1] : null : Read(rule))];
 
-    /// <summary>The name by the first rule for a principal; null when there is none, or it leaves a host or a realm in the name.</summary>
+    /// <summary>The name from the first matching rule; null when no rule matches, or the result still contains a host or a realm.</summary>
     public string? NameOf(string principal)
     {
         // A backslash hides a separator: such a name could pass for another.

@@ -2,7 +2,9 @@ using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Security.Kerberos;
 
-/// <summary>GSSAPI at a listener (RFC 4752). The keytab is read for each log-in, so new keys in it count at once.</summary>
+/// <summary>
+/// The server side of GSSAPI (RFC 4752). The keytab is read for each authentication, so new keys take effect immediately.
+/// </summary>
 internal sealed class KerberosService
 {
     private const string RulesProperty = "sasl.kerberos.principal.to.local.rules";
@@ -26,7 +28,7 @@ internal sealed class KerberosService
 
     private GssCredential OpenKeys() => GssCredential.OfServer(_principal, _keytab);
 
-    // The context of a client that goes away halfway is left to its finalizer.
+    // If a client disconnects halfway, the finalizer releases its context.
     private sealed class Exchange(KerberosService service) : ISaslExchange
     {
         private GssContext _context = new();

@@ -16,7 +16,9 @@ internal sealed class KerberosUser
     private readonly TicketRenewal? _renewal;
     private Task _last = Task.CompletedTask;
 
-    /// <exception cref="BrokerConfigException">The service has no name, or the user no way to a ticket.</exception>
+    /// <exception cref="BrokerConfigException">
+    /// The service name is missing, or neither a keytab nor a ticket cache is configured.
+    /// </exception>
     public KerberosUser(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> failed)
     {
         KerberosLibrary.Require();
@@ -28,7 +30,9 @@ internal sealed class KerberosUser
         if (!module.IsOn("useKeyTab")) _renewal = new TicketRenewal(properties, module, time, failed);
     }
 
-    /// <summary>Gets a ticket for a host. The library blocks meanwhile, so calls take turns: a silent KDC holds one thread.</summary>
+    /// <summary>
+    /// Gets a ticket for a host. The library blocks, so calls are serialized: an unresponsive KDC then holds only one thread.
+    /// </summary>
     public Task<ISaslClient> BeginAsync(string host, CancellationToken token)
     {
         lock (_gate)
@@ -45,7 +49,7 @@ internal sealed class KerberosUser
         GssCredential tickets = OpenTickets();
         try
         {
-            // Java takes the host as it is told, while the library would first ask for the name of its address.
+            // Java uses the host name as given, whereas the library would first do a reverse DNS lookup.
             return new Client(tickets, GssName.OfPrincipal($"{_service}/{host.ToLowerInvariant()}@"), new GssContext());
         }
         catch (IOException)
@@ -58,7 +62,7 @@ internal sealed class KerberosUser
         ? GssCredential.OfClient(_module.Option("principal"), _ownCache, _module.Option("keyTab"))
         : _renewal.OpenTickets();
 
-    // The handles of a log-in that fails are left to their finalizers.
+    // After a failed authentication, finalizers release the handles.
     private sealed class Client(GssCredential tickets, GssName server, GssContext context) : ISaslClient
     {
         private readonly byte[] _ticket = context.Initiate(tickets, server, []);

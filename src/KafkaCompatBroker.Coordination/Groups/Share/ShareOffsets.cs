@@ -33,7 +33,7 @@ internal static class ShareOffsets
     public static SharePartitions BeginDeletion(ShareGroups context, ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics) =>
         Check(context, groupId) ?? context.Find(groupId)!.BeginDeletion(step, topics);
 
-    /// <summary>Records that the state of the topics has been deleted.</summary>
+    /// <summary>The number of codes that are NONE.</summary>
     public static void EndDeletion(ShareGroups context, ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics)
     {
         if (context.Find(groupId) is not { } group || !group.State.DeletingTopics.Any(topic => topics.Contains(topic.TopicId))) return;

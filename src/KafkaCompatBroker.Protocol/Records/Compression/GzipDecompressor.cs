@@ -2,7 +2,7 @@ using System.IO.Compression;
 
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
-/// <summary>Reads gzip members one after the other; bytes after the last that begin no member are not looked at.</summary>
+/// <summary>Reads consecutive gzip members. Trailing bytes that do not begin a member are ignored.</summary>
 internal sealed class GzipDecompressor : Decompressor
 {
     private readonly SourceStream _source = new();

@@ -15,7 +15,7 @@ public interface ICompressionCodec
     /// <summary>Starts compressing into <paramref name="output"/>.</summary>
     /// <param name="output">Where compressed bytes go, not all of them before <see cref="Compressor.Finish"/>.</param>
     /// <param name="level">
-    /// Level in the numbers of Kafka's <c>compression.*.level</c>; null for the default. Out of range is brought into it.
+    /// The level, as in Kafka's <c>compression.*.level</c>; null for the default. It is clamped to the valid range.
     /// </param>
     Compressor StartWriting(IBufferWriter<byte> output, int? level = null);
 }

@@ -2,7 +2,10 @@ using K4os.Compression.LZ4;
 
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
-/// <summary>Compresses and expands LZ4 blocks, by liblz4 or by managed code. Frames are ours, for Kafka's variants of them.</summary>
+/// <summary>
+/// Compresses and decompresses LZ4 blocks, with liblz4 or managed code. Framing is implemented in this project, to support Kafka's
+/// variants.
+/// </summary>
 internal sealed unsafe class Lz4Blocks(bool isNative)
 {
     private const int StrongestLevel = 12;

@@ -5,8 +5,8 @@ using System.IO.Hashing;
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
 /// <summary>
-/// Reads one LZ4 frame. What follows its end mark is not looked at, and a checksum of the content is not verified: Kafka
-/// does neither, and the batch has its own.
+/// Reads one LZ4 frame. As in Kafka, bytes after the end mark are ignored and the content checksum is not verified; the batch has its own
+/// checksum.
 /// </summary>
 internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks blocks) : Decompressor
 {
@@ -86,7 +86,7 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
         int descriptorSize = Lz4Frame.ReadDescriptor(flags[0], flags[1], out int blockBytesMax, out _hasBlockChecksums);
         Take(source, descriptorSize - 2);
         byte checksum = Take(source, 1)[0];
-        // Kafka wrote a wrong header checksum in messages of magic 0, so there it is not looked at (KAFKA-3160, KIP-57).
+        // Kafka wrote a wrong header checksum in messages of magic 0, so it is not verified there (KAFKA-3160, KIP-57).
         if (_checksHeader && checksum != Lz4Frame.DescriptorChecksum(source.Slice(start, descriptorSize)))
             throw new RecordFormatException("The checksum of the LZ4 frame header is wrong.");
         _blockBytesMax = blockBytesMax;

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
 /// <summary>
-/// Keeps a few idle objects, as ArrayPool does with arrays: native contexts and their windows are costly to make for
-/// every batch. An object has one user at a time; what does not fit is dropped.
+/// Pools a few idle objects, as ArrayPool does with arrays, because native contexts and their windows are too costly to create for every
+/// batch. An object has one user at a time; objects that do not fit are dropped.
 /// </summary>
 internal sealed class ReusePool<T>
     where T : class

@@ -3,8 +3,9 @@ using System.Runtime.Intrinsics;
 namespace KafkaCompatBroker.Protocol.Records.Compression;
 
 /// <summary>
-/// Expands Snappy blocks into a buffer of the caller. Own code: Snappier accepts a block with a cut element behind its end, which
-/// must not get into a log, and the length that a block claims, up to 4 GiB, is judged here before anything is allocated for it.
+/// Decompresses Snappy blocks into the caller's buffer. Snappier is not used for this because it accepts a block with a truncated element
+/// after its end, which must not get into a log. Also, the length that a block claims, up to 4 GiB, is validated here before anything is
+/// allocated.
 /// </summary>
 internal static class SnappyBlock
 {
@@ -13,7 +14,7 @@ internal static class SnappyBlock
     private const int Step = 16;
     private const int ShortElementBytesMax = 64;
 
-    /// <summary>The expanded length that a block claims and how many bytes say so.</summary>
+    /// <summary>The decompressed length that a block claims, and the size of that length prefix.</summary>
     internal static int ReadLength(ReadOnlySpan<byte> block, out int prefixSize)
     {
         ulong length = 0;
@@ -86,8 +87,8 @@ internal static class SnappyBlock
     }
 
     /// <summary>
-    /// Takes the usual elements in whole steps, which write beyond them where the next ones go, and returns the bytes read. Stops at any
-    /// other element, and before the last.
+    /// The fast path: copies common elements in fixed-size steps, which may overrun into space that later elements overwrite. Returns the
+    /// bytes read. Stops at any other element, and before the last.
     /// </summary>
     private static int ExpandShort(ReadOnlySpan<byte> elements, Span<byte> destination, ref int written)
     {
