@@ -15,6 +15,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Directories;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Partitions.Following;
+using KafkaCompatBroker.Broker.Partitions.Repair;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Groups;
@@ -35,11 +36,6 @@ internal sealed class BrokerRole
     private readonly NodeDirectories _directories;
     private readonly BrokerLifecycle _lifecycle;
     private readonly PartitionHost _host;
-    private readonly DirectoryAssignments _assignments;
-    private readonly CoordinatorRuntime<GroupShard> _groups;
-    private readonly DamageServices _damage;
-    private readonly ShareServices _shares;
-    private readonly TransactionServices _transactions;
 
     /// <summary>Composes the parts and registers their handlers; nothing runs yet.</summary>
     public BrokerRole(
@@ -48,16 +44,7 @@ internal sealed class BrokerRole
     {
         _node = node;
         _directories = directories;
-        BrokerLifecycle lifecycle = new(controller, cluster, node.Time, node.Logger)
-        {
-            IsQuorumGone = controller.IsQuorumGoneAsync,
-            CordonedDirectories = () => directories.IdsOf(cluster.BrokerValues().List("cordoned.log.dirs")),
-            Failures = new DirectoryFailures(
-                directories.Logs, node.Config.LogDirectories,
-                TimeSpan.FromMilliseconds(node.Config.Values.Long("log.dir.failure.timeout.ms")),
-                node.Time, node.Fail),
-        };
-        _lifecycle = lifecycle;
+        BrokerLifecycle lifecycle = _lifecycle = CreateLifecycle(controller, cluster);
         PeerListener peers = new(node.Config.InterBrokerListener, node.Protection.AtBrokers(), node.Config.Link);
         ILogger ofReplicas = node.Loggers.CreateLogger<PartitionHost>();
         IsrProposals proposals = new(controller, NodeId, () => lifecycle.BrokerEpoch, node.Time, ofReplicas);
@@ -66,40 +53,53 @@ internal sealed class BrokerRole
             await proposals.StopAsync().ConfigureAwait(false);
             proposals.Dispose();
         });
-        PartitionHost host = _host = new(node.Config, directories.Logs, node.Time, ofReplicas)
-        {
-            Propose = proposals.Submit,
-            Fetchers = new ReplicaFetchers(cluster, peers, () => lifecycle.BrokerEpoch, node.Time, ofReplicas),
-        };
-        _assignments = new DirectoryAssignments(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
+        ReplicaFetchers fetchers = new(cluster, peers, () => lifecycle.BrokerEpoch, node.Time, ofReplicas);
+        PartitionHost host = _host = new(node.Config, directories.Logs, proposals.Submit, fetchers, node.Time, ofReplicas);
+        DirectoryAssignments assignments = new(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
         LeaderLookups lookups = new(host, cluster, new PeerConnections(peers, $"broker-{NodeId}-leaders", () => host.Image), node.Time);
         host.Withdrawals.Changed += _ => lookups.Start();
         node.Stops.Add("lookups of leaders", _ => lookups.Dispose());
         WithdrawnLogStarts starts = new(host, new PeerConnections(peers, $"broker-{NodeId}-log-starts", () => host.Image), node.Time);
         host.Withdrawals.Changed += _ => starts.Start();
         node.Stops.Add("log starts of withdrawn replicas", _ => starts.Dispose());
-        _damage = new DamageServices(node, directories.Logs, host, peers, ofReplicas);
-        GroupCoordinator groups = new(cluster);
-        _groups = groups.CreateRuntime(host, node.Timers, node.Time, node.Loggers.CreateLogger<GroupCoordinator>());
+        GroupCoordinator coordinator = new(cluster);
+        CoordinatorRuntime<GroupShard> groups = coordinator.CreateRuntime(
+            host, node.Timers, node.Time, node.Loggers.CreateLogger<GroupCoordinator>());
         CoordinatorSite site = new(cluster, host, node.Timers, node.Time, node.Logger);
-        _shares = new ShareServices(site, peers, creation);
-        ShareStateInitializer initializer = new(_shares.States, _groups);
-        groups.InitializeShareState = (partition, asked) => _ = initializer.RunAsync(partition, asked);
-        new ShareHandlers(_shares, _groups, cluster, host).AddToBroker(brokers);
-        new StreamsHandlers(_groups, cluster, creation).AddToBroker(brokers);
-        new GroupHandlers(_groups, cluster, _shares.States).AddToBroker(brokers);
-        _transactions = new TransactionServices(site, ProducerIdsFrom(controller), peers, _groups.WriteMarkerAsync);
-        new TransactionHandlers(_transactions, _groups, host, cluster).AddToBroker(brokers);
-        node.Observation.Watch(new FlushMetrics(directories.Logs));
+        ShareServices shares = new(site, peers, creation);
+        ShareStateInitializer initializer = new(shares.States, groups);
+        coordinator.InitializeShareState = (partition, asked) => _ = initializer.RunAsync(partition, asked);
+        new ShareHandlers(shares, groups, cluster, host).AddToBroker(brokers);
+        new StreamsHandlers(groups, cluster, creation).AddToBroker(brokers);
+        new GroupHandlers(groups, cluster, shares.States).AddToBroker(brokers);
+        TransactionServices transactions = new(site, ProducerIdsFrom(controller), peers, groups.WriteMarkerAsync);
+        new TransactionHandlers(transactions, groups, host, cluster).AddToBroker(brokers);
         node.Observation.Health.LoadProgress = () => directories.Logs.LoadProgress;
-        node.Observation.Watch(host, _groups, cluster, peers);
+        node.Observation.Watch(host, groups, cluster, peers);
         node.Stops.Add("questions for lag", _ => node.Observation.Stop());
         FetchSessions sessions = new(
             node.Config.Values.Int("max.incremental.fetch.session.cache.slots"), FetchSessions.EvictionMs, new Random());
-        DataHandlers data = new(host, directories.Logs, cluster, node.Timers, _transactions.Verifier, sessions);
-        node.Observation.Watch(new FetchMetrics(sessions, node.Timers, host.Fetchers, node.Time));
+        DataHandlers data = new(host, directories.Logs, cluster, node.Timers, transactions.Verifier, sessions);
         WaitingFetches = data.WaitingFetches;
         data.AddToBroker(brokers);
+
+        MetadataPublisher publisher = cluster.Publisher;
+        LagKeeper lagKeeper = new(host, node.Timers, node.Time, node.Logger);
+        node.Services.Add(
+        [
+            .. Housekeeping(),
+            NodeService.Of("partitions", () => host.Follow(publisher), host.Stop),
+            NodeService.Of("directories of replicas", () => assignments.Follow(publisher), assignments.Dispose),
+            new("replica fetchers", static () => { }, fetchers.StopAsync)
+            {
+                Metrics = [new FetchMetrics(sessions, node.Timers, fetchers, node.Time)],
+            },
+            .. DamageControl(peers, ofReplicas),
+            NodeService.Of("ISR expiration", lagKeeper.Start, lagKeeper.Stop),
+            NodeService.Of("groups", () => groups.Follow(publisher), groups.Stop),
+            NodeService.Of("share groups", () => shares.Follow(publisher), shares.Stop),
+            NodeService.Of("transactions", () => transactions.Follow(publisher), transactions.Stop),
+        ]);
     }
 
     /// <summary>Negative until the broker is registered.</summary>
@@ -145,29 +145,7 @@ internal sealed class BrokerRole
         _directories.Tiered.ThrowIfAny(publisher.Image);
         AreLogsOpen = true;
         _host.SetAsideStrays(publisher.Image);
-        foreach (LogDirectory directory in _directories.Logs.Directories)
-        {
-            LogKeeper keeper = new(_directories.Logs, directory, _host, _node.Timers, _node.Time, _node.Logger);
-            _node.Stops.Add("log keeper", _ => keeper.Stop());
-            keeper.Start();
-        }
-
-        _directories.Logs.StartCleaner(() => CleanerSettings.Of(_node.Config.Resolver.BrokerValues(_host.Image.DynamicConfigsOf(NodeId))));
-        _host.Follow(publisher);
-        _node.Stops.Add("partitions", _ => _host.Stop());
-        _assignments.Follow(publisher);
-        _node.Stops.Add("directories of replicas", _ => _assignments.Dispose());
-        _node.Stops.Add("replica fetchers", _ => _host.Fetchers!.StopAsync());
-        _damage.Start();
-        LagKeeper lagKeeper = new(_host, _node.Timers, _node.Time, _node.Logger);
-        _node.Stops.Add("lag keeper", _ => lagKeeper.Stop());
-        lagKeeper.Start();
-        _groups.Follow(publisher);
-        _node.Stops.Add("groups", _ => _groups.Stop());
-        _shares.Follow(publisher);
-        _node.Stops.Add("share groups", _ => _shares.Stop());
-        _transactions.Follow(publisher);
-        _node.Stops.Add("transactions", _ => _transactions.Stop());
+        _node.Services.Start();
 
         TaskCompletionSource alive = new(TaskCreationOptions.RunContinuationsAsynchronously);
         publisher.Follow(image => CompleteIfAlive(alive, image), (_, after, _) => CompleteIfAlive(alive, after));
@@ -181,6 +159,44 @@ internal sealed class BrokerRole
             _lifecycle.Dispose();
         });
         await alive.Task.WaitAsync(token).ConfigureAwait(false);
+    }
+
+    private BrokerLifecycle CreateLifecycle(ActiveController controller, ClusterView cluster)
+    {
+        TimeSpan failureTimeout = TimeSpan.FromMilliseconds(_node.Config.Values.Long("log.dir.failure.timeout.ms"));
+        ReportedDirectories reported = new(
+            () => _directories.IdsOf(cluster.BrokerValues().List("cordoned.log.dirs")),
+            new DirectoryFailures(_directories.Logs, _node.Config.LogDirectories, failureTimeout, _node.Time, _node.Services.Fail));
+        return new(controller, cluster, reported, controller.IsQuorumGoneAsync, _node.Time, _node.Logger);
+    }
+
+    private IEnumerable<NodeService> Housekeeping()
+    {
+        LogStore logs = _directories.Logs;
+        foreach (LogDirectory directory in logs.Directories)
+        {
+            LogKeeper keeper = new(logs, directory, _host, _node.Timers, _node.Time, _node.Logger);
+            yield return NodeService.Of("log housekeeping", keeper.Start, keeper.Stop);
+        }
+
+        // The cleaner stops when the logs are closed.
+        yield return NodeService.Of("log cleaner", StartCleaner, static () => { }) with { Metrics = [new FlushMetrics(logs)] };
+
+        void StartCleaner() =>
+            logs.StartCleaner(() => CleanerSettings.Of(_node.Config.Resolver.BrokerValues(_host.Image.DynamicConfigsOf(NodeId))));
+    }
+
+    private NodeService[] DamageControl(PeerListener listener, ILogger logger)
+    {
+        LogStore logs = _directories.Logs;
+        LogScrubs scrubs = new(logs, _node.Config, _node.Timers, _node.Time, logger);
+        PeerConnections peers = new(listener, $"broker-{NodeId}-repair", () => _host.Image);
+        ReplicaRepairs repairs = new(_host, logs, peers, _node.Config.Damage.RepairTimeoutMs, _node.Time, logger);
+        return
+        [
+            NodeService.Of("repairs", repairs.Start, repairs.Dispose) with { Metrics = [new DamageMetrics(logs, scrubs, repairs)] },
+            NodeService.Of("scrub", scrubs.Start, scrubs.Dispose),
+        ];
     }
 
     private void CompleteIfAlive(TaskCompletionSource alive, MetadataImage image)

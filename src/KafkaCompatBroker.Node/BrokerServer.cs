@@ -37,9 +37,6 @@ namespace KafkaCompatBroker.Node;
 /// </summary>
 public sealed class BrokerServer : IAsyncDisposable
 {
-    // Applications that embed a broker filter their logs by this name.
-    private const string LogCategory = "KafkaCompatBroker.Broker.BrokerServer";
-
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(5);
 
     private readonly BrokerConfig _config;
@@ -49,8 +46,7 @@ public sealed class BrokerServer : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly MetadataPublisher _publisher = new();
     private readonly NodeProtection _protection;
-    private readonly TaskCompletionSource<Exception> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly StopOrder _stops = new();
+    private readonly NodeServices _services = new();
     private readonly NodeObservation _observation;
     private readonly RecentWarnings _warnings;
     private NodeHttp? _http;
@@ -66,7 +62,7 @@ public sealed class BrokerServer : IAsyncDisposable
         foreach ((string name, LogLevel level) in config.Observation.Levels) _loggerLevels.Set(name, level);
         _warnings = new RecentWarnings(loggers, time);
         _loggers = new LeveledLoggers(_warnings, _loggerLevels, time);
-        _logger = _loggers.CreateLogger(LogCategory);
+        _logger = _loggers.CreateLogger(NodeSite.LogCategory);
         _time = time;
         _protection = new NodeProtection(config, () => _publisher.Image, time, reason => NodeLog.ProtectionRefused(_logger, reason));
         _observation = new NodeObservation(config.Observation, time, _loggers, _logger);
@@ -89,7 +85,7 @@ public sealed class BrokerServer : IAsyncDisposable
     public bool IsStopped => Volatile.Read(ref _isStopped) != 0;
 
     /// <summary>Completes with the cause when the node can serve no longer and must be stopped.</summary>
-    public Task<Exception> Failure => _failure.Task;
+    public Task<Exception> Failure => _services.Failure;
 
     /// <summary>Starts a node; it serves when the task completes.</summary>
     /// <param name="config">Its properties.</param>
@@ -152,19 +148,19 @@ public sealed class BrokerServer : IAsyncDisposable
         NodeDirectories directories = NodeDirectories.Open(_config, _time, _loggers);
         ClusterId = directories.ClusterId;
         // Who was not registered has changed nothing: what was true of the last run is still true.
-        _stops.Add("logs", isClean => directories.Logs.Close(
+        _services.Stops.Add("logs", isClean => directories.Logs.Close(
             isClean, _broker is { BrokerEpoch: >= 0 } ? _broker.BrokerEpoch : directories.PreviousEpoch));
         TimerQueue timers = new(_time);
-        _stops.Add("timers", _ => timers.Dispose());
+        _services.Stops.Add("timers", _ => timers.Dispose());
         MetadataPublisher publisher = _publisher;
-        publisher.Lane = new PublishingLane(Fail);
-        _stops.Add("images", _ => publisher.Lane.Dispose());
+        publisher.Lane = new PublishingLane(_services.Fail);
+        _services.Stops.Add("images", _ => publisher.Lane.Dispose());
         if (_protection.FindOpen() is { Count: > 0 } open) NodeLog.Unprotected(_logger, string.Join(", ", open));
         QuorumEndpoints endpoints = ConfiguredControllers();
         RaftTransport transport = new(endpoints, ClusterId, NodeId, RaftTransportOptions.From(_config.Values));
-        _stops.Add("connections to the quorum", _ => transport.Dispose());
+        _services.Stops.Add("connections to the quorum", _ => transport.Dispose());
         MetadataLog metadataLog = OpenMetadataLog(directories);
-        _stops.Add("metadata log", isClean => metadataLog.Close(isClean));
+        _services.Stops.Add("metadata log", isClean => metadataLog.Close(isClean));
         ClientQuotas quotas = new(_config.Values, timers, _time);
         quotas.Follow(publisher);
         ClusterView cluster = new(NodeId, ClusterId, _config.Resolver, publisher, metadataLog);
@@ -176,20 +172,20 @@ public sealed class BrokerServer : IAsyncDisposable
             ? AddController(metadataLog, cluster, publisher, endpoints, quotas, controllers) : null;
         ActiveController controller = FindController(shell, endpoints, brokers, controllers);
         _controller = controller;
+        TopicCreation creation = new(controller, cluster, brokers, _time, _logger);
         AdministrationHandlers administration = new(
-            cluster, controller, new LoggerConfigs(NodeId, _loggerLevels), _observation.Clients, _time);
-        administration.Creation.Logger = _logger;
+            cluster, controller, creation, new LoggerConfigs(NodeId, _loggerLevels), _observation.Clients, _time);
         administration.AddToBroker(brokers);
         if (shell is not null) administration.AddToController(controllers, new LocalController(shell));
-        NodeSite site = new(_config, _time, timers, _loggers, _logger, _protection, _observation, _stops, Fail);
-        if (_config.IsBroker) _broker = new BrokerRole(site, directories, cluster, controller, brokers, administration.Creation);
+        NodeSite site = new(_config, timers, _loggers, _protection, _observation, _services);
+        if (_config.IsBroker) _broker = new BrokerRole(site, directories, cluster, controller, brokers, creation);
         if (shell is not null) _observation.Watch(shell, cluster, publisher);
         _observation.Watch(
             new QuorumMetrics(metadataLog, transport.Traffic, _config.IsController, _time), new DirectoryMetrics(directories.Logs),
             new QuotaMetrics(quotas));
         BindListeners(site, cluster, metadataLog, quotas, brokers, controllers);
         IDisposable certificateWatch = _protection.WatchCertificates();
-        _stops.Add("certificate watch", _ => certificateWatch.Dispose());
+        _services.Stops.Add("certificate watch", _ => certificateWatch.Dispose());
 
         transport.OwnEndpoints = OwnAddress.Of(_config, Endpoints, endpoints.Find(NodeId));
         ControllerActivation activation = new(
@@ -221,7 +217,7 @@ public sealed class BrokerServer : IAsyncDisposable
         ControllerShell shell = new(pure, metadataLog, publisher, _time);
         new ControllerHandlers(shell, cluster, metadataLog).AddTo(controllers);
         BrokerWatch watch = new(NodeId, shell, publisher, endpoints, _time, _logger);
-        _stops.Add("watch over brokers", _ => watch.Stop());
+        _services.Stops.Add("watch over brokers", _ => watch.Stop());
         if (_config.Failures.FencesEarly) watch.Start();
         new QuorumHandlers(shell, cluster, metadataLog, endpoints, quotas, watch).AddTo(controllers);
         return shell;
@@ -233,7 +229,7 @@ public sealed class BrokerServer : IAsyncDisposable
     {
         ControllerChannel lifecycle = new(endpoints, NodeId, $"broker-{NodeId}-heartbeat", _time);
         ControllerChannel requests = new(endpoints, NodeId, $"broker-{NodeId}-forwarding", _time);
-        _stops.Add("connections to controllers", _ =>
+        _services.Stops.Add("connections to controllers", _ =>
         {
             lifecycle.Dispose();
             requests.Dispose();
@@ -248,7 +244,7 @@ public sealed class BrokerServer : IAsyncDisposable
     /// <summary>Takes part in the quorum, as a voter or as one who follows.</summary>
     private async Task JoinAsync(MetadataLog metadataLog, IMetadataStateMachine machine, RaftTransport transport, CancellationToken token)
     {
-        metadataLog.Start(machine, Fail, transport);
+        metadataLog.Start(machine, _services.Fail, transport);
         try
         {
             await metadataLog.Started.WaitAsync(token).ConfigureAwait(false);
@@ -264,22 +260,19 @@ public sealed class BrokerServer : IAsyncDisposable
         ControllerShell shell, ActiveController controller, ClusterView cluster, TimerQueue timers, IReadOnlyList<VoterEndpoint> own)
     {
         ControllerChores chores = new(shell, timers, _config.Values, _logger);
-        _stops.Add("chores of the controller", _ => chores.Stop());
+        _services.Stops.Add("chores of the controller", _ => chores.Stop());
         chores.Start();
         _listeners!.Start(isController: true);
         _listeners.StartWithAcls(_publisher, _incarnationId);
         ControllerRegistration registration = new(controller, cluster, _time, _logger);
-        _stops.Add("registration of the controller", _ => registration.Dispose());
+        _services.Stops.Add("registration of the controller", _ => registration.Dispose());
         registration.Start(_incarnationId, [.. Advertised(isController: true).Select(one => OwnAddress.Correct(one, own))]);
         NodeLog.ControllerRunning(_logger, NodeId);
     }
 
     private QuorumEndpoints ConfiguredControllers() => FromOperator(() => new QuorumEndpoints(
-        QuorumAddresses.ParseVoters(_config.QuorumVoters), _config.QuorumBootstrapServers, _config.ControllerListener)
-    {
-        Security = _protection.AtControllers(),
-        Link = _config.Link,
-    });
+        QuorumAddresses.ParseVoters(_config.QuorumVoters), _config.QuorumBootstrapServers, _config.ControllerListener,
+        _protection.AtControllers(), _config.Link));
 
     private MetadataLog OpenMetadataLog(NodeDirectories directories) => FromOperator(() =>
     {
@@ -304,11 +297,11 @@ public sealed class BrokerServer : IAsyncDisposable
         NodeSite site, ClusterView cluster, IQuorumView quorum, ClientQuotas quotas, HandlerTable brokers, HandlerTable controllers)
     {
         Meter meter = new(ObservationConfig.SourceName);
-        _stops.Add("meter", _ => meter.Dispose());
+        _services.Stops.Add("meter", _ => meter.Dispose());
         ActivitySource spans = new(ObservationConfig.SourceName);
-        _stops.Add("spans", _ => spans.Dispose());
+        _services.Stops.Add("spans", _ => spans.Dispose());
         NetworkServer network = new(_config.NetworkOptions(), _time, meter, _loggers.CreateLogger<NetworkServer>());
-        _stops.Add("network", isClean => network.StopAsync(isClean ? DrainTime : TimeSpan.Zero));
+        _services.Stops.Add("network", isClean => network.StopAsync(isClean ? DrainTime : TimeSpan.Zero));
         _broker?.WatchDisks(network);
         new ConnectionQuotas(_config, _publisher, network).Start();
         RequestMetrics metrics = _observation.WatchRequests(meter, spans);
@@ -316,11 +309,12 @@ public sealed class BrokerServer : IAsyncDisposable
             table.Add(new ApiVersionsHandler(table, cluster, ClusterId, NodeId));
         ConsoleNode node = new(site, cluster, network, () => Endpoints, brokers.Authorizer, _warnings);
         NodeHttp http = _http = new(node, network);
-        _stops.Add("console", _ => http.Dispose());
+        _services.Stops.Add("console", _ => http.Dispose());
         NodeListeners listeners = new(_config, network, Serve, _logger);
-        _stops.Add("listeners", _ => listeners.Stop());
+        _services.Stops.Add("listeners", _ => listeners.Stop());
         listeners.Bind();
         _listeners = listeners;
+        _observation.Watch([.. _services.Metrics]);
         _observation.Open(http, network, meter, cluster, quorum, _controller!);
 
         ListenerService Serve(ListenerConfig listener)
@@ -340,8 +334,6 @@ public sealed class BrokerServer : IAsyncDisposable
             listener.Advertise(Endpoints[listener.Name].Port)),
     ];
 
-    private void Fail(Exception cause) => _failure.TrySetResult(cause);
-
     private async Task StopPartsAsync(bool isClean)
     {
         if (Interlocked.Exchange(ref _isStopped, 1) != 0)
@@ -349,7 +341,7 @@ public sealed class BrokerServer : IAsyncDisposable
 
         _observation.Health.State = NodeState.PendingShutdown;
         NodeLog.Stopping(_logger, NodeId);
-        await _stops.StopAsync(isClean, _logger).ConfigureAwait(false);
+        await _services.Stops.StopAsync(isClean, _logger).ConfigureAwait(false);
         NodeLog.Stopped(_logger, NodeId);
     }
 }

@@ -5,8 +5,17 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
 
-/// <summary>What a node has whatever its roles are.</summary>
-/// <param name="Fail">Says that the node can serve no longer.</param>
+/// <summary>What a node has, whatever its roles are.</summary>
 internal sealed record NodeSite(
-    BrokerConfig Config, TimeProvider Time, TimerQueue Timers, ILoggerFactory Loggers, ILogger Logger, NodeProtection Protection,
-    NodeObservation Observation, StopOrder Stops, Action<Exception> Fail);
+    BrokerConfig Config, TimerQueue Timers, ILoggerFactory Loggers, NodeProtection Protection, NodeObservation Observation,
+    NodeServices Services)
+{
+    /// <summary>The category of the node's own log lines. Applications that embed a broker filter their logs by this name.</summary>
+    public const string LogCategory = "KafkaCompatBroker.Broker.BrokerServer";
+
+    public TimeProvider Time => Timers.Time;
+
+    public ILogger Logger { get; } = Loggers.CreateLogger(LogCategory);
+
+    public StopOrder Stops => Services.Stops;
+}

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Xunit.Abstractions;
@@ -44,8 +45,10 @@ public sealed class SizeTests(ITestOutputHelper output)
         where parameters.Parameters.Count > ConstructorDependencies
         select $"{file.At(parameters)}: {parameters.Parameters.Count} dependencies");
 
-    // Records and structs are values, exceptions carry facts: what they are made of is not a dependency.
-    private static IEnumerable<ParameterListSyntax> Dependencies(SourceFile file) => file.Nodes<ClassDeclarationSyntax>()
+    // A record is usually a value. It is a set of dependencies if it holds a clock, a logger or a callback.
+    private static IEnumerable<ParameterListSyntax> Dependencies(SourceFile file) => file.Nodes<TypeDeclarationSyntax>()
+        .Where(type => type is ClassDeclarationSyntax
+            || Regex.IsMatch($"{type.ParameterList}", @"\b(TimeProvider|TimerQueue|ILogger|ILoggerFactory|Func|Action)\b"))
         .SelectMany(type => type.Members.OfType<ConstructorDeclarationSyntax>().Select(constructor => constructor.ParameterList)
             .Concat(type.ParameterList is { } primary ? [primary] : []));
 

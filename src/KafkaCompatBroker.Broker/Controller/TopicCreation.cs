@@ -6,12 +6,15 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>Auto-creates topics on first use. Internal topics get the same configuration as in Kafka.</summary>
-public sealed class TopicCreation(IActiveController controller, ClusterView cluster, TimeProvider time)
+/// <remarks>
+/// A client with quotas or ACLs creates them through the broker's <paramref name="handlers"/>, as if it had sent the request (KIP-599).
+/// </remarks>
+public sealed class TopicCreation(
+    IActiveController controller, ClusterView cluster, HandlerTable? handlers, TimeProvider time, ILogger logger)
 {
     private const short ControllerDefault = -1;
 
@@ -25,14 +28,6 @@ public sealed class TopicCreation(IActiveController controller, ClusterView clus
     private readonly Dictionary<string, Task> _underWay = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _refusals = new(StringComparer.Ordinal);
     private readonly RepeatedFailures _failures = new(time);
-
-    /// <summary>Logs why a topic cannot be created; clients only see that it does not exist.</summary>
-    public ILogger Logger { private get; set; } = NullLogger.Instance;
-
-    /// <summary>
-    /// The broker's handlers. With quotas or an authorizer, auto-creation runs as a CreateTopics request of the client (KIP-599).
-    /// </summary>
-    public HandlerTable? Handlers { private get; set; }
 
     /// <summary>Starts creating the topics that are not already being created, and waits briefly for them; clients retry.</summary>
     /// <param name="names">The topics.</param>
@@ -84,7 +79,7 @@ public sealed class TopicCreation(IActiveController controller, ClusterView clus
         try
         {
             var request = new CreateTopicsRequest { Topics = topics };
-            IMessage? answer = client is { Quota: not null } or { Authorizer.IsOn: true } && Handlers is { } handlers
+            IMessage? answer = client is { Quota: not null } or { Authorizer.IsOn: true } && handlers is not null
                 ? await handlers.CallForAsync(client, request).ConfigureAwait(false)
                 : await controller.CreateTopicsAsync(request, CancellationToken.None).ConfigureAwait(false);
             foreach (CreateTopicsResponse.CreatableTopicResult topic in (answer as CreateTopicsResponse)?.Topics ?? [])
@@ -118,7 +113,7 @@ public sealed class TopicCreation(IActiveController controller, ClusterView clus
 
     private void Report(string topic, string reason)
     {
-        if (_failures.IsNews(topic, reason)) BrokerLog.TopicCreationFailed(Logger, topic, reason);
+        if (_failures.IsNews(topic, reason)) BrokerLog.TopicCreationFailed(logger, topic, reason);
     }
 
     private bool IsSetHere(string property) => cluster.Configs.StaticConfigs.ContainsKey(property);

@@ -13,24 +13,24 @@ namespace KafkaCompatBroker.Broker.Handlers;
 
 /// <summary>Registers the metadata and administration handlers of a node, for each kind of listener.</summary>
 public sealed class AdministrationHandlers(
-    ClusterView cluster, IActiveController controller, LoggerConfigs loggers, IClientMetricsReceiver clientMetrics, TimeProvider time)
+    ClusterView cluster, IActiveController controller, TopicCreation creation, LoggerConfigs loggers,
+    IClientMetricsReceiver clientMetrics, TimeProvider time)
 {
     private TelemetryReception Telemetry { get; } = new(cluster, clientMetrics);
 
-    internal RecentlyFenced RecentlyFenced { get; } = new(time);
+    public RecentlyFenced RecentlyFenced { get; } = new(time);
 
     /// <summary>Auto-creates topics on first use.</summary>
-    public TopicCreation Creation { get; } = new(controller, cluster, time);
+    public TopicCreation Creation => creation;
 
     /// <summary>Registers the APIs of a broker listener.</summary>
     public HandlerTable AddToBroker(HandlerTable table)
     {
-        Creation.Handlers = table;
         table.OffersHidden = () => Telemetry.IsWanted;
         return AddCommon(table)
             .Add(new AlterConfigsHandler(controller, cluster))
             .Add(new IncrementalAlterConfigsHandler(controller, loggers, cluster))
-            .Add(new MetadataHandler(cluster, Creation) { RecentlyFenced = RecentlyFenced })
+            .Add(new MetadataHandler(cluster, Creation, RecentlyFenced))
             .Add(new FindCoordinatorHandler(cluster, Creation))
             .Add(new DescribeClientQuotasHandler(cluster))
             .Add(new DescribeUserScramCredentialsHandler(cluster))

@@ -26,6 +26,9 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
     public MetadataImage Image =>
         _correction is { } correction && ReferenceEquals(correction.Published, publisher.Image) ? correction.Image : publisher.Image;
 
+    /// <summary>For parts that follow the changes of the image.</summary>
+    public MetadataPublisher Publisher => publisher;
+
     /// <summary>
     /// Incomplete for a short time after the connection to a leader breaks, until that broker is fenced. Its clients refresh their metadata
     /// just then, and a client that is sent to the dead broker again backs off for longer than the failover takes.

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Coordination.Image;
 namespace KafkaCompatBroker.Broker.Image;
 
 /// <summary>The brokers that were fenced recently. Thread-safe.</summary>
-internal sealed class RecentlyFenced(TimeProvider time)
+public sealed class RecentlyFenced(TimeProvider time)
 {
     // How long Apache Kafka keeps listing a killed broker with the default session timeout.
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(9);

@@ -13,7 +13,9 @@ namespace KafkaCompatBroker.Broker.Membership;
 /// Drives this broker's lifecycle: it registers as fenced at startup, is unfenced when its logs are ready, keeps its session with
 /// heartbeats, and does a controlled shutdown before it stops.
 /// </summary>
-public sealed class BrokerLifecycle(IActiveController controller, ClusterView cluster, TimeProvider time, ILogger logger) : IDisposable
+public sealed class BrokerLifecycle(
+    IActiveController controller, ClusterView cluster, ReportedDirectories directories, Func<Task<bool>> isQuorumGone, TimeProvider time,
+    ILogger logger) : IDisposable
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LeavePause = TimeSpan.FromMilliseconds(20);
@@ -26,15 +28,6 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
 
     /// <summary>The broker epoch; -1 before registration.</summary>
     public long BrokerEpoch => Interlocked.Read(ref _epoch);
-
-    /// <summary>The cordoned directories, which accept no new replicas (KIP-1066).</summary>
-    public Func<IReadOnlyList<Uuid>> CordonedDirectories { get; init; } = static () => [];
-
-    /// <summary>Whether it is known that no controller can be active.</summary>
-    public Func<Task<bool>> IsQuorumGone { get; init; } = static () => Task.FromResult(false);
-
-    /// <summary>Tracks failed log directories; null if they are not monitored.</summary>
-    public DirectoryFailures? Failures { get; init; }
 
     /// <summary>
     /// Registers the broker as fenced. Retries until the timeout, because the session of a previous incarnation may have to expire first.
@@ -150,7 +143,7 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
         // When the whole cluster is stopped, the last nodes have no quorum that could move their leaderships.
         while (await Task.WhenAny(leaving, Task.Delay(RetryPause, time, token)).ConfigureAwait(false) != leaving)
         {
-            Task<bool> isGone = IsQuorumGone();
+            Task<bool> isGone = isQuorumGone();
             if (await Task.WhenAny(leaving, isGone).ConfigureAwait(false) == leaving || !await isGone.ConfigureAwait(false)) continue;
 
             BrokerLog.HeartbeatFailed(logger, cluster.NodeId, "too few controllers are running");
@@ -220,7 +213,7 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
     // cause no record about them.
     private Uuid[]? NewCordons()
     {
-        IReadOnlyList<Uuid> cordoned = CordonedDirectories();
+        IReadOnlyList<Uuid> cordoned = directories.Cordoned();
         bool hasNone = cordoned.Count == 0
             && cluster.Image.Brokers.GetValueOrDefault(cluster.NodeId) is not { CordonedLogDirs.IsDefaultOrEmpty: false };
         return hasNone || !RecordVersions.KeepsCordons(cluster.Image.MetadataVersion) ? null : [.. cordoned];
@@ -230,7 +223,7 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
     private async Task PauseAsync(TimeSpan interval, CancellationToken token)
     {
         Task early = _early.Task;
-        Task first = Failures is null ? early : Task.WhenAny(early, Failures.Next);
+        Task first = directories.Failures is null ? early : Task.WhenAny(early, directories.Failures.Next);
         await first.WaitAsync(interval, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (early.IsCompleted) Volatile.Write(ref _early, new(TaskCreationOptions.RunContinuationsAsynchronously));
         token.ThrowIfCancellationRequested();
@@ -238,7 +231,7 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
 
     private async Task<BrokerHeartbeatResponse> BeatAsync(bool wantsShutDown, CancellationToken token)
     {
-        IReadOnlyList<Uuid> failed = Failures?.Ids ?? [];
+        IReadOnlyList<Uuid> failed = directories.Failures?.Ids ?? [];
         bool isTold = false;
         try
         {
@@ -258,7 +251,7 @@ public sealed class BrokerLifecycle(IActiveController controller, ClusterView cl
         }
         finally
         {
-            Failures?.Told(isTold ? failed : null);
+            directories.Failures?.Told(isTold ? failed : null);
         }
     }
 }

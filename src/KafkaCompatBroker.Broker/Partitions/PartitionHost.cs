@@ -19,7 +19,9 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// The replicas of this broker, like Kafka's ReplicaManager. Receives metadata images on the publisher's thread, and opens, assigns,
 /// configures and deletes replicas before clients can see the image. Requests look replicas up without a lock.
 /// </summary>
-public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvider time, ILogger logger)
+public sealed class PartitionHost(
+    BrokerConfig config, LogStore logs, Action<Partition, IsrProposal> propose, ReplicaFetchers? fetchers, TimeProvider time,
+    ILogger logger)
 {
     private readonly ConcurrentDictionary<string, HostedTopic> _byName = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Uuid, HostedTopic> _byId = new();
@@ -36,14 +38,11 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
     private ReplicaWithdrawals? _withdrawals;
     private LeaderSite? _site;
 
-    /// <summary>Sends the ISR changes that local leaders propose to the controller.</summary>
-    public Action<Partition, IsrProposal> Propose { get; init; } = static (_, _) => { };
-
     /// <summary>How long a follower may lag and stay in the ISR.</summary>
     public long LagTimeMaxMs { get; } = config.Values.Long("replica.lag.time.max.ms");
 
     /// <summary>The replica fetchers; null if this broker does not replicate.</summary>
-    public ReplicaFetchers? Fetchers { get; init; }
+    public ReplicaFetchers? Fetchers => fetchers;
 
     /// <summary>The broker whose replicas these are.</summary>
     public int BrokerId => _brokerId;
@@ -399,7 +398,7 @@ public sealed class PartitionHost(BrokerConfig config, LogStore logs, TimeProvid
         return null;
     }
 
-    private LeaderSite Site => _site ??= new(id => _image.IsAlive(id), Propose, LagTimeMaxMs, Withdrawals.Report);
+    private LeaderSite Site => _site ??= new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report);
 
     // Replicas are added and removed shortly before the image is updated.
     private ErrorCode WhyNot(TopicImage? topic, HostedTopic? hosted, int index)

@@ -25,9 +25,13 @@ public sealed class QuorumEndpoints
     /// <param name="voters">controller.quorum.voters</param>
     /// <param name="bootstrapServers">controller.quorum.bootstrap.servers as host:port</param>
     /// <param name="listener">The listener by which this node reaches controllers: the first of controller.listener.names.</param>
+    /// <param name="security">TLS and SASL for connections to that listener.</param>
+    /// <param name="link">Lets a test pause or cut the connections; otherwise null.</param>
     /// <exception cref="FormatException">A server address cannot be parsed.</exception>
-    public QuorumEndpoints(VoterSet voters, IReadOnlyList<string> bootstrapServers, string listener)
+    public QuorumEndpoints(
+        VoterSet voters, IReadOnlyList<string> bootstrapServers, string listener, NodeSecurity security, NetworkLink? link)
     {
+        (Security, Link) = (security, link);
         _listener = listener;
         _bootstrapServers = bootstrapServers.Count;
         Learn(voters);
@@ -39,10 +43,10 @@ public sealed class QuorumEndpoints
     }
 
     /// <summary>How this node authenticates to controllers.</summary>
-    public NodeSecurity Security { get; init; } = NodeSecurity.None;
+    public NodeSecurity Security { get; }
 
     /// <inheritdoc cref="NetworkOptions.Link"/>
-    public NetworkLink? Link { get; init; }
+    public NetworkLink? Link { get; }
 
     /// <summary>The current voters; empty while they are unknown.</summary>
     public IReadOnlyList<int> VoterIds { get; private set; } = [];

@@ -23,6 +23,9 @@ public sealed class TimerQueue : IDisposable
         _thread.Start();
     }
 
+    /// <summary>The clock that the deadlines are measured by.</summary>
+    public TimeProvider Time => _time;
+
     /// <summary>
     /// Creates a queue without a thread: <paramref name="wakeIn"/> receives the milliseconds after which to call <see cref="RunDue"/>.
     /// </summary>

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Tests.Metadata;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
@@ -14,7 +15,7 @@ public sealed class ControllerChannelTests
     [Fact]
     public async Task A_call_that_waits_for_a_leader_resumes_when_one_is_elected()
     {
-        QuorumEndpoints endpoints = new(QuorumAddresses.ParseVoters([]), [], "CONTROLLER");
+        QuorumEndpoints endpoints = new(QuorumAddresses.ParseVoters([]), [], "CONTROLLER", NodeSecurity.None, link: null);
         using ControllerChannel channel = new(endpoints, nodeId: 1, "test", new StandingTime());
         BrokerHeartbeatResponse answer = new();
         Task<BrokerHeartbeatResponse> call = channel.CallAsync(
@@ -64,7 +65,8 @@ public sealed class ControllerChannelTests
     private static QuorumEndpoints LedBy(int id, TcpListener controller)
     {
         controller.Start();
-        QuorumEndpoints endpoints = new(QuorumAddresses.ParseVoters([$"{id}@{controller.LocalEndpoint}"]), [], "CONTROLLER");
+        QuorumEndpoints endpoints = new(
+            QuorumAddresses.ParseVoters([$"{id}@{controller.LocalEndpoint}"]), [], "CONTROLLER", NodeSecurity.None, link: null);
         endpoints.LeaderIs(id);
         return endpoints;
     }

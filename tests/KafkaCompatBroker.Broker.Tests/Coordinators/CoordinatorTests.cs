@@ -43,7 +43,8 @@ public abstract class CoordinatorTests : IDisposable
     protected CoordinatorTests()
     {
         _logs = LogStore.Open(new LogStoreOptions { Directories = [_directory] }, TimeProvider.System, NullLogger.Instance);
-        Host = new PartitionHost(ImageSource.Config(_directory), _logs, TimeProvider.System, NullLogger.Instance);
+        Host = new PartitionHost(
+            ImageSource.Config(_directory), _logs, static (_, _) => { }, fetchers: null, TimeProvider.System, NullLogger.Instance);
         Host.Follow(Images.Publisher);
     }
 

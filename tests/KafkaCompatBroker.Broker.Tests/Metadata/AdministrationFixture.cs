@@ -37,7 +37,9 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         Cluster = new ClusterView(1, ClusterId, resolver, Publisher, this);
         _machine = new MetadataStateMachine(Shell.Publish, static _ => { }, allowsUnstable: true);
         Controller = new LocalController(Shell);
-        Handlers = new AdministrationHandlers(Cluster, Controller, Loggers, new ClientMetrics(new StandingTime()), new StandingTime());
+        StandingTime time = new();
+        TopicCreation creation = new(Controller, Cluster, handlers: null, time, NullLogger.Instance);
+        Handlers = new AdministrationHandlers(Cluster, Controller, creation, Loggers, new ClientMetrics(time), time);
     }
 
     public MetadataPublisher Publisher { get; } = new();
@@ -67,7 +69,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         using var registration = new ControllerRegistration(fixture.Controller, fixture.Cluster, TimeProvider.System, NullLogger.Instance);
         await fixture.Controller.RegisterControllerAsync(
             registration.Describe(new Uuid(4, 4), [new NodeEndpoint("CONTROLLER", "localhost", 9093, 0)]), default);
-        using var lifecycle = new BrokerLifecycle(fixture.Controller, fixture.Cluster, TimeProvider.System, NullLogger.Instance);
+        using var lifecycle = fixture.NewLifecycle();
         BrokerRegistrationRequest request = lifecycle.Describe(
             new Uuid(4, 4), null, [new NodeEndpoint("PLAINTEXT", "localhost", 9092, 0)], [new Uuid(5, 5)], -1);
         await lifecycle.RegisterAsync(request, TimeSpan.Zero, default);
@@ -110,6 +112,10 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         {
             Topics = [new CreateTopicsRequest.CreatableTopic { Name = name, NumPartitions = partitions, ReplicationFactor = 1 }],
         }), default);
+
+    public BrokerLifecycle NewLifecycle() => new(
+        Controller, Cluster, new(static () => [], Failures: null), static () => Task.FromResult(false), TimeProvider.System,
+        NullLogger.Instance);
 
     public void Dispose() => Shell.Dispose();
 }

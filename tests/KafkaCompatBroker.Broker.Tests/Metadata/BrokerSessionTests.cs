@@ -41,7 +41,7 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
     public async Task Startup_fails_instead_of_waiting_when_the_registration_was_replaced()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
-        using BrokerLifecycle replaced = new(fixture.Controller, fixture.Cluster, TimeProvider.System, NullLogger.Instance);
+        using BrokerLifecycle replaced = fixture.NewLifecycle();
         using CancellationTokenSource deadline = new(TimeSpan.FromSeconds(30));
 
         await Assert.ThrowsAsync<BrokerStartException>(() => replaced.UnfenceAsync(deadline.Token));

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Broker.Handlers.Topics;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
@@ -113,7 +114,8 @@ public class DescribeHandlersTests
         HandlerTable controllers = active.AddTo(
             fixture.Handlers.AddToController(new HandlerTable(ApiListeners.Controller, Authorizer.Off), fixture.Controller));
         using var channel = new ControllerChannel(
-            new Broker.Quorum.QuorumEndpoints(Raft.VoterSet.Empty, [], "CONTROLLER"), 1, "test", TimeProvider.System);
+            new Broker.Quorum.QuorumEndpoints(Raft.VoterSet.Empty, [], "CONTROLLER", NodeSecurity.None, link: null), 1, "test",
+            TimeProvider.System);
         HandlerTable brokers = ControllerHandlers.Forward(
             fixture.Handlers.AddToBroker(new HandlerTable(ApiListeners.Broker, Authorizer.Off)), channel, controllers, TimeSpan.Zero);
         Assert.Contains(ApiKey.Metadata, brokers.Registered);

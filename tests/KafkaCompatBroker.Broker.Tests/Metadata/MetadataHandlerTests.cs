@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Broker.Tests.Metadata;
 public class MetadataHandlerTests
 {
     private static async Task<MetadataResponse> AskAsync(AdministrationFixture fixture, short version, MetadataRequest request) =>
-        await new MetadataHandler(fixture.Cluster, fixture.Handlers.Creation)
+        await new MetadataHandler(fixture.Cluster, fixture.Handlers.Creation, fixture.Handlers.RecentlyFenced)
             .HandleAsync(AdministrationFixture.Context(ApiKey.Metadata, version), request, default);
 
     private static MetadataRequest Named(bool allowsCreation, params string[] names) => new()

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
@@ -13,7 +14,7 @@ public sealed class TopicCreationTests
     {
         using var fixture = await AdministrationFixture.StartAsync();
         var controller = new SilentController();
-        var creation = new TopicCreation(controller, fixture.Cluster, TimeProvider.System);
+        var creation = new TopicCreation(controller, fixture.Cluster, handlers: null, TimeProvider.System, NullLogger.Instance);
 
         await creation.CreateAsync(["orders"], default);
         await UntilAsync(() => !controller.Asked.IsEmpty);
@@ -33,7 +34,7 @@ public sealed class TopicCreationTests
     {
         using var fixture = await AdministrationFixture.StartAsync();
         var log = new ListLogger();
-        var creation = new TopicCreation(fixture.Controller, fixture.Cluster, new StandingTime()) { Logger = log };
+        var creation = new TopicCreation(fixture.Controller, fixture.Cluster, handlers: null, new StandingTime(), log);
 
         for (int i = 0; i < 3; i++) await creation.CreateAsync(["__consumer_offsets"], default);
 

@@ -32,7 +32,8 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
         string[] directories = [Directory.CreateDirectory($"{_root}/a").FullName, Directory.CreateDirectory($"{_root}/b").FullName];
         _files = directories.ToDictionary(static path => path, static path => new FaultyFileStore(path));
         _logs = LogStore.Open(new LogStoreOptions { Directories = directories }, System, NullLogger.Instance, path => _files[path]);
-        _host = new PartitionHost(ImageSource.Config(string.Join(',', directories)), _logs, System, NullLogger.Instance);
+        _host = new PartitionHost(
+            ImageSource.Config(string.Join(',', directories)), _logs, static (_, _) => { }, fetchers: null, System, NullLogger.Instance);
         ImageSource images = new();
         _host.Follow(images.Publisher);
         images.Publish(new TopicRecord { Name = "t", TopicId = TopicId }, Led(0), Led(1));

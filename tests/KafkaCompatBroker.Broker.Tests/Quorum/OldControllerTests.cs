@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Tests.Quorum;
 
@@ -20,7 +21,8 @@ public class OldControllerTests
         int port = ((IPEndPoint)old.LocalEndpoint).Port;
         Voter voter = new(new ReplicaKey(2, DirectoryId.Zero), [new VoterEndpoint("CONTROLLER", "127.0.0.1", port)], 0, 0);
         using RaftTransport transport = new(
-            new QuorumEndpoints(new VoterSet([voter]), [], "CONTROLLER"), "cluster", 1, new RaftTransportOptions(20_000, 1024, 1024));
+            new QuorumEndpoints(new VoterSet([voter]), [], "CONTROLLER", NodeSecurity.None, link: null), "cluster", 1,
+            new RaftTransportOptions(20_000, 1024, 1024));
         TaskCompletionSource<RaftMessage> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         transport.Send(
             new RaftVoteRequest(7, 1, 2, 5, new ReplicaKey(1, DirectoryId.Zero), voter.Key, new LogPosition(3, 4), PreVote: true),

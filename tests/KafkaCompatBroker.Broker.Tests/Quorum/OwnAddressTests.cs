@@ -1,6 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Tests.Quorum;
 
@@ -34,7 +35,7 @@ public class OwnAddressTests
     public void Configured_voter_addresses_apply_until_the_log_records_the_voters()
     {
         VoterSet configured = new([new Voter(new ReplicaKey(1, DirectoryId.Zero), [new VoterEndpoint("CONTROLLER", "one", 1)], 0, 0)]);
-        QuorumEndpoints endpoints = new(configured, [], "CONTROLLER");
+        QuorumEndpoints endpoints = new(configured, [], "CONTROLLER", NodeSecurity.None, link: null);
         endpoints.Learn(1, "localhost", 1);
         Assert.Equal(new DnsEndPoint("one", 1), endpoints.Find(1));
         Voter recorded = new(new ReplicaKey(1, new DirectoryId(1, 1)), [new VoterEndpoint("CONTROLLER", "two", 2)], 0, 1);

@@ -171,7 +171,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
         });
     }
 
-    private AuthorizationResult<OffsetFetchResponse> FetchMany(RequestContext context, OffsetFetchRequest request)
+    private static AuthorizationResult<OffsetFetchResponse> FetchMany(RequestContext context, OffsetFetchRequest request)
     {
         bool isById = context.ApiVersion >= FetchesByIdVersion;
         (request.Groups, OffsetFetchRequest.OffsetFetchRequestGroup[] refused) = Split(
@@ -210,7 +210,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
             ],
         };
 
-    private Action<OffsetFetchResponse.OffsetFetchResponseGroup> Take(
+    private static Action<OffsetFetchResponse.OffsetFetchResponseGroup> Take(
         RequestContext context, OffsetFetchRequest.OffsetFetchRequestGroup group, bool isById)
     {
         if (group.Topics is null)

@@ -18,15 +18,14 @@ namespace KafkaCompatBroker.Broker.Handlers.Topics;
 /// (KIP-430, KIP-700). v10+: topic ids; v12+: topics by id, UNKNOWN_TOPIC_ID (KIP-516); v10 and v11 reject ids with INVALID_REQUEST. The
 /// controller id in the response is that of a live broker (KIP-590).
 /// </summary>
-public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation) : IRequestHandler<MetadataRequest, MetadataResponse>
+public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation, RecentlyFenced recentlyFenced)
+    : IRequestHandler<MetadataRequest, MetadataResponse>
 {
     private const short FirstVersionWithNoneAsEmpty = 1;
     private const short FirstVersionWithListenerErrors = 6;
     private const short FirstVersionWithTopicIds = 10;
     private const short FirstVersionByTopicId = 12;
     private const short FirstVersionWithRebootstrap = 13;
-
-    internal RecentlyFenced? RecentlyFenced { get; init; }
 
     /// <summary>
     /// Topics without DESCRIBE get an error, or are left out if all topics are requested. Auto-creation also needs CREATE.
@@ -181,7 +180,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation)
         RequestContext context, MetadataRequest request, MetadataImage image, IEnumerable<TopicImage> topics,
         IEnumerable<MetadataResponseTopic> missing) => new()
         {
-            Brokers = BrokersOf(image, context.ListenerName, NeedsTimeToLeave(context, request) ? RecentlyFenced : null),
+            Brokers = BrokersOf(image, context.ListenerName, NeedsTimeToLeave(context, request) ? recentlyFenced : null),
             ClusterId = cluster.ClusterId,
             ControllerId = cluster.AnyLiveBroker(),
             Topics = [.. topics.Select(topic => Describe(context, request, image, topic)), .. missing],

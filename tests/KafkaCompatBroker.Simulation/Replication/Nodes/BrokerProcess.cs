@@ -51,7 +51,7 @@ internal sealed class BrokerProcess : Actor
         Lane = new DiskLane(this);
         Logs = LogStore.Open(StoreOptions, machine.Clock, NullLogger.Instance, _ => machine.Disk, _ => Lane);
         Proposer = new IsrProposer(this);
-        Host = new(History.Swarm.Settings.OfBroker(Id), Logs, machine.Clock, NullLogger.Instance) { Propose = Proposer.Submit };
+        Host = new(History.Swarm.Settings.OfBroker(Id), Logs, Proposer.Submit, fetchers: null, machine.Clock, NullLogger.Instance);
         Host.Load(History.Metadata.Image);
         PreviousEpoch = new NodeDirectories(Logs, Logs.Directories, Logs.Directories[0], ClusterSettings.ClusterId, new TieredLogs(Id, []))
             .PreviousEpoch;
