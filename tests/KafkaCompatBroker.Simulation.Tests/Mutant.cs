@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace KafkaCompatBroker.Simulation.Tests;
 
 /// <summary>One change of the core's sources that makes it wrong.</summary>
@@ -29,9 +31,9 @@ public sealed record Mutant(
 
     private string Replace(string text, string original, string replacement)
     {
-        var first = text.IndexOf(original, StringComparison.Ordinal);
-        Assert.True(
-            first >= 0 && text.IndexOf(original, first + 1, StringComparison.Ordinal) < 0, $"{File} does not hold once: {original}");
-        return text.Replace(original, replacement, StringComparison.Ordinal);
+        // Any white space matches any other, so that a mutant survives a change of the line breaks.
+        string pattern = string.Join(@"\s+", Regex.Split(original, @"\s+").Select(Regex.Escape));
+        Assert.True(Regex.Count(text, pattern) == 1, $"{File} does not contain exactly once: {original}");
+        return Regex.Replace(text, pattern, _ => replacement);
     }
 }
