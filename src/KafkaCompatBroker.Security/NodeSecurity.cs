@@ -53,7 +53,7 @@ public sealed class NodeSecurity
             }
             catch (BrokerConfigException cause) when (mayBeAlone)
             {
-                refused($"This node cannot log in at listener {properties.Listener} of other nodes. {cause.Message}");
+                refused($"This node cannot authenticate to listener {properties.Listener} of other nodes. {cause.Message}");
                 return (_, _) => throw new IOException(cause.Message);
             }
         }
@@ -80,7 +80,7 @@ public sealed class NodeSecurity
     {
         ScramHash? hash = ScramHash.Of(mechanism);
         if (hash is null && mechanism is not (SaslMechanisms.Plain or SaslMechanisms.OAuth or SaslMechanisms.Kerberos))
-            throw new BrokerConfigException($"There is no log-in by {mechanism}: expected {SaslMechanisms.Listed}.");
+            throw new BrokerConfigException($"Unsupported SASL mechanism {mechanism}: expected {SaslMechanisms.Listed}.");
         // In Java, the username and password of any login module work for every mechanism that needs them.
         JaasModule module = properties.JaasModule(mechanism, orWithOption: "username")
             ?? throw new BrokerConfigException(properties.MissingModule(mechanism));

@@ -10,7 +10,7 @@ internal static class IgnoredProperties
     private const string NoReports = "it reports nothing. Metrics are on /metrics of http.listener and can be sent by OTLP";
     private const string OwnAssignors = "only Kafka's own assignors are built in";
 
-    // Plug-ins whose absence neither loses data nor weakens security. JavaSecurityClasses rejects the others.
+    // Plug-ins whose absence neither loses data nor weakens security. SecurityPluginClasses rejects the others.
     private static readonly (string Property, string BuiltIn, string Consequence)[] Plugins =
     [
         ("metric.reporters", JmxReporter, NoReports),

@@ -65,7 +65,7 @@ internal sealed class TokenGrant
             string answer = await _endpoint.AskAsync(Fill).ConfigureAwait(false);
             if (_endpoint.IsFile) return answer.Trim();
             var fields = JsonText.ObjectOf(Encoding.UTF8.GetBytes(answer));
-            return fields.Text("access_token") ?? fields.Text("id_token") ?? throw new FormatException("the answer has no access_token");
+            return fields.Text("access_token") ?? fields.Text("id_token") ?? throw new FormatException("the response has no access_token");
         }
         catch (Exception cause) when (OperatorInput.IsUnreadable(cause))
         {

@@ -59,7 +59,7 @@ internal sealed class TokenHolder
         try
         {
             string token = await _fetch().ConfigureAwait(false);
-            long endsMs = JwtToken.Parse(token)?.EndsAtMs ?? throw new IOException("What the issuer gives is no JWT with an end.");
+            long endsMs = JwtToken.Parse(token)?.EndsAtMs ?? throw new IOException("The token is not a JWT with an exp claim.");
             return new Held(token, endsMs, _refresh.DueMs(NowMs, endsMs, Random.Shared.NextDouble()));
         }
         catch (IOException cause)

@@ -75,7 +75,7 @@ public sealed class ScramClient(ScramHash hash, string user, string password, st
 
     private static string ValueOf(string[] parts, string key) =>
         parts.FirstOrDefault(part => part.StartsWith(key, StringComparison.Ordinal))?[key.Length..]
-            ?? throw new FormatException("the server's answer cannot be read");
+            ?? throw new FormatException("the server's response cannot be read");
 
     private static byte[] Base64(string text) => Convert.FromBase64String(text);
 
