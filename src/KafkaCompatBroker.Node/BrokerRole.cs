@@ -29,7 +29,9 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
 
-/// <summary>The parts of a node whose process.roles has broker: replicas, coordinators, and its life in the cluster.</summary>
+/// <summary>
+/// The parts of a node with the broker role: replicas, coordinators, and the broker lifecycle (registration and heartbeats).
+/// </summary>
 internal sealed class BrokerRole
 {
     private readonly NodeSite _node;
@@ -48,7 +50,7 @@ internal sealed class BrokerRole
         PeerListener peers = new(node.Config.InterBrokerListener, node.Protection.AtBrokers(), node.Config.Link);
         ILogger ofReplicas = node.Loggers.CreateLogger<PartitionHost>();
         IsrProposals proposals = new(controller, NodeId, () => lifecycle.BrokerEpoch, node.Time, ofReplicas);
-        node.Stops.Add("proposals of in-sync replicas", async _ =>
+        node.Stops.Add("ISR change requests", async _ =>
         {
             await proposals.StopAsync().ConfigureAwait(false);
             proposals.Dispose();
@@ -76,7 +78,7 @@ internal sealed class BrokerRole
         new TransactionHandlers(transactions, groups, host, cluster).AddToBroker(brokers);
         node.Observation.Health.LoadProgress = () => directories.Logs.LoadProgress;
         node.Observation.Watch(host, groups, cluster, peers);
-        node.Stops.Add("questions for lag", _ => node.Observation.Stop());
+        node.Stops.Add("offset requests for lag", _ => node.Observation.Stop());
         FetchSessions sessions = new(
             node.Config.Values.Int("max.incremental.fetch.session.cache.slots"), FetchSessions.EvictionMs, new Random());
         DataHandlers data = new(host, directories.Logs, cluster, node.Timers, transactions.Verifier, sessions);
@@ -111,7 +113,9 @@ internal sealed class BrokerRole
 
     private int NodeId => _node.Config.NodeId;
 
-    /// <summary>Keeps a slow disk from holding up the threads of the network; before any request is served.</summary>
+    /// <summary>
+    /// Starts the watcher that keeps a slow disk from blocking the network threads. Call it before any request is served.
+    /// </summary>
     public void WatchDisks(NetworkServer network)
     {
         StalledDirectories stalls = new(_host, network, _node.Loggers.CreateLogger<PartitionHost>());
@@ -120,8 +124,8 @@ internal sealed class BrokerRole
     }
 
     /// <summary>
-    /// Opens the logs, registers the broker with what they say of its last run, takes its replicas as the cluster has them then, and waits
-    /// until it is unfenced.
+    /// Loads the logs, registers the broker with the previous broker epoch that they record, applies its current replica assignments, and
+    /// waits until it is unfenced.
     /// </summary>
     public async Task StartAsync(
         MetadataPublisher publisher, Uuid incarnationId, List<NodeEndpoint> advertised, IReadOnlyDictionary<string, IPEndPoint> bound,
@@ -152,7 +156,7 @@ internal sealed class BrokerRole
         _lifecycle.Follow(publisher);
         await _lifecycle.UnfenceAsync(token).ConfigureAwait(false);
         _lifecycle.KeepAlive(TimeSpan.FromMilliseconds(_node.Config.Values.Int("broker.heartbeat.interval.ms")));
-        _node.Stops.Add("broker's life in the cluster", async isClean =>
+        _node.Stops.Add("broker lifecycle", async isClean =>
         {
             if (isClean && _node.Config.Values.Boolean("controlled.shutdown.enable"))
                 await _lifecycle.ShutDownAsync(CancellationToken.None).ConfigureAwait(false);

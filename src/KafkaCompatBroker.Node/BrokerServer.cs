@@ -32,8 +32,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Node;
 
 /// <summary>
-/// One node, composed by hand: the order in which it starts is <see cref="StartPartsAsync"/>, the order in which it stops
-/// is the reverse. Nothing is process-wide: several nodes may run in one process, on any ports.
+/// One node, composed without dependency injection. <see cref="StartPartsAsync"/> defines the startup order; shutdown runs in reverse. No
+/// state is process-wide, so several nodes may run in one process, on any ports.
 /// </summary>
 public sealed class BrokerServer : IAsyncDisposable
 {
@@ -75,25 +75,25 @@ public sealed class BrokerServer : IAsyncDisposable
     /// <summary>Bound addresses by listener name, with the ports that the kernel chose for port 0.</summary>
     public IReadOnlyDictionary<string, IPEndPoint> Endpoints => _listeners?.Endpoints ?? new Dictionary<string, IPEndPoint>();
 
-    /// <summary>Where metrics and health are told by HTTP; null when nowhere.</summary>
+    /// <summary>The HTTP endpoint for metrics and health checks; null when there is none.</summary>
     public IPEndPoint? HttpEndpoint => _http?.Endpoint;
 
-    /// <summary>Fetches that wait for records now.</summary>
+    /// <summary>The number of delayed fetches, which are waiting for records.</summary>
     public int DelayedFetchCount => _broker?.WaitingFetches.Count ?? 0;
 
-    /// <summary>Whether somebody stopped it.</summary>
+    /// <summary>Whether the node has been stopped or killed, or is being stopped.</summary>
     public bool IsStopped => Volatile.Read(ref _isStopped) != 0;
 
-    /// <summary>Completes with the cause when the node can serve no longer and must be stopped.</summary>
+    /// <summary>Completes with the cause when the node has a fatal error and must be stopped.</summary>
     public Task<Exception> Failure => _services.Failure;
 
-    /// <summary>Starts a node; it serves when the task completes.</summary>
-    /// <param name="config">Its properties.</param>
-    /// <param name="loggers">Where it logs to.</param>
+    /// <summary>Starts a node. It serves requests when the task completes.</summary>
+    /// <param name="config">The node's properties.</param>
+    /// <param name="loggers">The logger factory for the node.</param>
     /// <param name="time">Null for the system's clock.</param>
     /// <param name="beforeServing">Runs on a broker that has joined the cluster, before it accepts clients and reports ready.</param>
     /// <param name="token">Cancels the start.</param>
-    /// <exception cref="BrokerStartException">The operator has to do something; the message says what.</exception>
+    /// <exception cref="BrokerStartException">The node cannot start until the operator fixes what the message describes.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled first; everything is stopped again.</exception>
     public static async Task<BrokerServer> StartAsync(
         BrokerConfig config, ILoggerFactory loggers, TimeProvider? time = null,
@@ -113,20 +113,22 @@ public sealed class BrokerServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Controlled shutdown: leadership is given up, requests are answered, logs are closed so that the next start is quick.
+    /// Controlled shutdown: hands over leadership, responds to the requests in flight, and closes the logs so that the next start is quick.
     /// </summary>
     public Task StopAsync() => StopPartsAsync(isClean: true);
 
-    /// <summary>Ends as if the process had been killed: nobody is told, connections break, and the next start recovers the logs.</summary>
+    /// <summary>
+    /// Stops as if the process had been killed: other nodes are not notified, connections break, and the next start recovers the logs.
+    /// </summary>
     public Task KillAsync() => StopPartsAsync(isClean: false);
 
-    /// <summary>Asks the active controller for topics, in the name of whoever runs this node.</summary>
+    /// <summary>Sends a CreateTopics request to the active controller, on behalf of the application that runs this node.</summary>
     public Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request, CancellationToken token) =>
         _controller!.CreateTopicsAsync(request, token);
 
     public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
 
-    /// <summary>A start waits for the metadata log, which may fail meanwhile, for example on a record of a newer release.</summary>
+    /// <summary>Startup waits for the metadata log, which may fail in the meantime, for example on a record of a newer release.</summary>
     private async Task StartUnlessFailedAsync(Func<BrokerServer, CancellationToken, Task>? beforeServing, CancellationToken token)
     {
         using var abort = CancellationTokenSource.CreateLinkedTokenSource(token);
@@ -147,7 +149,7 @@ public sealed class BrokerServer : IAsyncDisposable
     {
         NodeDirectories directories = NodeDirectories.Open(_config, _time, _loggers);
         ClusterId = directories.ClusterId;
-        // Who was not registered has changed nothing: what was true of the last run is still true.
+        // A broker that never registered has not changed its logs, so the previous broker epoch still applies.
         _services.Stops.Add("logs", isClean => directories.Logs.Close(
             isClean, _broker is { BrokerEpoch: >= 0 } ? _broker.BrokerEpoch : directories.PreviousEpoch));
         TimerQueue timers = new(_time);
@@ -223,7 +225,7 @@ public sealed class BrokerServer : IAsyncDisposable
         return shell;
     }
 
-    /// <summary>The way to whichever controller is active, for this node and for its clients.</summary>
+    /// <summary>Creates the channels to the active controller, for this node's own requests and for forwarded client requests.</summary>
     private ActiveController FindController(
         ControllerShell? shell, QuorumEndpoints endpoints, HandlerTable brokers, HandlerTable controllers)
     {
@@ -236,12 +238,12 @@ public sealed class BrokerServer : IAsyncDisposable
         });
         TimeSpan requestTimeout = TimeSpan.FromMilliseconds(_config.Values.Int("request.timeout.ms"));
         ControllerHandlers.Forward(brokers, requests, shell is null ? null : controllers, requestTimeout);
-        // Half of a session: a heartbeat that is lost leaves time for another.
+        // Half of the session timeout, so that a lost heartbeat leaves time for another.
         TimeSpan heartbeatTimeout = TimeSpan.FromMilliseconds(_config.Values.Int("broker.session.timeout.ms") / 2.0);
         return new ActiveController(shell, lifecycle, requests, heartbeatTimeout, requestTimeout);
     }
 
-    /// <summary>Takes part in the quorum, as a voter or as one who follows.</summary>
+    /// <summary>Joins the quorum, as a voter or as an observer.</summary>
     private async Task JoinAsync(MetadataLog metadataLog, IMetadataStateMachine machine, RaftTransport transport, CancellationToken token)
     {
         metadataLog.Start(machine, _services.Fail, transport);
@@ -260,7 +262,7 @@ public sealed class BrokerServer : IAsyncDisposable
         ControllerShell shell, ActiveController controller, ClusterView cluster, TimerQueue timers, IReadOnlyList<VoterEndpoint> own)
     {
         ControllerChores chores = new(shell, timers, _config.Values, _logger);
-        _services.Stops.Add("chores of the controller", _ => chores.Stop());
+        _services.Stops.Add("controller's periodic tasks", _ => chores.Stop());
         chores.Start();
         _listeners!.Start(isController: true);
         _listeners.StartWithAcls(_publisher, _incarnationId);

@@ -7,8 +7,8 @@ using KafkaCompatBroker.WebConsole.Cluster;
 namespace KafkaCompatBroker.Node;
 
 /// <summary>
-/// The series of kafka_exporter for the whole cluster on one page, for jobs and dashboards that know one instance. This broker asks all
-/// brokers as a client does, in its own name, so those of Apache Kafka answer, too.
+/// Serves kafka_exporter's series for the whole cluster on one page, for jobs and dashboards that scrape a single instance. This broker
+/// queries all brokers as a client, with its own credentials, so Apache Kafka brokers respond too.
 /// </summary>
 internal sealed class ClusterMetricsRoute(ConsoleNode node)
 {
@@ -17,7 +17,7 @@ internal sealed class ClusterMetricsRoute(ConsoleNode node)
     // Lower than that of the node's own metrics, because each request makes every broker work.
     private const double ProcessorShare = 0.1;
 
-    // One at a time, because making a response takes far more memory than the response has.
+    // One request at a time, because building a response takes far more memory than the response itself.
     public HttpRoute CreateRoute() =>
         new("GET", "/metrics/cluster", new RequestQueue(concurrency: 1, ProcessorShare, node.Time), RespondAsync);
 
@@ -32,7 +32,7 @@ internal sealed class ClusterMetricsRoute(ConsoleNode node)
             .WaitAsync(cancellation).ConfigureAwait(false);
         BrokerListMetrics.Write(writer, node.Image, node.Config.InterBrokerListener);
         writer.Add(
-            Metric.Gauge("kafka_brokers_silent", "Brokers that did not answer: their offsets and groups are missing here."),
+            Metric.Gauge("kafka_brokers_silent", "Brokers that did not respond: their offsets and groups are missing here."),
             snapshot.Unresponsive.Length);
         List<LeaderSeries> partitions =
         [
@@ -68,7 +68,7 @@ internal sealed class ClusterMetricsRoute(ConsoleNode node)
         {
             GroupProgress?[] responses = await Task.WhenAll(some.Select(summary => SendAsync(link, summary))).ConfigureAwait(false);
 
-            // A coordinator that does not respond is not waited for again and again.
+            // If a coordinator does not respond, skip its remaining groups instead of waiting for each chunk.
             if (responses.All(static progress => progress is null)) return;
             groups.AddRange(responses.OfType<GroupProgress>());
         }

@@ -17,7 +17,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
 
-/// <summary>Shows the parts of a node to its console, which knows nothing of the broker.</summary>
+/// <summary>Exposes the parts of a node to the console, which does not reference the broker.</summary>
 internal sealed class ConsoleNode(
     NodeSite node, ClusterView cluster, NetworkServer network, Func<IReadOnlyDictionary<string, IPEndPoint>> endpoints,
     Authorizer authorizer, RecentWarnings warnings) : IConsoleNode
@@ -66,12 +66,12 @@ internal sealed class ConsoleNode(
 
     public ILogger Logger => node.Logger;
 
-    /// <summary>How this node reaches brokers in its own name.</summary>
+    /// <summary>How this node connects to brokers with its own credentials.</summary>
     public PeerListener InterBroker => _interBroker.Value;
 
     public void Add(ListenerIdentity listener) => _listeners[listener.Name] = listener;
 
-    // Without an authorizer there are no rights to give up.
+    // Without an authorizer there are no ACLs to apply, so the user's principal is not forwarded.
     public PeerListener ListenerFor(Principal user, IPAddress host) =>
         InterBroker with { Introduction = authorizer.IsOn ? Introduction.Of(user, host) : null };
 

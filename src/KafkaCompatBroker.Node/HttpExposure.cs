@@ -6,12 +6,12 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
 
-/// <summary>Warns the operator of what other machines can read by HTTP without logging in.</summary>
+/// <summary>Warns the operator about what other machines can read over HTTP without authentication.</summary>
 internal static partial class HttpExposure
 {
-    /// <param name="node">With its listeners bound.</param>
-    /// <param name="endpoints">Where it serves HTTP.</param>
-    /// <param name="metricsOnly">Where it serves nothing but metrics, or null.</param>
+    /// <param name="node">The node, with its listeners bound.</param>
+    /// <param name="endpoints">The endpoints that serve HTTP.</param>
+    /// <param name="metricsOnly">The endpoint that serves only metrics, or null.</param>
     public static void Warn(IConsoleNode node, IEnumerable<IPEndPoint> endpoints, IPEndPoint? metricsOnly = null)
     {
         if (Reachable(endpoints) is { Length: > 0 } console && MessageAccess.IsOpenToAll(node)) MessagesExposed(node.Logger, console);
@@ -34,6 +34,6 @@ internal static partial class HttpExposure
     [LoggerMessage(
         661, LogLevel.Warning,
         "Anybody who reaches {Endpoints} can read the names of topics, groups and users in /metrics and /jolokia, whatever the ACLs say. "
-        + "Set {Property}=true to demand a log-in, or false to accept this")]
+        + "Set {Property}=true to require authentication, or false to accept this")]
     private static partial void NamesExposed(ILogger logger, string endpoints, string property);
 }

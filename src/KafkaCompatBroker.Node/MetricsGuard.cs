@@ -14,8 +14,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Node;
 
 /// <summary>
-/// Demands a log-in for metrics: Basic or Bearer credentials that a SASL listener of this node accepts, or a client certificate. The user
-/// needs Describe on the cluster, because metrics name all topics and groups.
+/// Requires authentication for metrics: Basic or Bearer credentials that a SASL listener of this node accepts, or a client certificate. The
+/// user needs Describe on the cluster, because metrics name all topics and groups.
 /// </summary>
 internal sealed partial class MetricsGuard
 {
@@ -26,9 +26,9 @@ internal sealed partial class MetricsGuard
     private readonly Func<IEnumerable<SaslListener>> _listeners;
     private readonly RequestQueue _attempts;
 
-    /// <param name="node">Has the ACLs.</param>
-    /// <param name="listeners">Those whose users may log in, as they are now.</param>
-    /// <exception cref="BrokerConfigException">Nobody could log in.</exception>
+    /// <param name="node">Supplies the ACLs.</param>
+    /// <param name="listeners">Supplies the current SASL listeners, whose users may authenticate.</param>
+    /// <exception cref="BrokerConfigException">No client could authenticate.</exception>
     public MetricsGuard(IConsoleNode node, Func<IEnumerable<SaslListener>> listeners)
     {
         _node = node;
@@ -59,7 +59,7 @@ internal sealed partial class MetricsGuard
 
         AuthenticationFailed(_node.Logger, request.RemoteAddress);
 
-        // It keeps its turn and cannot be cancelled, so it slows all guessing.
+        // The delay holds the queue's only slot and cannot be cancelled, so it slows down all password guessing.
         TimeSpan delay = _listeners().Select(static sasl => sasl.FailureDelay).DefaultIfEmpty().Max();
         await Task.Delay(delay, _node.Time).ConfigureAwait(false);
         return Unauthorized;

@@ -11,7 +11,9 @@ using KafkaCompatBroker.WebConsole;
 
 namespace KafkaCompatBroker.Node;
 
-/// <summary>Where a node answers HTTP, the console included: on a port of its own and, on request, on its plain listeners.</summary>
+/// <summary>
+/// Serves a node's HTTP routes, including the console: on a dedicated port and, if configured, on its PLAINTEXT listeners.
+/// </summary>
 internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDisposable
 {
     private const string Index = "/metrics\n/metrics/confluent\n/metrics/cluster\n/metrics/clients\n"
@@ -21,28 +23,30 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
     private ConsoleRoutes? _console;
     private HttpServer? _server;
 
-    /// <summary>The port of its own; null when there is none.</summary>
+    /// <summary>The dedicated HTTP endpoint; null when there is none.</summary>
     public IPEndPoint? Endpoint { get; private set; }
 
     public bool IsWanted => Config.Port is not null || Config.MetricsListener.Port is not null || Config.Console.IsOnKafkaListeners;
 
     private ObservationConfig Config => node.Config.Observation;
 
-    /// <summary>Is told of every listener of Kafka before it is bound, and gives what is to answer there.</summary>
+    /// <summary>
+    /// Called for every Kafka listener before it is bound. Returns the service for that listener, which may also serve HTTP.
+    /// </summary>
     public ListenerService Join(ListenerService kafka)
     {
         ListenerIdentity listener = kafka.Identity;
         if (!IsWanted) return kafka;
         bool isOfBroker = listener.Kind == ApiListeners.Broker;
 
-        // The users of a controller's listener are nodes; they count only where the node has no other listener.
+        // The users of a controller listener are nodes, so they count only if the node has no broker listener.
         if (isOfBroker || !node.Config.IsBroker) _listeners[listener.Name] = listener;
         if (!isOfBroker) return kafka;
         node.Add(listener);
         return IsShared(listener) ? kafka with { Handler = new SharedPort(kafka.Handler, this) } : kafka;
     }
 
-    /// <summary>Before listeners accept. A port that is taken is no reason not to serve Kafka's clients.</summary>
+    /// <summary>Call it before the listeners accept connections. If the HTTP port is in use, the node still serves Kafka clients.</summary>
     public void Open(HttpRoute[] health, HttpRoute[] metrics)
     {
         _console = new(node);

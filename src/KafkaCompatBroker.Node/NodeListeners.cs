@@ -15,13 +15,13 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Node;
 
 /// <summary>
-/// The listeners of a node: those of its properties file from the start on, and those of brokers as the dynamic property <c>listeners</c>
-/// has them now (KIP-226). Ports open and close one by one; connections to listeners that stay are not touched.
+/// A node's listeners: those in its properties file at startup, and afterwards the broker listeners of the dynamic config <c>listeners</c>
+/// (KIP-226). Ports are opened and closed individually; connections to unchanged listeners are not affected.
 /// </summary>
 /// <param name="config">The node's properties.</param>
 /// <param name="network">Where listeners are bound.</param>
-/// <param name="serve">Makes what answers on a listener, and how it is encrypted.</param>
-/// <param name="logger">For listeners that cannot be changed.</param>
+/// <param name="serve">Creates a listener's connection handler and TLS transport.</param>
+/// <param name="logger">Logs listener changes that fail.</param>
 internal sealed class NodeListeners(
     BrokerConfig config, NetworkServer network, Func<ListenerConfig, ListenerService> serve, ILogger logger)
 {
@@ -55,11 +55,14 @@ internal sealed class NodeListeners(
         }
     }
 
-    /// <summary>Lets the listeners of controllers or brokers accept, but for those of <see cref="StartWithAcls"/>.</summary>
+    /// <summary>
+    /// Starts accepting connections on the controller listeners or the broker listeners, except those of <see cref="StartWithAcls"/>.
+    /// </summary>
     public void Start(bool isController) => Start(listener => listener.IsController == isController && !WaitsForAcls(listener));
 
     /// <summary>
-    /// Lets those listeners of a controller accept that early.start.listeners leaves out, once it has read the log up to its own start.
+    /// Starts the controller listeners that are not in early.start.listeners, once the controller has read the metadata log up to its own
+    /// registration.
     /// </summary>
     public void StartWithAcls(MetadataPublisher publisher, Uuid incarnationId)
     {
@@ -78,20 +81,20 @@ internal sealed class NodeListeners(
             || image.Controllers.GetValueOrDefault(config.NodeId)?.IncarnationId == incarnationId;
     }
 
-    /// <summary>Opens and closes the listeners of brokers from now on as the dynamic properties of this node say.</summary>
+    /// <summary>From now on, opens and closes broker listeners according to this node's dynamic configs.</summary>
     public void Follow(MetadataPublisher publisher) => publisher.Follow(TakeOver, (before, after, _) =>
     {
         if (!ReferenceEquals(before.Configs, after.Configs))
             TakeOver(after);
     });
 
-    /// <summary>Changes nothing any more.</summary>
+    /// <summary>Stops applying changes.</summary>
     public void Stop()
     {
         lock (_changing) _isStopped = true;
     }
 
-    // The ACLs come through the listener of the quorum, so that one cannot wait for them.
+    // The ACLs arrive through the quorum's listener, so that listener cannot wait for them.
     private bool WaitsForAcls(ListenerConfig listener) => listener.IsController && listener.Name != config.ControllerListener
         && !string.IsNullOrWhiteSpace(config.Values.Text("authorizer.class.name"))
         && config.Resolver.StaticConfigs.ContainsKey(EarlyListeners)
@@ -103,7 +106,7 @@ internal sealed class NodeListeners(
             if (which(listener)) loop.Start();
     }
 
-    // Names of hosts are looked up: not on the thread that publishes. Always the newest image counts.
+    // Runs on the thread pool, because DNS lookups must not block the publishing thread. The newest image always applies.
     private void TakeOver(MetadataImage image)
     {
         _newest = image;
@@ -179,5 +182,5 @@ internal sealed class NodeListeners(
     }
 }
 
-/// <summary>What answers on a listener, and what puts its connections behind TLS; null for plain text.</summary>
+/// <summary>A listener's identity, its connection handler, and its TLS transport (null for plain text).</summary>
 internal sealed record ListenerService(ListenerIdentity Identity, IConnectionHandler Handler, ITransportFactory? Transports);

@@ -41,7 +41,7 @@ internal static partial class NodeLog
     [LoggerMessage(207, LogLevel.Error, "Listener {Listener} cannot be opened on {Address}: {Reason}")]
     public static partial void ListenerNotOpened(ILogger logger, string listener, string address, string reason);
 
-    [LoggerMessage(208, LogLevel.Warning, "{Property}: no metrics and no health are told on {Address}: {Reason}")]
+    [LoggerMessage(208, LogLevel.Warning, "{Property}: cannot serve metrics and health checks on {Address}: {Reason}")]
     public static partial void NotObservable(ILogger logger, string property, string address, string reason);
 
     [LoggerMessage(650, LogLevel.Information, "The console is at {Scheme}://{Endpoint}/")]

@@ -20,8 +20,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Node;
 
 /// <summary>
-/// Lets others watch a node: composes what it measures, shows that on its meter and opens the endpoint that tells it. While nobody asks
-/// nothing is measured.
+/// A node's monitoring: collects its metric sources, publishes them on its meter and opens the HTTP endpoint. Nothing is measured until
+/// metrics are requested.
 /// </summary>
 internal sealed class NodeObservation(ObservationConfig config, TimeProvider time, LeveledLoggers loggers, ILogger logger)
 {
@@ -29,19 +29,19 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
 
     private PartitionEnds? _ends;
 
-    /// <summary>Told by whoever starts and stops the node.</summary>
+    /// <summary>Updated by the code that starts and stops the node.</summary>
     public NodeHealth Health { get; } = new();
 
     /// <summary>The metrics that clients have pushed.</summary>
     public ClientMetrics Clients { get; } = new(time);
 
-    /// <summary>Parts of the node, named before it is opened.</summary>
+    /// <summary>Adds metric sources; call it before <see cref="Open"/>.</summary>
     public void Watch(params ReadOnlySpan<IMetricsSource> sources) => _sources.AddRange(sources);
 
     /// <summary>What is damaged or lost in the replicas of this node; nothing on a controller.</summary>
     public List<DamagedOffsets> FindDamage() => _sources.OfType<DamageMetrics>().FirstOrDefault()?.FindDamage() ?? [];
 
-    /// <summary>Gives what measures the requests of the node.</summary>
+    /// <summary>Creates the node's request metrics.</summary>
     public RequestMetrics WatchRequests(Meter meter, ActivitySource spans)
     {
         RequestMetrics requests = new(meter) { Trace = new(spans, config.SlowRequest, time, loggers.CreateLogger<RequestTrace>()) };
@@ -49,7 +49,7 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
         return requests;
     }
 
-    /// <summary>The node is a controller.</summary>
+    /// <summary>Adds the controller's metrics.</summary>
     public void Watch(ControllerShell controller, ClusterView cluster, MetadataPublisher publisher)
     {
         ElectionCounts elections = new();
@@ -58,11 +58,11 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
         Watch(new ControllerMetrics(cluster, controller, elections), new OfflineMetrics(cluster));
     }
 
-    /// <summary>The node is a broker.</summary>
-    /// <param name="partitions">Its replicas.</param>
+    /// <summary>Adds the broker's metrics.</summary>
+    /// <param name="partitions">The broker's replicas.</param>
     /// <param name="groups">The groups that it coordinates.</param>
     /// <param name="cluster">The newest image.</param>
-    /// <param name="peers">How it reaches other brokers.</param>
+    /// <param name="peers">How it connects to other brokers.</param>
     public void Watch(PartitionHost partitions, CoordinatorRuntime<GroupShard> groups, ClusterView cluster, PeerListener peers)
     {
         _ends = new PartitionEnds(
@@ -71,16 +71,16 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
         Watch(new TrafficMetrics(partitions), new PartitionMetrics(partitions));
     }
 
-    /// <summary>Asks other brokers nothing any more.</summary>
+    /// <summary>Stops sending requests to other brokers.</summary>
     public void Stop() => _ends?.Dispose();
 
-    /// <summary>Publishes the instruments, and gives the pages to the endpoint if there is to be one.</summary>
+    /// <summary>Publishes the instruments, and passes the routes to the HTTP endpoint if one is configured.</summary>
     /// <param name="http">The endpoint.</param>
-    /// <param name="network">Has the connections.</param>
-    /// <param name="meter">Where the instruments are.</param>
+    /// <param name="network">Supplies the connections.</param>
+    /// <param name="meter">The meter that gets the instruments.</param>
     /// <param name="cluster">The newest image.</param>
     /// <param name="quorum">The quorum as this node sees it.</param>
-    /// <param name="controller">Asked for the quorum when another node leads it.</param>
+    /// <param name="controller">Receives DescribeQuorum requests when another node leads the quorum.</param>
     public void Open(
         NodeHttp http, NetworkServer network, Meter meter, ClusterView cluster, IQuorumView quorum, ActiveController controller)
     {

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
 
-/// <summary>What a node has, whatever its roles are.</summary>
+/// <summary>The dependencies that all roles of a node share.</summary>
 internal sealed record NodeSite(
     BrokerConfig Config, TimerQueue Timers, ILoggerFactory Loggers, NodeProtection Protection, NodeObservation Observation,
     NodeServices Services)

@@ -3,7 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
 
-/// <summary>Stops the parts of a node in the reverse order of their start. Each is told whether the stop is a clean one.</summary>
+/// <summary>
+/// Stops the parts of a node in the reverse order of their start. Each receives a flag that says whether the shutdown is clean.
+/// </summary>
 internal sealed class StopOrder
 {
     private readonly Stack<(string Part, Func<bool, Task> Stop)> _stops = new();

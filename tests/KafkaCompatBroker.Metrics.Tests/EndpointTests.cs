@@ -200,7 +200,7 @@ public sealed class EndpointTests : IAsyncLifetime
         string taken = _broker.Server.HttpEndpoint!.ToString();
         await using TestBroker second = await TestBroker.StartAsync(new Dictionary<string, string> { ["http.listener"] = taken }, log);
         Assert.Null(second.Server.HttpEndpoint);
-        string warning = $"http.listener: no metrics and no health are told on {taken}";
+        string warning = $"http.listener: cannot serve metrics and health checks on {taken}";
         Assert.Contains(log.Lines, line => line.StartsWith($"Warning {warning}", StringComparison.Ordinal));
     }
 }
