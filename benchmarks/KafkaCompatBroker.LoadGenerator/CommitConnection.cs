@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.LoadGenerator;
 
 /// <summary>
-/// Commits one offset of every partition of the topic, as a consumer that assigns itself does. With one in flight the group is another one
-/// each time, so that a run leaves as many offsets in the coordinator's log as it counted.
+/// Commits one offset for every partition of the topic, as a consumer with manual assignment does. With one request in flight each commit
+/// uses a new group, so a run leaves as many offsets in the coordinator's log as it counted.
 /// </summary>
 internal sealed class CommitConnection(WireClient client, LoadOptions options, int index) : LoadConnection(client, options.Depth)
 {
@@ -62,7 +62,7 @@ internal sealed class CommitConnection(WireClient client, LoadOptions options, i
             var error = (ErrorCode)BinaryPrimitives.ReadInt16BigEndian(answer[(_firstErrorAt + (partition * 6))..]);
             if (error != ErrorCode.None) throw new IOException($"commit failed: {error}");
         }
-        // A byte an offset, so that --bytes can end a run by their number.
+        // Counts one byte per offset, so that --bytes can end a run after a number of offsets.
         return (options.Partitions, options.Partitions);
     }
 

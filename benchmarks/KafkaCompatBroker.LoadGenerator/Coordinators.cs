@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
-/// <summary>Waits until coordinators serve: their topics are created by the first who asks, and loaded after a start.</summary>
+/// <summary>Waits until coordinators are available: their topics are created by the first request, and loaded after a start.</summary>
 internal static class Coordinators
 {
     public const sbyte Group = 0;
@@ -21,7 +21,7 @@ internal static class Coordinators
             Thread.Sleep(PollMs);
         }
 
-        // A coordinator is named before it serves.
+        // FindCoordinator names a coordinator before it has finished loading.
         if (kind == Group) AwaitOffsets(client, key);
     }
 

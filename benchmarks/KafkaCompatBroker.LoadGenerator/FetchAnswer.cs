@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
-/// <summary>Finds the records in an answer about one partition without decoding all of it: the generator must be cheap.</summary>
+/// <summary>Finds the records in a Fetch response for one partition without decoding all of it: the generator must be cheap.</summary>
 internal sealed class FetchAnswer(string topic)
 {
     private const short Version = 11;

@@ -18,7 +18,7 @@ internal sealed class GroupMember(LoadOptions options, string group) : IDisposab
 
     public int Generation { get; private set; } = -1;
 
-    /// <summary>Joins and syncs until it is in a generation with its assignment.</summary>
+    /// <summary>Sends JoinGroup and SyncGroup until the member is in a generation and has its assignment.</summary>
     /// <returns>How many members that generation has when this one leads it, else 0.</returns>
     public int Join()
     {
@@ -67,7 +67,7 @@ internal sealed class GroupMember(LoadOptions options, string group) : IDisposab
         };
     }
 
-    /// <summary>The frame of a heartbeat, and where its answer, length prefix included, has the error.</summary>
+    /// <summary>The frame of a heartbeat, and the position of the error code in its response, counting the length prefix.</summary>
     public (byte[] Frame, int ErrorAt, int AnswerBytes) HeartbeatFrame() =>
         (WireClient.Frame(Heartbeat(), HeartbeatVersion), 4 + 4 + 4, 4 + 4 + 4 + 2);
 

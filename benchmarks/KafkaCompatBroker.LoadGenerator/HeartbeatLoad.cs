@@ -40,7 +40,7 @@ internal static class HeartbeatLoad
 
             PreciseSleep.Until(due);
             int index = (int)(turn % members.Length);
-            // The answer to the member's last heartbeat came three seconds ago.
+            // The response to the member's last heartbeat arrived three seconds ago.
             if (isAsked[index]) Take(members[index].Client, answer, frames[index].ErrorAt, ref errors, ref firstError);
             members[index].Client.Socket.Send(frames[index].Frame);
             isAsked[index] = true;

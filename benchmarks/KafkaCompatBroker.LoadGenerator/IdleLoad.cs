@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
-/// <summary>Opens connections that ask once and then sit still; compares the broker's memory before and after.</summary>
+/// <summary>Opens connections that send one request and then stay idle; compares the broker's memory before and after.</summary>
 internal static class IdleLoad
 {
     public static LoadResult Run(LoadOptions options)

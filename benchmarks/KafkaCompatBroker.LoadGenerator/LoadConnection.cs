@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.LoadGenerator;
 
 /// <summary>
 /// One connection under closed-loop load: keeps <c>depth</c> requests in flight, driven by socket callbacks. Latency is from handing a
-/// request to the kernel to the last byte of its answer.
+/// request to the kernel to the last byte of its response.
 /// </summary>
 internal abstract class LoadConnection : IDisposable
 {
@@ -69,7 +69,7 @@ internal abstract class LoadConnection : IDisposable
         else IsPending(Task.Run(() => ReceiveAsync(_tls)), Stop);
     });
 
-    /// <summary>Counts from now on.</summary>
+    /// <summary>Starts the measured window.</summary>
     public void Measure()
     {
         lock (_gate) _measures = true;
@@ -80,7 +80,7 @@ internal abstract class LoadConnection : IDisposable
         lock (_gate) _stops = true;
     }
 
-    /// <summary>Counts no more.</summary>
+    /// <summary>Ends the measured window.</summary>
     public void EndMeasure()
     {
         lock (_gate) _measures = false;
@@ -96,11 +96,11 @@ internal abstract class LoadConnection : IDisposable
     /// <summary>The request, with its length prefix.</summary>
     protected abstract byte[] FirstFrame();
 
-    /// <summary>Looks at an answer: how many records and bytes it stands for.</summary>
-    /// <exception cref="IOException">The answer is an error.</exception>
+    /// <summary>Checks a response and returns how many records and bytes it stands for.</summary>
+    /// <exception cref="IOException">The response has an error.</exception>
     protected abstract (int Records, int Bytes) OnAnswer(ReadOnlySpan<byte> answer);
 
-    /// <summary>Every frame differs: each is sent by itself, patched before.</summary>
+    /// <summary>True when every frame differs, so each is patched and sent separately.</summary>
     protected virtual bool SendsOneByOne => false;
 
     /// <summary>Before the next send of a single frame: the place to patch it.</summary>
@@ -161,7 +161,9 @@ internal abstract class LoadConnection : IDisposable
         if (_send.SocketError != SocketError.Success) throw new SocketException((int)_send.SocketError);
     }
 
-    /// <summary>False when a transfer over TLS is done already; otherwise <paramref name="then"/> follows it.</summary>
+    /// <summary>
+    /// Returns false when a TLS transfer has already completed; otherwise <paramref name="then"/> runs when it completes.
+    /// </summary>
     private bool IsPending(Task transfer, Action then)
     {
         if (transfer.IsCompletedSuccessfully) return false;

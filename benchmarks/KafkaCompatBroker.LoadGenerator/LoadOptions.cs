@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
-/// <summary>What the command line asks for; every option is <c>--name value</c>.</summary>
+/// <summary>The command-line options; every option is <c>--name value</c>.</summary>
 internal sealed class LoadOptions
 {
     private readonly Dictionary<string, List<string>> _values = [];
@@ -62,7 +62,7 @@ internal sealed class LoadOptions
     /// <summary>The brokers whose CPU time counts together.</summary>
     public IReadOnlyList<int> BrokerPids => [.. Values("pid").Select(static pid => int.Parse(pid, CultureInfo.InvariantCulture))];
 
-    /// <summary>Who has each partition, its leader first; empty when one broker, whichever, is enough.</summary>
+    /// <summary>The replicas of each partition, leader first; empty when any single broker will do.</summary>
     public int[] Replicas =>
         [.. Text("replicas", "").Split(',', StringSplitOptions.RemoveEmptyEntries)
             .Select(static id => int.Parse(id, CultureInfo.InvariantCulture))];
@@ -72,7 +72,7 @@ internal sealed class LoadOptions
     /// <summary>The broker's certificate in DER; null without TLS.</summary>
     public byte[]? Certificate => Values("tls") is [.., var file] ? File.ReadAllBytes(file) : null;
 
-    /// <summary>Name and password for SCRAM-SHA-256; null where nobody logs in.</summary>
+    /// <summary>Name and password for SCRAM-SHA-256; null without authentication.</summary>
     public (string Name, string Password)? User => Text("scram", "").Split(':') is [var name, var password] ? (name, password) : null;
 
     public bool Verify => _values.ContainsKey("verify");

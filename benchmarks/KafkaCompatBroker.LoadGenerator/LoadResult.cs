@@ -3,7 +3,7 @@ using System.Text;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
-/// <summary>What a run came to, printed as one JSON line.</summary>
+/// <summary>The result of a run, printed as one JSON line.</summary>
 internal sealed class LoadResult
 {
     public double Seconds { get; init; }

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
-/// <summary>The cheapest request there is that needs no topic: FindCoordinator-free, state-free ApiVersions.</summary>
+/// <summary>Sends ApiVersions, the cheapest request: it needs no topic, coordinator or state.</summary>
 internal sealed class PingConnection(WireClient client, LoadOptions options, int index) : LoadConnection(client, options.Depth)
 {
     protected override byte[] FirstFrame() => WireClient.Frame(new ApiVersionsRequest(), 0);

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace KafkaCompatBroker.LoadGenerator;
 
 /// <summary>
-/// How long a group of many members takes to form when all join at once, and to take in one more while the others look for a rebalance
-/// every 50 ms. The group's own initial delay (group.initial.rebalance.delay.ms) is for whoever starts the broker to set.
+/// Measures how long a large group takes to form when all members join at once, and to add one more while the others heartbeat every 50 ms.
+/// Set group.initial.rebalance.delay.ms when you start the broker.
 /// </summary>
 internal static class RebalanceLoad
 {

@@ -6,7 +6,9 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
-/// <summary>Handshakes and log-ins, one connection after the other; and ACLs for a broker to look through.</summary>
+/// <summary>
+/// Measures TLS handshakes and SASL authentication, one connection after another, and creates ACLs for the authorizer to search.
+/// </summary>
 internal static class SecurityLoad
 {
     private const int AclsPerRequest = 1_000;
@@ -24,7 +26,7 @@ internal static class SecurityLoad
         };
     }
 
-    /// <summary>Everybody may use TOPIC-0, TOPIC-1 and so on; every other ACL is for a prefix.</summary>
+    /// <summary>Allows all principals to use TOPIC-0, TOPIC-1 and so on; every second ACL is prefixed.</summary>
     public static LoadResult CreateAcls(LoadOptions options)
     {
         using var client = new WireClient(options.Bootstrap);
@@ -68,7 +70,7 @@ internal static class SecurityLoad
         }
     }
 
-    // The password is salted once: that takes a client many times as long as all the rest takes the broker.
+    // Salts the password only once: salting takes the client many times as long as the whole exchange takes the broker.
     private static void LogIn(WireClient client, string name, string password, ref byte[]? clientKey)
     {
         ScramHash hash = ScramHash.Sha256;

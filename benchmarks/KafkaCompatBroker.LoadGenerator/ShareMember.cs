@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
-/// <summary>A member of a share group on partition 0 that accepts with each fetch what the last one gave, as Kafka's clients do.</summary>
+/// <summary>A share group member on partition 0. Each fetch accepts the records of the previous one, as Kafka's clients do.</summary>
 internal sealed class ShareMember(WireClient client, string group, Uuid topic, LoadOptions options)
 {
     private const short FetchVersion = 2;
@@ -29,7 +29,7 @@ internal sealed class ShareMember(WireClient client, string group, Uuid topic, L
     }
 
     /// <summary>The batches with its next records, in a buffer; empty when none came for a while.</summary>
-    /// <param name="buffer">Large enough for the answer.</param>
+    /// <param name="buffer">Large enough for the response.</param>
     /// <param name="accepts">False keeps the records of the last fetch.</param>
     public ReadOnlyMemory<byte> Fetch(byte[] buffer, bool accepts = true)
     {

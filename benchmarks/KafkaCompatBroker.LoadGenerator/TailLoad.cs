@@ -126,7 +126,7 @@ internal static class TailLoad
         }
         catch (Exception cause) when (cause is IOException or SocketException)
         {
-            // The end of the run; before it, the records that are missing tell.
+            // Expected at the end of the run; an earlier failure shows as missing records.
         }
     }
 

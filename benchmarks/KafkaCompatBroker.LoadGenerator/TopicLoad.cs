@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
-/// <summary>Many topics: creates them one request after another, and asks for all of them at once.</summary>
+/// <summary>Creates many topics, one request after another, and requests the metadata of all of them at once.</summary>
 internal static class TopicLoad
 {
     private const short CreateVersion = 5;
@@ -78,8 +78,8 @@ internal static class TopicLoad
     }
 
     /// <summary>
-    /// Asks for every topic until at least <c>--topics</c> are there and all partitions have a leader; says how long that took and the last
-    /// answer alone.
+    /// Requests the metadata of all topics until at least <c>--topics</c> exist and all partitions have a leader. Reports the total time
+    /// and that of the last request.
     /// </summary>
     public static LoadResult AwaitAll(LoadOptions options)
     {
@@ -111,7 +111,7 @@ internal static class TopicLoad
                 last = cause.Message;
             }
 
-            // Asking must not become the load.
+            // Polling must not become the load.
             Thread.Sleep(10 + (int)(Stopwatch.GetElapsedTime(start).TotalMilliseconds / 10));
         }
 

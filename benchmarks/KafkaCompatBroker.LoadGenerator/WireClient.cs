@@ -8,7 +8,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
-/// <summary>A connection for set-up: one request, one answer. Its socket then carries the load.</summary>
+/// <summary>A blocking connection for set-up: one request, then its response. Its socket then carries the load.</summary>
 internal sealed class WireClient : IDisposable
 {
     private const string ClientId = "load-generator";
@@ -55,7 +55,7 @@ internal sealed class WireClient : IDisposable
         return frame;
     }
 
-    /// <summary>The answer's bytes are in <paramref name="buffer"/> when one is given.</summary>
+    /// <summary>Sends a request. The response's bytes are in <paramref name="buffer"/> when one is given.</summary>
     public TResponse Ask<TRequest, TResponse>(TRequest request, short version, byte[]? buffer = null)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>

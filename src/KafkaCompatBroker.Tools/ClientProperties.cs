@@ -33,7 +33,7 @@ internal static class ClientProperties
         return new ClusterClient(Settings(context, servers, properties));
     }
 
-    /// <summary>The properties of a client: those of a file, if one is named, and over them <c>key=value</c> arguments.</summary>
+    /// <summary>Reads a client's properties from a file, if one is named; <c>key=value</c> arguments override them.</summary>
     public static Dictionary<string, string> Read(ToolContext context, string? file, params IEnumerable<string> pairs) =>
         Resolve(context, PropertyArguments.Read(file, pairs));
 
@@ -42,8 +42,8 @@ internal static class ClientProperties
         ConfigProviders.Resolve(properties, context.Environment)
             .ToDictionary(static property => property.Key, static property => property.Value.Trim());
 
-    /// <summary>A property that is one of some words, in any case; the first is the default.</summary>
-    /// <exception cref="ToolFailure">It is another.</exception>
+    /// <summary>Reads a property that must be one of the given words, ignoring case. The first word is the default.</summary>
+    /// <exception cref="ToolFailure">The value is not one of the words.</exception>
     public static string OneOf(IReadOnlyDictionary<string, string> properties, string name, params string[] words)
     {
         string text = properties.GetValueOrDefault(name, words[0]).Trim();
@@ -76,8 +76,8 @@ internal static class ClientProperties
         };
     }
 
-    /// <summary>A whole number among the properties of a client; one that stands for "for ever" is cut to 32 bits.</summary>
-    /// <exception cref="ToolFailure">It is none.</exception>
+    /// <summary>Reads an integer client property. A value that means "forever" is clamped to 32 bits.</summary>
+    /// <exception cref="ToolFailure">The value is not an integer.</exception>
     public static int? Whole(IReadOnlyDictionary<string, string> properties, string name)
     {
         if (!properties.TryGetValue(name, out string? text)) return null;

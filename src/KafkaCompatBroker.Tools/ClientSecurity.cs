@@ -6,7 +6,9 @@ using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Tools;
 
-/// <summary>TLS and log-in as the properties of a client say, by the same code with which nodes reach each other.</summary>
+/// <summary>
+/// TLS and SASL authentication as the client properties configure them, with the code that nodes use to connect to each other.
+/// </summary>
 internal sealed class ClientSecurity(NodeSecurity security) : IConnectionSecurity
 {
     public Stream Secure(Stream connection, string host)
@@ -24,13 +26,13 @@ internal sealed class ClientSecurity(NodeSecurity security) : IConnectionSecurit
         }
         catch (IOException cause)
         {
-            // Not the broker's fault: to try it again would only make the user wait.
+            // The failure is on the client's side, so a retry would only make the user wait.
             throw new ServerErrorException(ErrorCode.SaslAuthenticationFailed, cause.Message);
         }
     }
 
-    /// <summary>Null for plain connections.</summary>
-    /// <exception cref="ToolFailure">The properties ask for what is not there.</exception>
+    /// <summary>Returns null for PLAINTEXT connections.</summary>
+    /// <exception cref="ToolFailure">The properties require something that is not available.</exception>
     public static ClientSecurity? Read(ToolContext context, IReadOnlyDictionary<string, string> properties)
     {
         string protocol = (properties.GetValueOrDefault("security.protocol") ?? "PLAINTEXT").Trim().ToUpperInvariant();

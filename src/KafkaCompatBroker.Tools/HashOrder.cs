@@ -4,8 +4,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Tools;
 
 /// <summary>
-/// The order of a Java hash table, in which Apache Kafka's tools print much. It is the same from run to run, so scripts compare it with
-/// saved output and pick lines by their number.
+/// The iteration order of a Java hash table, in which Apache Kafka's tools print much of their output. It is the same from run to run, so
+/// scripts compare it with saved output and pick lines by their number.
 /// </summary>
 internal static class HashOrder
 {

@@ -3,7 +3,7 @@ namespace KafkaCompatBroker.Tools;
 /// <summary>Text files that a command line names.</summary>
 internal static class InputFile
 {
-    /// <summary>UTF-8, or what a byte-order mark says.</summary>
+    /// <summary>Reads UTF-8, unless a byte-order mark names another encoding.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
     public static string ReadText(string file)
     {

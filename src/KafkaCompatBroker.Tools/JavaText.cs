@@ -9,6 +9,6 @@ internal static class JavaText
 
     public static string Optional(string? value) => value is null ? "Optional.empty" : $"Optional[{value}]";
 
-    /// <summary>TOPIC_RECORD of TopicRecord.</summary>
+    /// <summary>Converts a name such as TopicRecord to TOPIC_RECORD.</summary>
     public static string Constant(string name) => System.Text.Json.JsonNamingPolicy.SnakeCaseUpper.ConvertName(name);
 }

@@ -9,7 +9,7 @@ internal static class Json
     private static readonly JsonDocumentOptions Tolerant = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
 
     /// <summary>Reads a file; a byte-order mark does not matter.</summary>
-    /// <exception cref="ToolFailure">It is no JSON; the message says where.</exception>
+    /// <exception cref="ToolFailure">The file is not valid JSON; the message gives the position.</exception>
     public static JsonElement ReadFile(string file)
     {
         string text = InputFile.ReadText(file);
@@ -25,8 +25,8 @@ internal static class Json
         }
     }
 
-    /// <summary>The items of the list that a file of version 1 has; null when it lacks that list.</summary>
-    /// <exception cref="ToolFailure">It is no such file.</exception>
+    /// <summary>Returns the items of the named list in a version 1 file; null when the file has no such list.</summary>
+    /// <exception cref="ToolFailure">The file does not have that format.</exception>
     public static IEnumerable<JsonElement>? ReadList(string file, string name)
     {
         JsonElement root = ReadFile(file);
@@ -44,19 +44,19 @@ internal static class Json
         element.ValueKind == JsonValueKind.Object && element.TryGetProperty(name, out JsonElement field) ? field
             : throw new ToolFailure($"No such field exists: `{name}`");
 
-    /// <exception cref="ToolFailure">It is no array.</exception>
+    /// <exception cref="ToolFailure">The element is not an array.</exception>
     public static IEnumerable<JsonElement> Items(this JsonElement element) => element.ValueKind == JsonValueKind.Array
         ? element.EnumerateArray() : throw new ToolFailure($"Expected JSON array, received {element.GetRawText()}");
 
-    /// <exception cref="ToolFailure">It is no whole number.</exception>
+    /// <exception cref="ToolFailure">The element is not an integer.</exception>
     public static long Whole(this JsonElement element) => element.ValueKind == JsonValueKind.Number && element.TryGetInt64(out long number)
         ? number : throw new ToolFailure($"Expected `Long` value, received {element.GetRawText()}");
 
-    /// <exception cref="ToolFailure">It is no whole number of 32 bits.</exception>
+    /// <exception cref="ToolFailure">The element is not a 32-bit integer.</exception>
     public static int Int(this JsonElement element) => element.ValueKind == JsonValueKind.Number && element.TryGetInt32(out int number)
         ? number : throw new ToolFailure($"Expected `Integer` value, received {element.GetRawText()}");
 
-    /// <exception cref="ToolFailure">It is no text.</exception>
+    /// <exception cref="ToolFailure">The element is not a string.</exception>
     public static string Text(this JsonElement element) => element.ValueKind == JsonValueKind.String ? element.GetString()!
         : throw new ToolFailure($"Expected `String` value, received {element.GetRawText()}");
 

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace KafkaCompatBroker.Tools;
 
 /// <summary>
-/// Delays the end by a signal while a producer still holds lines that it has taken from its input, as the shutdown hook of Apache Kafka's
-/// console producer does. A tool that waits for input ends at once.
+/// Delays termination by a signal while a producer still buffers lines from its input, as the shutdown hook of Apache Kafka's console
+/// producer does. A tool that waits for input exits at once.
 /// </summary>
 internal sealed class SignalGrace : IDisposable
 {

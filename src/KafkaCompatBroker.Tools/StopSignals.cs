@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace KafkaCompatBroker.Tools;
 
-/// <summary>Lets a tool that runs until it is stopped end in order: the signal is noted, and the tool looks.</summary>
+/// <summary>Lets a long-running tool shut down cleanly: the handler records the signal and the tool polls for it.</summary>
 internal sealed class StopSignals : IDisposable
 {
     private const int ExitBase = 128;
@@ -31,7 +31,7 @@ internal sealed class StopSignals : IDisposable
 
     private PosixSignalRegistration Watch(PosixSignal signal, int number) => PosixSignalRegistration.Create(signal, context =>
     {
-        // A second one ends the process at once, unless it is an echo: timeout(1) signals its child, then its whole group.
+        // A second signal ends the process at once, unless it is a duplicate: timeout(1) signals its child, then its whole group.
         long nowMs = Environment.TickCount64;
         long firstMs = Interlocked.CompareExchange(ref _firstMs, nowMs, 0);
         context.Cancel = firstMs == 0 || nowMs - firstMs < EchoMs;

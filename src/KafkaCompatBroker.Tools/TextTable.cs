@@ -2,7 +2,7 @@ namespace KafkaCompatBroker.Tools;
 
 /// <summary>A column of a table.</summary>
 /// <param name="Head">The first line.</param>
-/// <param name="Width">Fewest characters; 0 for one that ends its line unpadded.</param>
+/// <param name="Width">The minimum width; 0 for a last column that is not padded.</param>
 /// <param name="Grows">Whether a longer value makes the whole column wider. On a terminal it always does.</param>
 /// <param name="IsShown">False leaves its cells out.</param>
 internal readonly record struct Column(string Head, int Width, bool Grows = false, bool IsShown = true)
@@ -14,7 +14,7 @@ internal readonly record struct Column(string Head, int Width, bool Grows = fals
 /// <summary>Rows of text in columns, as Apache Kafka's tools lay them out: scripts cut them at blanks or tabs.</summary>
 internal sealed class TextTable(params Column[] columns)
 {
-    /// <summary>The cell of what is not known.</summary>
+    /// <summary>The cell for an unknown value.</summary>
     public const string Unknown = "-";
 
     private readonly int[] _shown = [.. Enumerable.Range(0, columns.Length).Where(i => columns[i].IsShown)];
@@ -22,7 +22,7 @@ internal sealed class TextTable(params Column[] columns)
 
     public static string Cell(long? number) => number is null ? Unknown : $"{number}";
 
-    /// <summary>For numbers of which the protocol has -1 when it does not know them.</summary>
+    /// <summary>For numbers that the protocol sets to -1 when they are unknown.</summary>
     public static string CellUnlessNegative(long? number) => Cell(number < 0 ? null : number);
 
     /// <summary>A cell for each column, shown or not.</summary>

@@ -10,7 +10,7 @@ internal static class Times
     private const string Refusal = "java.text.ParseException: ";
 
     /// <summary>2026-01-31T10:00:00.000, in UTC unless it names a zone.</summary>
-    /// <exception cref="ToolFailure">It is no such time.</exception>
+    /// <exception cref="ToolFailure">The text is not a time in that format.</exception>
     public static long Read(ToolContext context, string text)
     {
         if (!text.Contains('T', StringComparison.Ordinal))
@@ -29,12 +29,12 @@ internal static class Times
         throw new ToolFailure($"{Refusal}Unparseable date: \"{text}{(text.Split('T')[1].AsSpan().ContainsAny("+-Z") ? "" : "Z")}\"");
     }
 
-    /// <summary>Java's pattern for a date in the letters of .NET; what stands in quotes stays.</summary>
+    /// <summary>Converts a Java date pattern to a .NET format string; quoted text is kept.</summary>
     public static string FormatOf(string pattern) => string.Join('\'', pattern.Split('\'').Select(static (part, i) => i % 2 == 1 ? part
         : new StringBuilder(part).Replace('S', 'f').Replace('E', 'd').Replace("a", "tt").Replace('X', 'z').ToString()));
 
     /// <summary>The time a duration such as PT1H ago.</summary>
-    /// <exception cref="ToolFailure">It is no duration.</exception>
+    /// <exception cref="ToolFailure">The text is not a duration.</exception>
     public static long Ago(ToolContext context, string duration)
     {
         try

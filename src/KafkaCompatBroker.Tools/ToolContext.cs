@@ -5,7 +5,7 @@ using KafkaCompatBroker.Client;
 
 namespace KafkaCompatBroker.Tools;
 
-/// <summary>What surrounds a tool: its streams, environment and clock.</summary>
+/// <summary>The standard streams, environment and clock of one run of a tool.</summary>
 public sealed class ToolContext : IDisposable
 {
     private const int BufferBytes = 16 * 1024;
@@ -32,7 +32,7 @@ public sealed class ToolContext : IDisposable
 
     public Stream Input { get; }
 
-    /// <summary>For bytes that are no text. What <see cref="Out"/> has must be flushed first.</summary>
+    /// <summary>For binary output. Flush <see cref="Out"/> first.</summary>
     public Stream Output { get; }
 
     /// <summary>Standard output, written when the tool ends or flushes.</summary>
@@ -56,10 +56,10 @@ public sealed class ToolContext : IDisposable
     /// <summary>Ends a tool that runs until it is stopped, as a signal does.</summary>
     public CancellationToken Stop { get; init; }
 
-    /// <summary>Asks the system whether the reader of standard output has ended; null where only a failed write can tell.</summary>
+    /// <summary>Checks whether the reader of standard output has exited; null where only a failed write can detect that.</summary>
     public Func<bool>? HasLostReader { get; init; }
 
-    /// <summary>True once nobody reads <see cref="Out"/> any more.</summary>
+    /// <summary>True once the reader of <see cref="Out"/> has closed it.</summary>
     public bool IsOutClosed => _pipe.IsClosed;
 
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();

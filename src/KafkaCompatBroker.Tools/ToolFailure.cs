@@ -13,10 +13,10 @@ internal sealed class ToolFailure(string message) : Exception(message)
     /// <summary>Whether tools that begin such lines with "Error:" leave that out.</summary>
     public bool IsPlain { get; init; }
 
-    /// <summary>The cause, for a log line, where the message has to stay as scripts know it.</summary>
+    /// <summary>The cause, for a log line, where the message must keep the text that scripts expect.</summary>
     public string? Detail { get; init; }
 
-    /// <summary>Whether a user, a file or a cluster caused it, not a mistake of this program.</summary>
+    /// <summary>Whether the user, a file or the cluster caused the exception, rather than a bug in this program.</summary>
     public static bool Covers(Exception problem) => problem is ToolFailure or ServerErrorException or TimeoutException or IOException
         or UnauthorizedAccessException or FormatException or FormatFailure or BrokerConfigException or RecordFormatException
         or WireFormatException or AuthenticationException;

@@ -8,7 +8,7 @@ internal sealed class TopicPattern
     private readonly string[] _names;
     private readonly Regex? _expression;
 
-    /// <exception cref="ToolFailure">It is no regular expression.</exception>
+    /// <exception cref="ToolFailure">The text is not a valid regular expression.</exception>
     public TopicPattern(string text)
     {
         string pattern = text.Trim().Trim('"', '\'').Replace(" ", "", StringComparison.Ordinal);

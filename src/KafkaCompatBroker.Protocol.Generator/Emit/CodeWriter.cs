@@ -43,8 +43,8 @@ internal sealed class CodeWriter
     }
 
     /// <summary>
-    /// Puts what follows under a condition; empty is none. Neighbours with one condition share its block, so <see cref="EndConditions"/>
-    /// is due after the last of them.
+    /// Puts the following lines under a condition; an empty condition means none. Consecutive lines with the same condition share a block,
+    /// so call <see cref="EndConditions"/> after the last of them.
     /// </summary>
     public void Under(string condition)
     {

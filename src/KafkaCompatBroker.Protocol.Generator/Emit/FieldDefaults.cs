@@ -5,9 +5,7 @@ namespace KafkaCompatBroker.Protocol.Generator.Emit;
 /// <summary>The default value of each field: as an initialiser, and as a condition that the value is a different one.</summary>
 internal static class FieldDefaults
 {
-    /// <summary>
-    /// A struct that is never null is made when first asked for; until then its backing field is null and means the default.
-    /// </summary>
+    /// <summary>A non-nullable struct is created on first access; until then its backing field is null, which means the default.</summary>
     public static bool IsLazyStruct(FieldSpec field) => field is { IsStruct: true, IsArray: false, IsNullable: false };
 
     public static string BackingField(FieldSpec field) => "_" + char.ToLowerInvariant(field.Name[0]) + field.Name.Substring(1);
@@ -67,7 +65,7 @@ internal static class FieldDefaults
         };
     }
 
-    /// <summary>Names of the structs that are asked for <c>IsDefault</c>, directly or through another struct.</summary>
+    /// <summary>Names of the structs whose <c>IsDefault</c> is used, directly or through another struct.</summary>
     public static HashSet<string> StructsAskedForDefault(MessageSpec message)
     {
         var asked = new HashSet<string>(StringComparer.Ordinal);

@@ -45,7 +45,7 @@ internal static class FieldTypes
         _ => type.ToString(),
     };
 
-    /// <summary>Bytes on the wire of a type that always takes the same; 0 for the others.</summary>
+    /// <summary>The wire size of a fixed-size type; 0 for other types.</summary>
     public static int FixedBytes(FieldSpec field) => field.IsArray ? 0 : ElementBytes(field.Type);
 
     public static int ElementBytes(WireType type) => type switch

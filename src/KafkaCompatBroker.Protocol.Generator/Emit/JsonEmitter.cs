@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Generator.Spec;
 
 namespace KafkaCompatBroker.Protocol.Generator.Emit;
 
-/// <summary>Emits WriteJson for what lies in logs: the form in which Apache Kafka's tools show it.</summary>
+/// <summary>Emits WriteJson for messages stored in logs, in the format that Apache Kafka's tools print.</summary>
 internal static class JsonEmitter
 {
     public static bool Suits(MessageSpec message) =>

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Generator.Spec;
 
 namespace KafkaCompatBroker.Protocol.Generator.Emit;
 
-/// <summary>Which tagged fields are sent. Size and Write must agree on it to the byte, so both ask here.</summary>
+/// <summary>Decides which tagged fields are sent. Size and Write must agree to the byte, so both use this class.</summary>
 internal static class TaggedFields
 {
     /// <summary>The version has the field, and its value is not the default.</summary>

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Generator.Spec;
 
 namespace KafkaCompatBroker.Protocol.Generator.Emit;
 
-/// <summary>Emits Write. A value that the version cannot carry and that must not be lost is refused.</summary>
+/// <summary>Emits Write. Write throws for a value that the version cannot carry and that is not ignorable.</summary>
 internal static class WriterEmitter
 {
     public static void Emit(CodeWriter code, MessageSpec message, StructSpec item, VersionScope scope, bool isMessage)

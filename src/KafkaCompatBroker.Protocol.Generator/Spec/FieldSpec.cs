@@ -20,8 +20,8 @@ internal enum WireType
 }
 
 /// <summary>
-/// One field. <see cref="Versions"/> and <see cref="Nullable"/> are already cut to what encloses the field. <see cref="Default"/> is a
-/// C# literal of the type's value, "null", or empty for the type's own default. <see cref="Tag"/> is -1 for a field in sequence.
+/// One field. <see cref="Versions"/> and <see cref="Nullable"/> are already intersected with the enclosing versions. <see cref="Default"/>
+/// is a C# literal of the type's value, "null", or empty for the type's own default. <see cref="Tag"/> is -1 for an untagged field.
 /// </summary>
 internal sealed record FieldSpec(
     string Name,
@@ -43,5 +43,5 @@ internal sealed record FieldSpec(
     public bool IsStruct => Type == WireType.Struct;
 }
 
-/// <summary>A nested type, cut to the versions in which it can occur.</summary>
+/// <summary>A nested type, limited to the versions in which it can occur.</summary>
 internal sealed record StructSpec(string Name, VersionRange Versions, EquatableArray<FieldSpec> Fields, int Line);

@@ -1,6 +1,8 @@
 namespace KafkaCompatBroker.Protocol.Generator.Spec;
 
-/// <summary>Finds what parses but cannot be right, so that a mistake shows at its line in the spec and not in generated code.</summary>
+/// <summary>
+/// Finds specs that parse but are invalid, so that a mistake is reported at its line in the spec and not in generated code.
+/// </summary>
 internal static class SpecValidator
 {
     private static readonly string[] MessageMembers = ["Read", "Size", "Write", "ApiKey", "LowestVersion", "HighestVersion"];

@@ -26,7 +26,7 @@ internal static class ClusterOptions
         return new ClusterClient(ClientProperties.Settings(context, servers ?? controllers!, properties, controllers is not null));
     }
 
-    /// <summary>Those in the file of --command-config, or of the option that was in its place.</summary>
+    /// <summary>Reads the properties in the file named by --command-config or by its deprecated name.</summary>
     public static Dictionary<string, string> Properties(ToolContext context, CommandArguments given, string old) =>
         ClientProperties.Read(context, given.Value(RenamedOptions.Name(context, given, Config.Name, old)));
 }

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Cluster;
 
-/// <summary>kafka-cluster.sh: the id of a cluster and where its nodes are.</summary>
+/// <summary>kafka-cluster.sh: shows the cluster id and the endpoints of the nodes.</summary>
 internal static class ClusterTool
 {
     private static readonly CommandOption[] Place =

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Cluster;
 
-/// <summary>kafka-leader-election.sh: gives partitions their preferred leaders, or any replica that lives.</summary>
+/// <summary>kafka-leader-election.sh: triggers preferred or unclean leader elections.</summary>
 internal static class LeaderElectionTool
 {
     private static readonly string[] Scopes = ["topic", "path-to-json-file", "all-topic-partitions"];

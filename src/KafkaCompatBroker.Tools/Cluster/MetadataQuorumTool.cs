@@ -6,7 +6,7 @@ using Quorum = KafkaCompatBroker.Protocol.Messages.DescribeQuorumResponse;
 
 namespace KafkaCompatBroker.Tools.Cluster;
 
-/// <summary>kafka-metadata-quorum.sh: the controllers that keep the metadata log, and how far each of them is.</summary>
+/// <summary>kafka-metadata-quorum.sh: describes the controller quorum and how far each member has replicated the metadata log.</summary>
 internal static class MetadataQuorumTool
 {
     private const string LogTopic = "__cluster_metadata";

@@ -1,12 +1,14 @@
 namespace KafkaCompatBroker.Tools.CommandLine;
 
-/// <summary>The other family of options, of a tool or of one of its commands: help on standard output, names may be shortened.</summary>
+/// <summary>
+/// Options in the style of Kafka's argparse4j tools, for a tool or a subcommand: help goes to standard output and names may be abbreviated.
+/// </summary>
 /// <param name="program">The name in messages.</param>
 /// <param name="about">What it does.</param>
 /// <param name="options">Its options.</param>
 internal sealed class ArgumentTable(string program, string about, params CommandOption[] options)
 {
-    /// <summary>Options after which several values may stand.</summary>
+    /// <summary>Options that accept several values in a row.</summary>
     public IReadOnlyList<string> Lists { get; init; } = [];
 
     /// <summary>Whether an empty command line prints the help, with exit code 0.</summary>

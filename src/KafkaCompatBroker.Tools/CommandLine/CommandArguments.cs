@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>
-/// The options that a command was given. Accepted are `--name VALUE`, `--name=VALUE`, `-n VALUE`, `-nVALUE`, `-n=VALUE`,
-/// several letters after one dash, and unambiguous beginnings of long names.
+/// The parsed options of a command. Accepts `--name VALUE`, `--name=VALUE`, `-n VALUE`, `-nVALUE`, `-n=VALUE`, several letters after one
+/// dash, and unambiguous prefixes of long names.
 /// </summary>
 internal sealed class CommandArguments
 {
@@ -10,7 +10,7 @@ internal sealed class CommandArguments
 
     private CommandArguments() { }
 
-    /// <summary>Whether -h or --help was among them; nothing else counts then.</summary>
+    /// <summary>Whether -h or --help was given; all other options are ignored then.</summary>
     public bool WantsHelp { get; private set; }
 
     public bool Has(string name) => _given.ContainsKey(name);

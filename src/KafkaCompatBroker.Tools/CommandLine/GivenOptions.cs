@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 /// <summary>The options of one command line in their order.</summary>
 internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, string?>> given)
 {
-    /// <summary>All of them; a null value was left out.</summary>
+    /// <summary>All given options. The value is null when the option had none.</summary>
     public IReadOnlyList<KeyValuePair<string, string?>> All => given;
 
     public bool Has(string name) => given.Exists(option => option.Key == name);
@@ -25,7 +25,7 @@ internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, 
     /// <exception cref="UsageException">It was not given.</exception>
     public string Required(string name) => Value(name) ?? throw Missing(name);
 
-    /// <summary>The values of an option, cut at commas.</summary>
+    /// <summary>The values of an option, split at commas.</summary>
     public string[] Items(string name) =>
         string.Join(',', Values(name)).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
@@ -41,8 +41,8 @@ internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, 
 
     public long? Long(string name) => Whole(name, long.MinValue, long.MaxValue);
 
-    /// <summary>The one of these that was given.</summary>
-    /// <exception cref="UsageException">None or several were.</exception>
+    /// <summary>Returns the one option among these that was given.</summary>
+    /// <exception cref="UsageException">None or several were given.</exception>
     public string Action(params string[] names)
     {
         string[] found = [.. names.Where(Has)];
@@ -50,13 +50,13 @@ internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, 
             : throw Refuse($"Command must include exactly one action: {string.Join(", ", names.Select(static name => "--" + name))}");
     }
 
-    /// <exception cref="UsageException">One of them was given beside the option.</exception>
+    /// <exception cref="UsageException">One of the other options was given together with this one.</exception>
     public void Exclude(string name, params string[] others)
     {
         if (Has(name) && Array.Find(others, Has) is { } other) throw Refuse($"Option \"[{name}]\" can't be used with option \"[{other}]\"");
     }
 
-    /// <summary>The refusal of this command line.</summary>
+    /// <summary>Creates the exception that rejects this command line.</summary>
     public UsageException Refuse(string message) => new(table, message);
 
     public UsageException Unreadable(string name) =>

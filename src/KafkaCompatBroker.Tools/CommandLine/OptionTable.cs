@@ -3,11 +3,11 @@ using System.Text;
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>
-/// The options of most tools: <c>--name value</c> or <c>--name=value</c> with one dash or two, in any order, again and again, never
-/// shortened. Words after <c>--</c> are not options.
+/// The options of most tools: <c>--name value</c> or <c>--name=value</c> with one dash or two, in any order, repeatable, never abbreviated.
+/// Arguments after <c>--</c> are not options.
 /// </summary>
 /// <param name="about">What the tool does.</param>
-/// <param name="options">Its options but for --help and --version.</param>
+/// <param name="options">Its options, except --help and --version.</param>
 internal sealed class OptionTable(string about, params Option[] options)
 {
     private const string EndOfOptions = "--";

@@ -1,9 +1,9 @@
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>Deprecated option names. They still work and print a warning, on standard output as in Apache Kafka's tools.</summary>
-/// <param name="context">Where that is said.</param>
+/// <param name="context">Receives the warning.</param>
 /// <param name="given">The command line.</param>
-/// <param name="wording">Makes the line of the old and the new name. Scripts filter it out, and it differs between tools.</param>
+/// <param name="wording">Builds the warning from the old and the new name. Scripts filter it out, and it differs between tools.</param>
 internal sealed class RenamedOptions(ToolContext context, GivenOptions given, Func<string, string, string> wording)
 {
     private const string Fate = "deprecated and will be removed in a future version";
@@ -16,7 +16,7 @@ internal sealed class RenamedOptions(ToolContext context, GivenOptions given, Fu
 
     public static string Brief(string old, string name) => $"Warning: --{old} is deprecated. Use --{name} instead.";
 
-    /// <summary>The name under which a tool of the other family was given an option.</summary>
+    /// <summary>Returns the name under which an option was given, for a tool that uses <see cref="CommandArguments"/>.</summary>
     /// <exception cref="UsageFailure">Both names were given.</exception>
     public static string Name(ToolContext context, CommandArguments given, string name, string old)
     {

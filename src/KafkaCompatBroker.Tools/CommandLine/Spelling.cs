@@ -5,7 +5,7 @@ internal static class Spelling
 {
     private const int MistakesMax = 3;
 
-    /// <summary>The most alike name; null when none is alike.</summary>
+    /// <summary>Returns the most similar name; null when none is similar.</summary>
     public static string? Nearest(string typed, IEnumerable<string> names)
     {
         string? best = null;
@@ -20,7 +20,7 @@ internal static class Spelling
         return best;
     }
 
-    /// <summary>How many letters must be added, dropped or replaced.</summary>
+    /// <summary>The edit distance: how many characters must be inserted, deleted or replaced.</summary>
     private static int Mistakes(string from, string to)
     {
         int[] row = [.. Enumerable.Range(0, to.Length + 1)];

@@ -4,14 +4,15 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 internal sealed record Subcommand(string Name, string Help, CommandOption[] Options, Func<ToolContext, CommandArguments, int> Run);
 
 /// <summary>
-/// The command line of tools with commands: <c>tool [options] command [options]</c>, the shared options before it or behind it.
+/// The command line of tools with subcommands: <c>tool [options] command [options]</c>. Shared options may precede or follow the
+/// subcommand.
 /// </summary>
 /// <param name="program">The name in messages.</param>
 /// <param name="shared">Options of all commands.</param>
 /// <param name="commands">The commands.</param>
 internal sealed class SubcommandTable(string program, CommandOption[] shared, params Subcommand[] commands)
 {
-    /// <summary>Exit code of --help: scripts know it, and it differs between tools.</summary>
+    /// <summary>The exit code of --help. Scripts depend on it, and it differs between tools.</summary>
     public int HelpExitCode { get; init; }
 
     public int Run(ToolContext context, string[] words)

@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Tools.Configs;
 
 /// <summary>The entities that a kafka-configs command describes or alters.</summary>
 /// <param name="Types">topics, users and so on; two for the clients of a user.</param>
-/// <param name="Names">Their names in that order; empty is the default for all, and one may be missing.</param>
+/// <param name="Names">Their names in the same order. An empty name is the default entity, and a name may be missing.</param>
 internal sealed record ConfigEntities(IReadOnlyList<string> Types, IReadOnlyList<string> Names)
 {
     public const string Topics = "topics";
@@ -33,7 +33,7 @@ internal sealed record ConfigEntities(IReadOnlyList<string> Types, IReadOnlyList
 
     public string? Name => Names.Count > 0 ? Names[0] : null;
 
-    /// <summary>One of a type: "topic" of "topics".</summary>
+    /// <summary>The singular of the entity type: "topic" for "topics".</summary>
     public string Singular => Type == Metrics ? "client-metric" : Type[..^1];
 
     /// <exception cref="ToolFailure">The options do not fit together.</exception>

@@ -115,7 +115,7 @@ internal static class ConfigsTool
         static bool IsKeyCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character is '$' or '.' or '_' or '-';
     }
 
-    /// <summary>Cuts at a sign, but not within brackets.</summary>
+    /// <summary>Splits at a separator, except within brackets.</summary>
     private static IEnumerable<string> Split(string text, char sign)
     {
         if (text.Length == 0) yield break;

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Groups;
 
-/// <summary>kafka-consumer-groups.sh: lists and describes groups, deletes them, and moves their offsets. A failure ends with 0.</summary>
+/// <summary>kafka-consumer-groups.sh: lists, describes and deletes groups, and resets their offsets. A failure exits with code 0.</summary>
 internal static class ConsumerGroupsTool
 {
     public static readonly Option[] TopicOptions =

@@ -66,7 +66,7 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
         }
     }
 
-    /// <summary>Null for a group that is not there.</summary>
+    /// <summary>Returns null for a group that does not exist.</summary>
     public static T? UnlessMissing<T>(Func<T> describe)
         where T : class
     {
@@ -80,14 +80,14 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
         }
     }
 
-    /// <summary>topic:0,1;other:2</summary>
+    /// <summary>Formats partitions as topic:0,1;other:2.</summary>
     public static string Assignment(IEnumerable<TopicPartition> partitions) =>
         string.Join(';', partitions.InOrder().ByTopic(static (topic, numbers) => $"{topic}:{string.Join(',', numbers)}"));
 
     public List<ListGroupsResponse.ListedGroup> Listed(string[]? states = null) =>
         Kind == Consumer ? GroupListing.OfConsumers(Client, states) : GroupListing.All(Client, states, [Kind]);
 
-    /// <summary>The groups that are meant, in order.</summary>
+    /// <summary>The groups that the command line selects, sorted.</summary>
     public IEnumerable<string> Chosen() =>
         (Given.Has("all-groups") ? Listed().Select(static group => group.GroupId) : Given.Values("group"))
             .Distinct().Order(StringComparer.Ordinal);

@@ -36,7 +36,7 @@ internal static class GroupDeletion
         return deleted;
     }
 
-    /// <summary>Forgets committed offsets. A partition of -1 stands for a topic that is not there.</summary>
+    /// <summary>Deletes committed offsets. Partition -1 stands for a topic that does not exist.</summary>
     public static void DeleteOffsets(GroupCommand command, List<TopicPartition> partitions)
     {
         string group = command.Given.Required("group");
@@ -81,7 +81,7 @@ internal static class GroupDeletion
         table.WriteAfterEmptyLine(command.Context);
     }
 
-    /// <summary>A broker deletes a group of any kind; the tools for share and streams groups keep to their own.</summary>
+    /// <summary>A broker deletes a group of any type, but the share and streams tools must delete only groups of their own type.</summary>
     private static string? Obstacle(string kind, string group, string? state) => state switch
     {
         "Empty" => null,

@@ -23,7 +23,7 @@ internal sealed record GroupDescription(string Id, string State, string Assignor
     public int? TargetEpoch { get; init; }
 
     /// <summary>Tries ConsumerGroupDescribe first, and DescribeGroups if the group is not a consumer group.</summary>
-    /// <exception cref="ServerErrorException">There is no such group, or it may not be seen.</exception>
+    /// <exception cref="ServerErrorException">The group does not exist, or the client is not authorized to describe it.</exception>
     public static GroupDescription Read(ClusterClient client, string group)
     {
         try

@@ -18,7 +18,9 @@ internal static class GroupListing
             .InHashOrder(static group => group.GroupId);
     }
 
-    /// <summary>Those of consumers: of the consumer protocol, of the classic one, and those that only have offsets.</summary>
+    /// <summary>
+    /// Lists consumer groups: those of the consumer protocol, those of the classic protocol, and those that only have offsets.
+    /// </summary>
     public static List<ListGroupsResponse.ListedGroup> OfConsumers(
         ClusterClient client, IEnumerable<string>? states = null, IReadOnlyCollection<string>? types = null) =>
         All(client, states, types is null or { Count: 0 } ? ["classic", "consumer"] : types)

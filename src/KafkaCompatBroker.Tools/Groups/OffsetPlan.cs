@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Tools.Groups;
 
 /// <summary>
-/// Offsets in a CSV file: <c>topic,partition,offset</c>, or <c>group,topic,partition,offset</c>. Any cell may stand in quotes.
-/// What spreadsheets make of it is read too: semicolons or tabs, empty rows and columns, a row of these names.
+/// Offsets in a CSV file: <c>topic,partition,offset</c>, or <c>group,topic,partition,offset</c>. Any cell may be quoted. Spreadsheet
+/// exports are accepted too: semicolons or tabs, empty rows and columns, a header row with these names.
 /// </summary>
 internal static class OffsetPlan
 {
@@ -16,7 +16,7 @@ internal static class OffsetPlan
     private const string Heads = "topic,partition,offset";
 
     /// <summary>The offsets that the file has for a group.</summary>
-    /// <exception cref="ToolFailure">A line is not such a line.</exception>
+    /// <exception cref="ToolFailure">A line is malformed.</exception>
     public static Dictionary<TopicPartition, long> Read(string file, string group, bool isSingle)
     {
         Dictionary<TopicPartition, long> plan = [];
@@ -45,7 +45,7 @@ internal static class OffsetPlan
         return plan;
     }
 
-    /// <summary>A cell as Apache Kafka's tools write it: a long one in quotes, too.</summary>
+    /// <summary>Formats a cell as Apache Kafka's tools do, which also quote long cells.</summary>
     public static string Quote(string cell) =>
         cell.Length <= BareLengthMax && !cell.AsSpan().ContainsAnyInRange('\0', ',')
             ? cell : $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";

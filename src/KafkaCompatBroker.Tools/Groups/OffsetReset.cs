@@ -24,7 +24,9 @@ internal sealed class OffsetReset(GroupCommand command)
 
     private bool IsForOneGroup => _given.Values("group").Count == 1;
 
-    /// <summary>The partitions that an option names: all of a topic, or some as topic:0,1. A topic that is not there has -1.</summary>
+    /// <summary>
+    /// The partitions that an option names: a whole topic, or some as topic:0,1. A topic that does not exist gets partition -1.
+    /// </summary>
     public static List<TopicPartition> Named(GroupCommand command, string option) =>
     [
         .. command.Given.Values(option).SelectMany(text => text.Split(':') switch
@@ -46,7 +48,7 @@ internal sealed class OffsetReset(GroupCommand command)
         return false;
     }
 
-    /// <summary>The new offsets of a group that has these now; -1 is that of a share partition which has not started.</summary>
+    /// <summary>Computes a group's new offsets from its current ones. A share partition that has not started has offset -1.</summary>
     public Dictionary<TopicPartition, long> Plan(string group, Dictionary<TopicPartition, long> current)
     {
         Dictionary<TopicPartition, long> offsets = _given.Value("from-file") is { } file

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Groups;
 
-/// <summary>Finds the offsets that --to-earliest and its like stand for.</summary>
+/// <summary>Resolves --to-earliest and the other reset targets to offsets.</summary>
 internal sealed class OffsetTargets(ToolContext context, ClusterClient client, GivenOptions given)
 {
     public static readonly Option[] Options =
@@ -38,7 +38,7 @@ internal sealed class OffsetTargets(ToolContext context, ClusterClient client, G
         "Option '[reset-offsets]' requires one of the following scenarios: "
         + string.Join(", ", Options.Select(static option => $"[{option.Name}]")));
 
-    /// <summary>Null when no target was given, or a file.</summary>
+    /// <summary>Returns null when no target was given or the target is a file.</summary>
     public Dictionary<TopicPartition, long>? Find(List<TopicPartition> partitions, Dictionary<TopicPartition, long> current)
     {
         if (given.Has("to-earliest")) return PartitionOffsets.Find(client, partitions, PartitionOffsets.Earliest);

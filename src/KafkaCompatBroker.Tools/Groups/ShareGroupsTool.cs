@@ -7,7 +7,9 @@ using Progress = KafkaCompatBroker.Protocol.Messages.DescribeShareGroupOffsetsRe
 
 namespace KafkaCompatBroker.Tools.Groups;
 
-/// <summary>kafka-share-groups.sh: lists and describes share groups, deletes them, and moves their start. A failure ends with 0.</summary>
+/// <summary>
+/// kafka-share-groups.sh: lists, describes and deletes share groups, and resets their start offsets. A failure exits with code 0.
+/// </summary>
 internal static class ShareGroupsTool
 {
     private static readonly string[] States = ["Empty", "Dead", "Stable"];

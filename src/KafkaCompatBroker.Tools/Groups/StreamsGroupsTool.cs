@@ -7,7 +7,7 @@ using Described = KafkaCompatBroker.Protocol.Messages.StreamsGroupDescribeRespon
 
 namespace KafkaCompatBroker.Tools.Groups;
 
-/// <summary>kafka-streams-groups.sh: lists and describes streams groups, deletes them, and moves their offsets.</summary>
+/// <summary>kafka-streams-groups.sh: lists, describes and deletes streams groups, and resets their offsets.</summary>
 internal static class StreamsGroupsTool
 {
     private const string AllInternal = GroupOptionRules.AllInternalTopics;
@@ -131,7 +131,7 @@ internal static class StreamsGroupsTool
         return GroupOffsets.Of(command.Client, group.GroupId).Where(offset => inputs.Contains(offset.Key.Topic)).ToDictionary();
     }
 
-    /// <summary>Those that are there and that Kafka Streams has named. A changelog may be a user's own topic: that one stays.</summary>
+    /// <summary>The existing topics that Kafka Streams has named. A changelog may be a user's own topic, which must be kept.</summary>
     private static string[] InternalTopics(GroupCommand command, Described? group)
     {
         if (group is null) return [];

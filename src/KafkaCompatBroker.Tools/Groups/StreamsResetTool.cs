@@ -7,7 +7,7 @@ using KafkaCompatBroker.Tools.Topics;
 
 namespace KafkaCompatBroker.Tools.Groups;
 
-/// <summary>kafka-streams-application-reset.sh: lets an application of Kafka Streams begin anew.</summary>
+/// <summary>kafka-streams-application-reset.sh: resets a Kafka Streams application so that it reprocesses its input.</summary>
 internal static partial class StreamsResetTool
 {
     private const string Application = "application-id";

@@ -23,7 +23,7 @@ internal sealed class BatchFile : IDisposable
 
     public long Length { get; }
 
-    /// <summary>The batch that begins there, good until the next call; false where there is none.</summary>
+    /// <summary>Reads the batch at a position; it is valid until the next call. Returns false when there is none.</summary>
     public bool TryRead(long position, long end, out RecordBatchView batch)
     {
         while (true)
@@ -38,7 +38,7 @@ internal sealed class BatchFile : IDisposable
         }
     }
 
-    /// <summary>Whether nothing but room for more records follows: a broker may make its files larger ahead.</summary>
+    /// <summary>Whether only unused space follows: a broker may preallocate its files.</summary>
     public bool IsUnused(long position)
     {
         byte[] start = new byte[HeaderBytes];

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Logs;
 
-/// <summary>kafka-dump-log.sh: what is in the files of a partition, also while a broker uses them.</summary>
+/// <summary>kafka-dump-log.sh: prints the contents of a partition's files, even while a broker uses them.</summary>
 internal static class DumpLogTool
 {
     private static readonly OptionTable Options = new(

@@ -31,7 +31,7 @@ internal sealed class IndexDump(ToolContext context, bool isCheck, bool isQuiet)
         {
             long offset = baseOffset + BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(at));
             int position = BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(at + sizeof(int)));
-            // The rest of an index that is in use is room for more.
+            // The remainder of an active index is preallocated space.
             if (offset == baseOffset && at > 0) break;
             long found = log.TryRead(position, log.Length, out RecordBatchView batch) ? batch.LastOffset : -1;
             if (found != offset) mismatches.Add($"  Index offset: {offset}, log offset: {found}");

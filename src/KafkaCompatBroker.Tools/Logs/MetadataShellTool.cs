@@ -6,7 +6,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Logs;
 
-/// <summary>kafka-metadata-shell.sh: walks through the metadata in a snapshot or a segment, also one of a node that runs.</summary>
+/// <summary>kafka-metadata-shell.sh: browses the metadata in a snapshot or a segment, even one of a running node.</summary>
 internal static class MetadataShellTool
 {
     private static readonly ArgumentTable Arguments = new(

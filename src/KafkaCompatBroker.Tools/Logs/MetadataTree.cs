@@ -90,7 +90,7 @@ internal static class MetadataTree
         + $"leaderRecoveryState={(partition.LeaderRecoveryState == 0 ? "RECOVERED" : "RECOVERING")}, leaderEpoch={partition.LeaderEpoch}, "
         + $"partitionEpoch={partition.PartitionEpoch})");
 
-    /// <summary>Only what is known to be no secret is shown: a property of a listener or a plug-in may be one.</summary>
+    /// <summary>Shows only values that are known not to be secret: a property of a listener or a plug-in may be a secret.</summary>
     private static ShellNode Configs(ConfigResource resource, IEnumerable<KeyValuePair<string, string>> values)
     {
         ConfigSchema[] schemas = resource.Type switch

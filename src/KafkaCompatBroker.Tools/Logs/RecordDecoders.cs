@@ -7,7 +7,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Tools.Logs;
 
-/// <summary>Makes text of a record's key and value; null shows nothing.</summary>
+/// <summary>Decodes a record's key and value to text; a null is not printed.</summary>
 internal interface IRecordDecoder
 {
     (string? Key, string? Value) Read(RecordView record);

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Tools.Logs;
 
-/// <summary>What a broker keeps about the producers and the aborted transactions of a partition.</summary>
+/// <summary>Prints the producer state snapshots and the aborted transactions of a partition.</summary>
 internal static class SnapshotDump
 {
     private const int AbortedBytes = sizeof(short) + (4 * sizeof(long));

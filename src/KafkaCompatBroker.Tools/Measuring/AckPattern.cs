@@ -10,7 +10,7 @@ internal sealed class AckPattern
     private readonly AcknowledgeType[] _types;
     private readonly Dictionary<(TopicPartition, long), int> _renewals = [];
 
-    /// <exception cref="UsageFailure">The words are no such pattern.</exception>
+    /// <exception cref="UsageFailure">The pattern is invalid.</exception>
     public AckPattern(string words)
     {
         _types = [.. words.Split(',').Select(Read)];

@@ -10,7 +10,7 @@ internal readonly record struct Tally(long AtMs, long Records = 0, long Bytes = 
     public double Megabytes => Bytes / (1024.0 * 1024);
 }
 
-/// <summary>What the performance tests of consumers share: their options, the loop and the form of their numbers.</summary>
+/// <summary>Shared by the consumer performance tests: their options, the poll loop and the number format.</summary>
 internal sealed class ConsumerMeasurement
 {
     public static readonly Option[] Options =

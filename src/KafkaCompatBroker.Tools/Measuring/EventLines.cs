@@ -6,7 +6,7 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
-/// <summary>What the verifiable tools print for test harnesses: a JSON object a line.</summary>
+/// <summary>The output of the verifiable tools for test harnesses: one JSON object per line.</summary>
 internal static class EventLines
 {
     public static readonly CommandOption[] ConsumerOptions =

@@ -86,7 +86,7 @@ internal static class JmxTool
             }
             catch (ToolFailure) when (given.Has("wait") && time.GetElapsedTime(started) < RequestTimeout)
             {
-                // The node is starting, or the MBean is yet to come.
+                // The node is starting, or the MBean is not registered yet.
             }
         }
     }
@@ -106,7 +106,7 @@ internal static class JmxTool
 
         return values;
 
-        // For a pattern the attributes stand one level deeper, under the names of their MBeans.
+        // For a pattern the attributes are nested one level deeper, under the names of their MBeans.
         void Add(string bean, JsonElement members)
         {
             foreach (JsonProperty member in members.EnumerateObject())

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace KafkaCompatBroker.Tools.Measuring;
 
-/// <summary>How long records took, as the lines that scripts cut out of the output of performance tests.</summary>
+/// <summary>Collects record latencies and prints the lines that scripts parse from the output of performance tests.</summary>
 /// <param name="output">Where they go.</param>
 /// <param name="everyMs">A line for the recent ones every so many ms.</param>
 internal sealed class Latencies(TextWriter output, long everyMs)

@@ -1,13 +1,13 @@
 namespace KafkaCompatBroker.Tools.Measuring;
 
-/// <summary>Keeps a sender at so many records a second.</summary>
-/// <param name="perSecond">The pace; negative or 0 for none.</param>
-/// <param name="beforeWaiting">Sends what the sender holds back.</param>
+/// <summary>Limits a sender to a number of records per second.</summary>
+/// <param name="perSecond">The rate; negative or 0 for no limit.</param>
+/// <param name="beforeWaiting">Flushes the sender's buffered records.</param>
 internal sealed class Pace(double perSecond, Action beforeWaiting)
 {
     private readonly long _start = Environment.TickCount64;
 
-    /// <summary>Waits when the sender is ahead; what it holds back is sent first.</summary>
+    /// <summary>Waits when the sender is ahead of the rate, after flushing its buffered records.</summary>
     public void Keep(long sent)
     {
         if (perSecond <= 0) return;

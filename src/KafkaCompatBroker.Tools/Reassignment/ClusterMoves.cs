@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Tools.Reassignment;
 /// <summary>The current log directory of a replica and, during a move, its future one.</summary>
 internal readonly record struct ReplicaDirectories(string? Current, string? Future);
 
-/// <summary>What the cluster knows and does about the places of replicas.</summary>
+/// <summary>The admin requests that describe and change the placement of replicas.</summary>
 internal sealed class ClusterMoves(ClusterClient client)
 {
     public Dictionary<TopicPartition, Ongoing> Ongoing() =>
@@ -24,7 +24,7 @@ internal sealed class ClusterMoves(ClusterClient client)
         client.Settings.AreControllers ? [] : client.Metadata("listNodes", []).Brokers;
 
     /// <summary>The replicas of all partitions of topics.</summary>
-    /// <exception cref="ServerErrorException">A topic is not there.</exception>
+    /// <exception cref="ServerErrorException">A topic does not exist.</exception>
     public Dictionary<TopicPartition, int[]> Replicas(IEnumerable<string> topics, bool mayLack = false)
     {
         Dictionary<TopicPartition, int[]> found = [];
@@ -84,7 +84,7 @@ internal sealed class ClusterMoves(ClusterClient client)
         return found;
     }
 
-    /// <summary>Begins or, with null replicas, cancels reassignments; the errors.</summary>
+    /// <summary>Starts reassignments, or cancels those whose replicas are null. Returns the errors.</summary>
     public Dictionary<TopicPartition, string> Reassign(IEnumerable<KeyValuePair<TopicPartition, int[]?>> partitions, bool mayChangeFactor)
     {
         AlterPartitionReassignmentsRequest request = new()

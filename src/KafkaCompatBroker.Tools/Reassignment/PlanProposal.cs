@@ -64,7 +64,7 @@ internal static class PlanProposal
             $"Proposed partition reassignment configuration\n{ReassignmentPlan.Write(proposed, new Dictionary<ReplicaPlace, string>())}");
     }
 
-    /// <summary>The brokers so that neighbours are on different racks as far as that can be.</summary>
+    /// <summary>Orders the brokers so that neighbours are on different racks as far as possible.</summary>
     private static List<Node> Ring(Node[] brokers, bool ignoresRacks)
     {
         int without = brokers.Count(static broker => broker.Rack is null);

@@ -166,7 +166,7 @@ internal static class ReassignPartitionsTool
         MoveDirectories(context, moves, plan.Directories, given.Int("timeout") ?? TimeoutMs);
     }
 
-    /// <summary>The plan that leads back to where replicas are now.</summary>
+    /// <summary>The rollback plan, which describes where the replicas are now.</summary>
     public static string Describe(ClusterMoves moves, Dictionary<TopicPartition, int[]> present)
     {
         ReplicaPlace[] places =
@@ -267,7 +267,7 @@ internal static class ReassignPartitionsTool
         Dictionary<ReplicaPlace, string> back = moves.Directories([.. plan.Directories.Keys])
             .Where(static replica => replica.Value is { Future: not null, Current: not null })
                 .ToDictionary(static replica => replica.Key, static replica => replica.Value.Current!);
-        // Without a line feed: so it is known.
+        // Apache Kafka's tool prints this without a line feed.
         if (back.Count == 0) context.Out.Write("None of the specified partition moves are active.");
         else MoveDirectories(context, moves, back, given.Int("timeout") ?? TimeoutMs);
         if (!given.Has("preserve-throttles")) ClearThrottles(context, client, moves, plan);

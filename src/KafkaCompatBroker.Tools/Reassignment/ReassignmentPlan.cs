@@ -9,13 +9,13 @@ internal readonly record struct ReplicaPlace(TopicPartition Partition, int Broke
     public override string ToString() => $"{Partition}-{Broker}";
 }
 
-/// <summary>A reassignment file: the replicas of partitions and, where a plan is so exact, their directories.</summary>
+/// <summary>A reassignment file: the replicas of partitions and, where the plan names them, their log directories.</summary>
 internal sealed record ReassignmentPlan(
     IReadOnlyList<KeyValuePair<TopicPartition, int[]>> Partitions, IReadOnlyDictionary<ReplicaPlace, string> Directories)
 {
     private const string AnyDirectory = "any";
 
-    /// <exception cref="ToolFailure">It is no such file.</exception>
+    /// <exception cref="ToolFailure">The file is not a valid reassignment file.</exception>
     public static ReassignmentPlan Read(string file)
     {
         IEnumerable<JsonElement> items =

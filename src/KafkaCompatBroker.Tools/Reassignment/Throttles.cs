@@ -5,7 +5,7 @@ using Ongoing = KafkaCompatBroker.Protocol.Messages.ListPartitionReassignmentsRe
 
 namespace KafkaCompatBroker.Tools.Reassignment;
 
-/// <summary>Limits how fast replicas move, and lifts the limits when they have arrived.</summary>
+/// <summary>Sets replication throttles for a reassignment, and removes them when it has completed.</summary>
 internal sealed class Throttles(ToolContext context, ClusterClient client)
 {
     private const string LeaderRate = "leader.replication.throttled.rate";
@@ -14,7 +14,7 @@ internal sealed class Throttles(ToolContext context, ClusterClient client)
     private const string LeaderReplicas = "leader.replication.throttled.replicas";
     private const string FollowerReplicas = "follower.replication.throttled.replicas";
 
-    /// <summary>Limits what brokers send each other for moves that go on and those that begin.</summary>
+    /// <summary>Throttles inter-broker replication for ongoing and new reassignments.</summary>
     public void LimitMoves(
         long rate, IReadOnlyDictionary<TopicPartition, Ongoing> ongoing, IEnumerable<KeyValuePair<TopicPartition, int[]>> wanted,
         IReadOnlyDictionary<TopicPartition, int[]> present)

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Client;
 
 namespace KafkaCompatBroker.Tools.Records;
 
-/// <summary>How records are read, by the names of Apache Kafka's consumer.</summary>
+/// <summary>Reads consumer settings from the properties of Apache Kafka's consumer.</summary>
 internal static class ConsumerSettings
 {
     private const string Package = "org.apache.kafka.clients.consumer.";

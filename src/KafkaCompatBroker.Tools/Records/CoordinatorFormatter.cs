@@ -10,7 +10,7 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Tools.Records;
 
 /// <summary>
-/// The records of a coordinator's topic as JSON objects, which Apache Kafka's tools put one behind the other without a line feed.
+/// Formats the records of a coordinator's topic as JSON objects, which Apache Kafka's tools concatenate without line feeds.
 /// </summary>
 /// <param name="log">The coordinator that writes the topic.</param>
 /// <param name="isShown">Chooses records by the type of their keys.</param>

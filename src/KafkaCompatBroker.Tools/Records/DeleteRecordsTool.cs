@@ -74,7 +74,7 @@ internal static class DeleteRecordsTool
             : throw new ToolFailure($"Offset json file contains duplicate topic partitions: {string.Join(',', repeated)}");
     }
 
-    /// <summary>Adds the results that can be had now, and throws while some are missing.</summary>
+    /// <summary>Adds the results that are available now, and throws while some are missing.</summary>
     private static bool Delete(ClusterClient client, Dictionary<TopicPartition, long> offsets, Dictionary<TopicPartition, Result> results)
     {
         Dictionary<TopicPartition, int> leaders = client.Leaders("deleteRecords", offsets.Keys.Select(static partition => partition.Topic));

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Records;
 
-/// <summary>Makes text of the bytes of a key, a value or a header.</summary>
+/// <summary>Decodes the bytes of a key, a value or a header to text.</summary>
 internal delegate string FieldText(ReadOnlySpan<byte> bytes);
 
 /// <summary>Apache Kafka's own deserializers by the names of their classes.</summary>

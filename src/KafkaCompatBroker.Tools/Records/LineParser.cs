@@ -5,7 +5,7 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Tools.Records;
 
-/// <summary>Makes records of lines: headers, key and value with separators between them.</summary>
+/// <summary>Parses lines into records: headers, key and value with separators between them.</summary>
 internal sealed class LineParser
 {
     private readonly bool _hasKeys;
@@ -50,7 +50,7 @@ internal sealed class LineParser
     {
         _line++;
 
-        // Lines are text: bytes that are no UTF-8 become replacement characters, as in Apache Kafka's reader.
+        // Lines are text: invalid UTF-8 becomes replacement characters, as in Apache Kafka's reader.
         if (!Utf8.IsValid(line.Span)) line = Encoding.UTF8.GetBytes(Text(line));
         ReadOnlyMemory<byte> rest = line;
         ReadOnlyMemory<byte>? headers = _hasHeaders ? Cut(ref rest, _headersDelimiter, "headers delimiter", line) : null;
@@ -58,7 +58,7 @@ internal sealed class LineParser
         return (Marked(key), Marked(rest), Marked(headers) is { } text ? ReadHeaders(text) : []);
     }
 
-    /// <summary>Of all separators this one is a regular expression, so people write <c>\|</c>; a single sign stands for itself.</summary>
+    /// <summary>Only this separator is a regular expression, so people write <c>\|</c>. A single character is taken literally.</summary>
     private static Regex PatternOf(string separator)
     {
         try

@@ -12,7 +12,7 @@ internal sealed class LineSource(Stream input, Action beforeWaiting)
     private int _end;
     private bool _wasCarriageReturn;
 
-    /// <summary>The next line, good until the next call; false after the last.</summary>
+    /// <summary>Reads the next line, which is valid until the next call. Returns false after the last line.</summary>
     public bool TryRead(out ReadOnlyMemory<byte> line)
     {
         int searched = 0;

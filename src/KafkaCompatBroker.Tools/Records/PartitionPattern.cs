@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Tools.Records;
 
 /// <summary>
-/// Chooses partitions: <c>topic</c>, <c>topic:1</c>, <c>topic:0-3</c>, <c>topic:5-</c>, <c>topic:-3</c>; ranges are without their end.
+/// Selects partitions: <c>topic</c>, <c>topic:1</c>, <c>topic:0-3</c>, <c>topic:5-</c>, <c>topic:-3</c>. The end of a range is exclusive.
 /// </summary>
 internal static class PartitionPattern
 {

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Tools.Records;
 
-/// <summary>How records are sent, by the names of Apache Kafka's producer.</summary>
+/// <summary>Reads producer settings from the properties of Apache Kafka's producer.</summary>
 internal static class ProducerSettings
 {
     private const string RoundRobinPartitioner = "org.apache.kafka.clients.producer.RoundRobinPartitioner";

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Tools.Records;
 /// <summary>Writes records for people and scripts.</summary>
 internal interface IRecordFormatter
 {
-    /// <exception cref="ToolFailure">A key or value is not what it was said to be.</exception>
+    /// <exception cref="ToolFailure">A key or value does not match its deserializer.</exception>
     void Write(IBufferWriter<byte> output, TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount);
 }
 

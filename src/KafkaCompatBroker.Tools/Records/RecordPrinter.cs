@@ -6,7 +6,9 @@ using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Records;
 
-/// <summary>What the console consumers share: options, and records on standard output until there were enough or none comes.</summary>
+/// <summary>
+/// Shared by the console consumers: their options, and printing records until the limit is reached or none arrives in time.
+/// </summary>
 internal sealed class RecordPrinter
 {
     public static readonly Option[] Options =
@@ -33,7 +35,7 @@ internal sealed class RecordPrinter
     private const int WaitMs = 500;
     private const int ChunkBytes = 64 * 1024;
 
-    // A new group begins after three seconds; a shorter --timeout-ms does not end that wait.
+    // A new group's first rebalance is delayed by three seconds; a shorter --timeout-ms does not end that wait.
     private const int JoinMs = 5_000;
 
     private readonly ToolContext _context;
@@ -70,7 +72,7 @@ internal sealed class RecordPrinter
         _formatter = Formatters.Find(context, given.Value("formatter"), form);
     }
 
-    /// <summary>Those of the consumer.</summary>
+    /// <summary>The consumer's properties.</summary>
     public Dictionary<string, string> Properties { get; }
 
     /// <summary>Whether standard output has taken everything so far.</summary>
@@ -81,7 +83,7 @@ internal sealed class RecordPrinter
 
     public bool WantsMore => _count < _most && IsOutputOpen && !_hasFailed && _signals is not { HaveCome: true };
 
-    /// <summary>False when the record cannot be shown. A delivery count of 0 is none.</summary>
+    /// <summary>Returns false when the record cannot be shown. A delivery count of 0 means that there is none.</summary>
     public bool Show(TopicPartition partition, RecordBatchView batch, RecordView record, short deliveryCount = 0)
     {
         _count++;
@@ -112,11 +114,14 @@ internal sealed class RecordPrinter
 
         _text.ResetWrittenCount();
 
-        // A pipe takes more than its reader wants: head may end with records unread, and no later write may come to show that.
+        // A pipe buffers more than its reader wants: head may exit with records unread, and there may be no later write to detect that.
         if (WantsMore && _context.HasLostReader?.Invoke() == true) CloseOutput();
     }
 
-    /// <summary>Polls, with the time to wait at most, then leaves; the exit code. What a cluster refuses is a log line and 0.</summary>
+    /// <summary>
+    /// Polls, passing the longest time to wait, then leaves and returns the exit code. An error from the cluster is logged and exits with
+    /// 0.
+    /// </summary>
     public int Run(ClusterClient client, Func<int, int> poll, Action leave)
     {
         _context.Out.Flush();

@@ -18,10 +18,10 @@ internal sealed record SourceSettings
     /// <summary>Null to read without a group.</summary>
     public MemberSettings? Member { get; init; }
 
-    /// <summary>How often a member commits by itself, as it does when it gives partitions up; null for never.</summary>
+    /// <summary>The auto-commit interval; the member also commits when partitions are revoked. Null disables auto-commit.</summary>
     public int? CommitEveryMs { get; init; }
 
-    /// <summary>How long the last commit is tried while the group has no coordinator.</summary>
+    /// <summary>How long the final commit is retried while the group has no coordinator.</summary>
     public int? CloseTimeoutMs { get; init; }
 
     public bool MatchesInternalTopics { get; init; }
@@ -93,7 +93,7 @@ internal sealed class RecordSource
         return count;
     }
 
-    /// <summary>Does what may block, as writing to a slow reader does, and stays in the group meanwhile.</summary>
+    /// <summary>Runs work that may block, such as writing to a slow reader, and keeps sending heartbeats meanwhile.</summary>
     public void RunWithHeartbeats(Action work)
     {
         Task working = Task.Run(work);
@@ -104,7 +104,7 @@ internal sealed class RecordSource
         }
         catch (ServerErrorException)
         {
-            // The next poll meets the refusal again, when the work is done.
+            // The next poll gets the same error again, after the work is done.
         }
 
         working.GetAwaiter().GetResult();
@@ -126,7 +126,7 @@ internal sealed class RecordSource
         }
     }
 
-    /// <summary>Ends the membership in order.</summary>
+    /// <summary>Leaves the group cleanly.</summary>
     /// <param name="isAllHandled">False when delivered records may not have been printed; nothing more is committed then.</param>
     public void Leave(bool isAllHandled = true)
     {

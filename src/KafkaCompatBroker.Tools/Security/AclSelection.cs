@@ -13,7 +13,7 @@ internal sealed record AclSelection(IReadOnlyList<AclResource> Resources, IReadO
     ];
 
     /// <exception cref="UsageException">The options do not fit together.</exception>
-    /// <exception cref="ToolFailure">A principal is not one.</exception>
+    /// <exception cref="ToolFailure">A principal is malformed.</exception>
     public static AclSelection Read(GivenOptions given)
     {
         string word = given.Value("resource-pattern-type") ?? "literal";
@@ -54,7 +54,7 @@ internal sealed record AclSelection(IReadOnlyList<AclResource> Resources, IReadO
         return new AclSelection(resources, lines);
     }
 
-    /// <summary>A word in any case, with or without underscores; Unknown when it is none.</summary>
+    /// <summary>Parses an enum name ignoring case and underscores; returns Unknown when none matches.</summary>
     private static T ValueOf<T>(string word)
         where T : struct, Enum => Array.Find(
             Enum.GetValues<T>(),

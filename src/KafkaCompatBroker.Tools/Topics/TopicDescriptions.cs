@@ -151,7 +151,7 @@ internal static class TopicDescriptions
         }
     }
 
-    /// <summary>How many replicas a partition should have: those that are only arriving do not count.</summary>
+    /// <summary>The replication factor of a partition: replicas that a reassignment is adding do not count.</summary>
     private static int Replicas(Partition partition, Ongoing? change) =>
         change is not null && partition.ReplicaNodes
             .Any(number => change.AddingReplicas.Contains(number) || change.RemovingReplicas.Contains(number))

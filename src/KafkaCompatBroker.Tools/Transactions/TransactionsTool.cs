@@ -237,7 +237,7 @@ internal static class TransactionsTool
     {
         string id = given.Value("transactionalId")!;
         using ClusterClient client = ClusterOptions.Connect(context, given);
-        // A new producer of this id takes over: its coordinator aborts what the old one left open.
+        // InitProducerId fences the old producer: the coordinator aborts its open transaction.
         client.CallCoordinator<InitProducerIdRequest, InitProducerIdResponse>(
             "fenceProducers", CoordinatorKind.Transaction, id, new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 1 },
             static response => (response.ErrorCode, null));
