@@ -5,10 +5,10 @@ namespace KafkaCompatBroker.Simulation;
 /// </summary>
 public enum Point
 {
-    /// <summary>A leader told a follower where their logs differ.</summary>
+    /// <summary>A leader returned a diverging epoch to a follower.</summary>
     DivergingEpoch,
 
-    /// <summary>A follower cut batches of more than one epoch.</summary>
+    /// <summary>A follower truncated batches of more than one epoch.</summary>
     DivergedOverSeveralEpochs,
 
     /// <summary>A follower's whole log was replaced by a snapshot.</summary>
@@ -20,7 +20,7 @@ public enum Point
     /// <summary>A snapshot was deleted while it was pulled.</summary>
     SnapshotGone,
 
-    /// <summary>A node stopped after a snapshot was whole and before its log was cut.</summary>
+    /// <summary>A node stopped after a snapshot was complete and before its log was truncated.</summary>
     SnapshotFoundAtStart,
 
     /// <summary>A voter was added.</summary>
@@ -47,10 +47,10 @@ public enum Point
     /// <summary>A replica joined by itself.</summary>
     JoinedByItself,
 
-    /// <summary>A vote was refused because it was asked of another directory.</summary>
+    /// <summary>A vote was refused because the request named another directory id.</summary>
     VoteForOtherDirectory,
 
-    /// <summary>A pre-vote was refused by a node that hears its leader.</summary>
+    /// <summary>A pre-vote was refused by a node that is in contact with its leader.</summary>
     PreVoteRefused,
 
     /// <summary>A vote was refused because the log was behind.</summary>
@@ -59,7 +59,7 @@ public enum Point
     /// <summary>A leader stepped down because no majority fetched.</summary>
     CheckQuorumResigned,
 
-    /// <summary>Two nodes held themselves for leaders, of different epochs.</summary>
+    /// <summary>Two nodes considered themselves leaders, in different epochs.</summary>
     TwoLeaders,
 
     /// <summary>A crash lost batches that were not synced.</summary>

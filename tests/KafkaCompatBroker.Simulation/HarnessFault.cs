@@ -12,19 +12,19 @@ public enum HarnessFault
     /// <summary>Appended batches are never synced.</summary>
     ForgetsLogSync,
 
-    /// <summary>Messages leave before what they rest on is written.</summary>
+    /// <summary>Messages are sent before the state that they depend on is written.</summary>
     SendsBeforeWriting,
 
     /// <summary>The leader's own copy counts though it was never synced.</summary>
     LeaderCountsWithoutSync,
 
-    /// <summary>The log is synced only when the messages that rest on it have left.</summary>
+    /// <summary>The log is synced only after the messages that depend on it were sent.</summary>
     SyncsAfterSending,
 
-    /// <summary>A restart takes what the page cache holds for durable.</summary>
+    /// <summary>A restart treats the contents of the page cache as durable.</summary>
     TrustsPageCache,
 
-    /// <summary>A cut of the log is not carried out.</summary>
+    /// <summary>A truncation of the log is skipped.</summary>
     SkipsTruncation,
 
     /// <summary>The quorum state is lost with every restart.</summary>

@@ -42,7 +42,7 @@ internal sealed class History
         MakeNodes();
     }
 
-    /// <summary>Told of every event in words; null for speed.</summary>
+    /// <summary>Receives a description of every event; null for speed.</summary>
     public Action<string>? Tell { get; init; }
 
     public Swarm Swarm { get; }
@@ -59,7 +59,7 @@ internal sealed class History
 
     public IReadOnlyList<int> BootstrapIds { get; }
 
-    /// <summary>All nodes; a node's id is its place.</summary>
+    /// <summary>All nodes; a node's id is its index.</summary>
     public List<SimulatedNode> Nodes { get; } = [];
 
     /// <summary>Every snapshot that any node has written.</summary>
@@ -230,7 +230,7 @@ internal sealed class History
         if (everyMs > 0) At(NowMs + 1 + _random.Next(2 * everyMs), new SimulatedEvent(kind));
     }
 
-    /// <summary>One wake-up a node is under way, the earliest; one that comes too early does no harm.</summary>
+    /// <summary>Only the earliest wake-up of each node is scheduled; one that comes too early does no harm.</summary>
     public void WakeWhenDue(SimulatedNode node)
     {
         var dueMs = Math.Max(NowMs, node.WakeMs);

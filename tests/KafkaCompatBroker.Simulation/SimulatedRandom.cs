@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Simulation;
 
-/// <summary>The only source of chance: splitmix64, the same on every machine. Each concern draws from its own fork.</summary>
+/// <summary>The only source of randomness: splitmix64, the same on every machine. Each concern draws from its own fork.</summary>
 internal sealed class SimulatedRandom(ulong seed) : Random(0)
 {
     private ulong _state = seed;

@@ -3,7 +3,7 @@ namespace KafkaCompatBroker.Simulation;
 /// <summary>Runs histories.</summary>
 public static class Simulator
 {
-    /// <summary>Runs the history of one seed; <paramref name="tell"/> gets every event in words.</summary>
+    /// <summary>Runs the history of one seed; <paramref name="tell"/> receives a description of every event.</summary>
     public static SimulationResult Run(ulong seed, SimulationForm form, HarnessFault fault = HarnessFault.None, Action<string>? tell = null)
     {
         var history = new History(seed, form, fault) { Tell = tell };

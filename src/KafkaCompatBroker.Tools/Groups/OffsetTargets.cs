@@ -22,7 +22,7 @@ internal sealed class OffsetTargets(ToolContext context, ClusterClient client, G
     /// <summary>Called for a partition without a record at or after the timestamp; it gets its log end offset.</summary>
     public required Action<TopicPartition> TooLate { get; init; }
 
-    /// <summary>A_broker_shuts_down_when_all_its_log_directories_have_failed</summary>
+    /// <summary>Called for an offset that is out of range, with the reason and the nearest valid offset, which is used.</summary>
     public required Action<TopicPartition, string, long> Moved { get; init; }
 
     /// <exception cref="UsageException">Several targets were given.</exception>

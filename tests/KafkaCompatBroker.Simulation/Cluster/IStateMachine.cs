@@ -2,7 +2,7 @@ using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Simulation.Cluster;
 
-/// <summary>What a node makes of committed batches.</summary>
+/// <summary>The state machine to which a node applies committed batches.</summary>
 internal interface IStateMachine
 {
     /// <summary>Equal on all nodes that applied the same.</summary>

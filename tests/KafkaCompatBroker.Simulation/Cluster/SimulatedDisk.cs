@@ -3,8 +3,8 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Simulation.Cluster;
 
 /// <summary>
-/// A node's disk. What was written is there for the next process; what was synced is there after a loss of power, and of the rest an
-/// arbitrary prefix in the order of writing: a torn batch fails its checksum and ends the log.
+/// A node's disk. Written data survives a process crash. Synced data survives a power loss, together with an arbitrary prefix of the
+/// unsynced writes: a torn batch fails its checksum and ends the log.
 /// </summary>
 internal sealed class SimulatedDisk
 {
@@ -15,7 +15,7 @@ internal sealed class SimulatedDisk
     private readonly List<byte> _download = [];
     private LogPosition _downloadId;
     private QuorumStateRecord? _syncedState;
-    // Batches of the log that are synced; those of _cutUnsynced stood after them when the log was synced last.
+    // The number of synced batches. Those in _cutUnsynced followed them when the log was last synced.
     private int _synced;
     private LogPosition _start;
     private LogPosition? _startUnsynced;
@@ -172,7 +172,7 @@ internal sealed class SimulatedDisk
         var before = _log.Count;
         if ((_cutUnsynced.Count > 0 || _startUnsynced is not null) && random.Next(2) == 0)
         {
-            // The cut did not reach the disk, nor did anything after it.
+            // The truncation did not reach the disk, nor did anything after it.
             _log.RemoveRange(_synced, _log.Count - _synced);
             _log.AddRange(_cutUnsynced);
             _start = _startUnsynced ?? _start;

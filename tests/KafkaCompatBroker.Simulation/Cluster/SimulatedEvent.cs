@@ -16,7 +16,7 @@ internal enum EventKind
 
 /// <summary>Something that happens at a time.</summary>
 /// <param name="Kind">What.</param>
-/// <param name="Node">The node that it happens to, null when the moment decides.</param>
+/// <param name="Node">The affected node; null when it is chosen at the time of the event.</param>
 /// <param name="Process">The process that it is meant for.</param>
 /// <param name="Frame">What is delivered.</param>
 internal readonly record struct SimulatedEvent(EventKind Kind, SimulatedNode? Node = null, int Process = 0, Frame? Frame = null);

@@ -3,8 +3,8 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Simulation.Cluster;
 
 /// <summary>
-/// Directed links that lose, delay, duplicate and reorder, and that can be cut one way. A request may arrive long after its sender has
-/// ended; an answer reaches only the process that asked, as on a connection.
+/// Directed links that lose, delay, duplicate and reorder messages, and that can be cut one way. A request may arrive long after its sender
+/// has ended; a response reaches only the process that sent the request, as on a connection.
 /// </summary>
 internal sealed class SimulatedNetwork(History history, SimulatedRandom random)
 {
@@ -24,7 +24,7 @@ internal sealed class SimulatedNetwork(History history, SimulatedRandom random)
             Send(new Frame(message, source.Id, source.Process, history.NodeOf(message.Destination).Id, 0));
             return;
         }
-        // Whoever asked gets its own correlation id back, under the name by which it asked.
+        // The response carries the requester's own correlation id, and the destination of the request as its source.
         if (!_asked.Remove(response.CorrelationId, out var ask))
             throw new InvariantViolation("OneAnswerEach", $"Node {source.Id} answers {message} twice.");
         var answer = response with { CorrelationId = ask.Message.CorrelationId, Source = ask.Message.Destination };
@@ -63,7 +63,7 @@ internal sealed class SimulatedNetwork(History history, SimulatedRandom random)
         }
     }
 
-    /// <summary>What a node is told when a connection fails.</summary>
+    /// <summary>The response that a node gets when a connection fails.</summary>
     private static RaftResponse? Refusal(RaftMessage request)
     {
         var (id, from, to) = (request.CorrelationId, request.Destination, request.Source);

@@ -30,7 +30,7 @@ internal sealed class SimulatedNode
 
     public RaftNode? Raft { get; private set; }
 
-    /// <summary>Counts processes: an answer to an earlier one does not reach the next.</summary>
+    /// <summary>Numbers the node's processes: a response to an earlier process does not reach the next.</summary>
     public int Process { get; private set; }
 
     public IStateMachine Machine { get; }
@@ -52,7 +52,7 @@ internal sealed class SimulatedNode
 
     public VoterEndpoint[] Endpoints => [new("CONTROLLER", "localhost", Port)];
 
-    /// <summary>The voters that hold here, running or not.</summary>
+    /// <summary>The voter set in force on this node, whether it is running or not.</summary>
     public VoterSet Voters => Raft?.Voters ?? Disk.LatestVoters?.Voters ?? StaticVoters;
 
     /// <summary>When the node next wants to be woken, in true time.</summary>
@@ -157,7 +157,7 @@ internal sealed class SimulatedNode
         raft.LogStartRaised(start);
     }
 
-    /// <summary>Carries out one step of what is under way; true when another one is to come.</summary>
+    /// <summary>Carries out one step of the current Ready; returns true when another step follows.</summary>
     public bool CarryOutStep()
     {
         if (Raft is not { } raft || _ready is not { } ready) return false;
@@ -181,7 +181,7 @@ internal sealed class SimulatedNode
         }
     }
 
-    /// <summary>Starts to carry out what the core has decided, if nothing is under way.</summary>
+    /// <summary>Starts to carry out the core's next Ready, unless one is in progress.</summary>
     public void Pump()
     {
         while (Raft is { HasReady: true } raft && _ready is null)
@@ -342,7 +342,7 @@ internal sealed class SimulatedNode
         }
     }
 
-    /// <summary>A full disk ends no node: the driver starts over from what is on the disk.</summary>
+    /// <summary>A full disk does not end the node: the driver restarts from what is on the disk.</summary>
     private bool StartOver()
     {
         _history.Coverage.Reach(Point.DiskWasFull);

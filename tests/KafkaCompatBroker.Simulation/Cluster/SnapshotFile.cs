@@ -2,5 +2,5 @@ using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Simulation.Cluster;
 
-/// <summary>A whole snapshot. Its bytes only name it; what it holds stands beside them.</summary>
+/// <summary>A complete snapshot. Its bytes only identify it; the state is kept beside them.</summary>
 internal sealed record SnapshotFile(LogPosition Id, VoterSet? Voters, object State, byte[] Bytes);

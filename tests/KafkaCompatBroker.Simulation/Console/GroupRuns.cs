@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Simulation.Console;
 /// <summary>Histories of groups, one after the other.</summary>
 internal static class GroupRuns
 {
-    /// <returns>How many histories broke something.</returns>
+    /// <returns>The number of histories with a violation.</returns>
     public static int Run(RunOptions options)
     {
         Action<string>? tell = options.IsVerbose ? System.Console.WriteLine : null;

@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Simulation.Console;
 /// <summary>Histories of logs, one after the other.</summary>
 internal static class LogRuns
 {
-    /// <returns>How many histories broke something.</returns>
+    /// <returns>The number of histories with a violation.</returns>
     public static int Run(RunOptions options)
     {
         Action<string>? tell = options.IsVerbose ? System.Console.WriteLine : null;

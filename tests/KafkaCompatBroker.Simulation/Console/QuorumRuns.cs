@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Simulation.Console;
 /// <summary>Histories of metadata quorums, one after the other.</summary>
 internal static class QuorumRuns
 {
-    /// <returns>How many histories broke something.</returns>
+    /// <returns>The number of histories with a violation.</returns>
     public static int Run(RunOptions options)
     {
         SimulationForm form = options.IsLong ? SimulationForm.Long : SimulationForm.Short;

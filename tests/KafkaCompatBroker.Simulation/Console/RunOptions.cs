@@ -4,7 +4,7 @@ using KafkaCompatBroker.Simulation.Transactions;
 
 namespace KafkaCompatBroker.Simulation.Console;
 
-/// <summary>What the command line asks for.</summary>
+/// <summary>The command-line options.</summary>
 internal sealed class RunOptions
 {
     public ulong First { get; private set; }

@@ -11,13 +11,13 @@ internal sealed class RunTally
 
     public int Violations { get; private set; }
 
-    /// <summary>False when enough has gone wrong.</summary>
+    /// <summary>False once the limit of violations is reached.</summary>
     public bool GoesOn => Violations < ViolationsMax;
 
-    /// <summary>Seconds of one core, start of the process and its compiler included; not of the wall: others may use the machine.</summary>
+    /// <summary>CPU seconds, including process start and JIT compilation. Wall time would depend on other users of the machine.</summary>
     public static double Seconds => Environment.CpuUsage.TotalTime.TotalSeconds;
 
-    /// <summary>Counts a history; a violation is told in one line that starts with what repeats it.</summary>
+    /// <summary>Counts a history. A violation is printed as one line that starts with the arguments that reproduce it.</summary>
     public void Add(string? violation, string repeatedBy)
     {
         _histories++;

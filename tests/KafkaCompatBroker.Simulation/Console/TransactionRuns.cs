@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Simulation.Console;
 /// <summary>Histories of transactions, one after the other.</summary>
 internal static class TransactionRuns
 {
-    /// <returns>How many histories broke something.</returns>
+    /// <returns>The number of histories with a violation.</returns>
     public static int Run(RunOptions options)
     {
         SeededBug bug = options.Bug ?? SeededBug.None;

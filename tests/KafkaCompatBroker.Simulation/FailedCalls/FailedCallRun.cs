@@ -44,7 +44,7 @@ public sealed record FailedCallRun(bool IsLeader, bool FlushesEveryAppend, CallF
         ("copy last", static replica => replica.StartAnew(leaderStart: 24) && replica.Copy(30, highWatermark: 30, leaderStart: 24)),
     ];
 
-    /// <summary>Fails each call in turn; gives how many there are, and what went wrong after which.</summary>
+    /// <summary>Fails each call in turn. Returns the number of calls and the violations, each with the call that failed.</summary>
     public (int Calls, IReadOnlyList<string> Violations) FailEachCall()
     {
         List<string> violations = [];

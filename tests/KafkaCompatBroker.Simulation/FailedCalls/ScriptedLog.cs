@@ -84,7 +84,7 @@ internal sealed record ScriptedLog(int LaterEpoch)
             if (isAbortedRecord && log.AbortedTransactions(offset, offset + 1).Count == 0) return $"offset {offset} counts as committed";
         }
 
-        // Of a compacted log that was cut, the last batches of its producers may be gone.
+        // A compacted log that was truncated may lack the last batches of its producers.
         return log.LogEndOffset < compactedEnd ? null : FindProducerProblem(log);
     }
 

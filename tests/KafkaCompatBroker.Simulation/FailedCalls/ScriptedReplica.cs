@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace KafkaCompatBroker.Simulation.FailedCalls;
 
 /// <summary>
-/// One replica of the product on a disk in memory, and what a broker asks of it. Every step names a goal, so that it can be repeated after
-/// a failure or a restart; it returns false when the goal was not reached.
+/// One real replica on an in-memory disk, with the operations that a broker performs on it. Every step names a goal, so that it can be
+/// retried after a failure or a restart; it returns false when the goal was not reached.
 /// </summary>
 internal sealed class ScriptedReplica
 {
@@ -68,7 +68,7 @@ internal sealed class ScriptedReplica
         (_store, _partition) = Open();
     }
 
-    /// <summary>What a loss of power has taken is not missed again.</summary>
+    /// <summary>Accepts the records lost in a power loss, so that later checks do not report them.</summary>
     public void AcceptEnd() => ReportedEnd = Math.Min(ReportedEnd, Log.LogEndOffset);
 
     /// <summary>As the leader. A batch that was refused is sent again, as an idempotent producer does.</summary>

@@ -1,7 +1,8 @@
 namespace KafkaCompatBroker.Simulation.Faults;
 
 /// <summary>
-/// Cuts the network, ends nodes and empties disks, as far as the seed's swarm has that and the cluster can be expected to survive it.
+/// Partitions the network, crashes nodes and wipes disks, as far as the seed's swarm enables these faults and the cluster can be expected
+/// to survive them.
 /// </summary>
 internal sealed class Nemesis(History history, SimulatedRandom random)
 {
@@ -42,7 +43,7 @@ internal sealed class Nemesis(History history, SimulatedRandom random)
         {
             if (voters is null) continue;
             var left = voters.Voters.Count(voter => voter.Key != node.Key && history.Nodes.Any(other => voter.Key.Covers(other.Key)));
-            // A leader may be about to add it, for it was caught up a moment ago.
+            // A leader may be about to add this node, because it was caught up a moment ago.
             var majority = voters.TryGet(node.Id, out _) ? voters.Majority : ((voters.Count + 1) / 2) + 1;
             if (left < majority) return;
         }

@@ -5,9 +5,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// A classic group: joins, heartbeats, commits, transactions, crashes of clients and of the coordinator, failed appends. Nobody owns
-/// another's partition in the same generation, every acknowledged offset is there, and another coordinator finds the last completed
-/// generation.
+/// A classic group: joins, heartbeats, commits, transactions, crashes of clients and of the coordinator, failed appends. No partition has
+/// two owners in one generation, no acknowledged offset is lost, and a new coordinator finds the last completed generation.
 /// </summary>
 internal sealed class ClassicHistory : GroupHistory
 {
@@ -125,7 +124,7 @@ internal sealed class ClassicHistory : GroupHistory
         if (_random.Next(2) == 0) _run.Reload();
         else _run.ReloadCompacted(_random);
 
-        // Static members who have not joined again count only then: too many have to join anew.
+        // Static members that have not rejoined count only after the reload; a group with too many members must rebalance.
         if (completed?.Members.Length > MembersMax) return;
         string before = completed is null ? "" : Text(completed), after = State();
         if (before != after) throw new InvariantViolation("ReloadGivesTheSame", $"{before}\nbefore and after\n{after}");
@@ -135,7 +134,7 @@ internal sealed class ClassicHistory : GroupHistory
         && _consumers.TrueForAll(consumer => consumer.Owned is not null && consumer.Generation == _consumers[0].Generation)
         && _run.Describe(GroupId) is { GroupState: "Stable", Members.Length: SettledConsumers };
 
-    // Members that nobody but the coordinator's memory knew leave an empty group, or none.
+    // Members that existed only in the coordinator's memory leave an empty group behind, or no group.
     private static string Text(DescribeGroupsResponse.DescribedGroup group) => group.Members.Length == 0
         ? "" : string.Join('\n', group.Members
         .OrderBy(static member => member.MemberId, StringComparer.Ordinal)
@@ -159,7 +158,7 @@ internal sealed class ClassicHistory : GroupHistory
         int partition = consumer.Owned is { Length: > 0 } owned ? owned[_random.Next(owned.Length)] : 0;
         ErrorCode error = _offsets.Commit("t", partition, consumer.MemberId, consumer.InstanceId, consumer.Generation);
 
-        // Who has an assignment has it from a generation that stands in the log. Who is in none may commit while the group is empty.
+        // Every assignment comes from a generation that is in the log. A client without a generation may commit while the group is empty.
         if (error == ErrorCode.None && consumer.Generation >= 0
             && _consumers.Exists(other => other.Owned is not null && other.Generation > consumer.Generation))
         {

@@ -11,9 +11,7 @@ internal sealed class ConsumerGroupChecks(ConsumerRun run, SimulatedRandom rando
     private ConsumerGroupDescribeResponse.DescribedGroup? _checked;
     private int _groupEpoch;
 
-    /// <summary>
-    /// A member may read what it was given only until the coordinator takes it for dead; after that it is on its own (its heartbeat fails).
-    /// </summary>
+    /// <summary>A member may read its assignment only until the coordinator expires it; after that its heartbeat fails.</summary>
     public void Check(List<SimulatedMember> members)
     {
         ConsumerGroupDescribeResponse.DescribedGroup group = run.Look();
@@ -27,7 +25,7 @@ internal sealed class ConsumerGroupChecks(ConsumerRun run, SimulatedRandom rando
         if (!ReferenceEquals(group, _checked)) CheckAssignment(group);
         _checked = group;
 
-        // What a member that is in the group reads, the coordinator knows it to have.
+        // The coordinator must know every partition that a current member reads as owned by that member.
         foreach (SimulatedMember member in members)
         {
             if (member.Epoch == 0 || Find(group, member.MemberId) is not { } known || known.MemberEpoch < member.Epoch) continue;
@@ -48,7 +46,7 @@ internal sealed class ConsumerGroupChecks(ConsumerRun run, SimulatedRandom rando
         if (before != after) throw new InvariantViolation("ReloadGivesTheSame", $"{before}\nbefore and after\n{after}");
     }
 
-    /// <summary>A group at rest: everybody has what is meant for it, and all partitions of the topics have an owner.</summary>
+    /// <summary>Checks a stable group: every member has its target assignment, and every partition of the topics has an owner.</summary>
     /// <param name="classic">How many members of the classic protocol there are besides.</param>
     /// <param name="ownedByClassic">How many partitions these own.</param>
     public void IsWholeAt(List<SimulatedMember> members, TopicImage[] topics, int classic = 0, int ownedByClassic = 0)

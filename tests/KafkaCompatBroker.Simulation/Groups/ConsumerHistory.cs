@@ -5,9 +5,9 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// A consumer group: members that come, die, change their minds and lose answers, topics that come and go, crashes of the coordinator,
-/// failed appends. No partition has two owners, epochs grow, every acknowledged offset is there, the log holds everything, and in the end
-/// all is assigned.
+/// A consumer group: members that join, crash, change subscriptions and lose responses, topics that are created and deleted, crashes of the
+/// coordinator, failed appends. No partition has two owners, epochs grow, no acknowledged offset is lost, the log holds all state, and in
+/// the end every partition is assigned.
 /// </summary>
 internal sealed class ConsumerHistory : GroupHistory
 {
@@ -93,7 +93,7 @@ internal sealed class ConsumerHistory : GroupHistory
 
             _run.Advance(5_000);
 
-            // At rest: all is as it should be, and six times round, longer than expressions wait to be resolved, nothing was decided.
+            // The group is stable when it is settled and writes no records for six rounds, which is longer than resolving a regex takes.
             calm = _run.LogLength == lengthBefore && IsSettled(_run.Look()) ? calm + 1 : 0;
         }
 
@@ -164,7 +164,7 @@ internal sealed class ConsumerHistory : GroupHistory
     {
         ConsumerGroupHeartbeatRequest request = member.Beat();
 
-        // A member that subscribes to names again has to take its expression back.
+        // A member that subscribes to topic names again must clear its regex.
         if (request.SubscribedTopicNames is not null) request.SubscribedTopicRegex = "";
         else if (request.SubscribedTopicRegex is not null) request.SubscribedTopicNames = [];
         GroupReply<ConsumerGroupHeartbeatResponse> reply = _run.SendTo(request);
@@ -172,7 +172,7 @@ internal sealed class ConsumerHistory : GroupHistory
         else member.Heard(reply.Answer);
     }
 
-    /// <summary>Silent for good, or, as a static member, back under another id.</summary>
+    /// <summary>The member stops for good, or, if it is static, returns with another member id.</summary>
     private void Crash(SimulatedMember member)
     {
         if (member.InstanceId is not null && !_run.FailsToAppend)

@@ -8,7 +8,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// The group "g" of a <see cref="GroupRun"/>, and its cluster: what members of it ask, answered at once where that is possible.
+/// The group "g" of a <see cref="GroupRun"/> and its cluster. Sends the members' requests and returns the responses at once where possible.
 /// </summary>
 internal sealed class ConsumerRun(GroupSettings? settings = null)
 {
@@ -77,7 +77,7 @@ internal sealed class ConsumerRun(GroupSettings? settings = null)
         $"{topic.TopicId.Low}[{string.Join(',', topic.Partitions)}]";
 
     /// <summary>Another coordinator takes over from the log.</summary>
-    /// <param name="compaction">When given, a part of the log that chance picks is compacted before.</param>
+    /// <param name="compaction">When given, a random part of the log is compacted first.</param>
     public void Reload(Random? compaction = null)
     {
         if (compaction is null) _run.Reload();
@@ -165,7 +165,7 @@ internal sealed class ConsumerRun(GroupSettings? settings = null)
     public ConsumerGroupHeartbeatResponse Send(ConsumerGroupHeartbeatRequest request, short version = 1) =>
         Ask<ConsumerGroupHeartbeatResponse>((step, reply) => Shard.ConsumerGroupHeartbeat(step, Client(version), request, reply))!;
 
-    /// <summary>Sends a heartbeat whose answer may get lost.</summary>
+    /// <summary>Sends a heartbeat whose response may get lost.</summary>
     public GroupReply<ConsumerGroupHeartbeatResponse> SendTo(ConsumerGroupHeartbeatRequest request)
     {
         GroupReply<ConsumerGroupHeartbeatResponse> reply = _run.Ask<ConsumerGroupHeartbeatResponse>((step, reply) =>
@@ -174,7 +174,7 @@ internal sealed class ConsumerRun(GroupSettings? settings = null)
         return reply;
     }
 
-    /// <summary>Sends a heartbeat; the answer as epoch and assignment, or as an error.</summary>
+    /// <summary>Sends a heartbeat and returns the response as text: epoch and assignment, or the error.</summary>
     public string Text(ConsumerGroupHeartbeatRequest request) => Text(Send(request));
 
     public ConsumerGroupDescribeResponse.DescribedGroup Describe(string groupId = "g") =>
@@ -183,7 +183,7 @@ internal sealed class ConsumerRun(GroupSettings? settings = null)
     public JoinGroupResponse? Join(JoinGroupRequest request, short version = 9) =>
         Ask<JoinGroupResponse>((step, reply) => Shard.JoinGroup(step, Client(version), request, reply));
 
-    /// <summary>Joins; the answer may come in a later step.</summary>
+    /// <summary>Sends JoinGroup; the response may come in a later step.</summary>
     public Func<JoinGroupResponse?> JoinLater(JoinGroupRequest request)
     {
         GroupReply<JoinGroupResponse> reply = _run.Ask<JoinGroupResponse>((step, reply) =>
@@ -191,7 +191,7 @@ internal sealed class ConsumerRun(GroupSettings? settings = null)
         return () => reply.Response;
     }
 
-    /// <summary>Asks for the assignment; the answer may come in a later step.</summary>
+    /// <summary>Sends SyncGroup; the response may come in a later step.</summary>
     public Func<SyncGroupResponse?> SyncLater(SyncGroupRequest request)
     {
         GroupReply<SyncGroupResponse> reply = _run.Ask<SyncGroupResponse>((step, reply) =>
@@ -235,8 +235,8 @@ internal sealed class ConsumerRun(GroupSettings? settings = null)
         reply))!.Topics[0].Partitions[0].ErrorCode;
 
     /// <summary>
-    /// As <see cref="Describe"/>, asked only when the log, the shard or the cluster changed since the last time: nothing else changes what
-    /// is said.
+    /// A cached <see cref="Describe"/>. It is refreshed when the log, the shard or the cluster has changed, because nothing else changes
+    /// the response.
     /// </summary>
     public ConsumerGroupDescribeResponse.DescribedGroup Look()
     {

@@ -1,12 +1,12 @@
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// The history of one group: events that follow from the seed, checks after each of them, and an end in which nothing disturbs any more and
-/// all must come to rest.
+/// The history of one group: events that follow from the seed, checks after each of them, and a final phase without faults in which the
+/// group must become stable.
 /// </summary>
 internal abstract class GroupHistory
 {
-    /// <summary>Gets every event in words.</summary>
+    /// <summary>Receives a description of every event.</summary>
     public Action<string>? Tell { get; init; }
 
     /// <summary>Events of clients, clocks, the cluster and the coordinator; each may be several steps of the shard.</summary>
@@ -21,7 +21,7 @@ internal abstract class GroupHistory
     /// <summary>Times the group changed to the classic protocol.</summary>
     public int Downgrades { get; protected set; }
 
-    /// <summary>How many events disturb the group before it must come to rest.</summary>
+    /// <summary>How many events disturb the group before it must become stable.</summary>
     protected abstract int Disturbances { get; }
 
     public void Run()
@@ -39,18 +39,18 @@ internal abstract class GroupHistory
         Tell?.Invoke($"{Shell.NowMs} at rest\n    {State().Replace("\n", "\n    ", StringComparison.Ordinal)}");
     }
 
-    /// <summary>One event; tells which.</summary>
+    /// <summary>Performs one event and returns its description.</summary>
     protected abstract string Disturb();
 
     /// <summary>What must hold at all times.</summary>
     protected abstract void Check();
 
-    /// <summary>From now on everybody behaves: the group has to come to rest.</summary>
+    /// <summary>The final phase: there are no more faults, and the group must become stable.</summary>
     protected abstract void Settle();
 
     /// <summary>The group as clients see it.</summary>
     protected abstract string State();
 
-    /// <summary>An event of the end, in which everybody behaves.</summary>
+    /// <summary>Counts an event of the final phase.</summary>
     protected void Acted() => Acts++;
 }

@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Simulation.Groups;
 internal sealed class GroupReply<TResponse> : Reply<TResponse>, GroupRun.IFallible
     where TResponse : class
 {
-    /// <summary>The step that answered could not be appended: the client gets an error of the shell.</summary>
+    /// <summary>The records of the step that responded could not be appended, so the client gets an error from the shell.</summary>
     public bool IsLost { get; set; }
 
     public bool IsAnswered => Response is not null;

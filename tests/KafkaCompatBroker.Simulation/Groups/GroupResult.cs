@@ -1,11 +1,11 @@
 namespace KafkaCompatBroker.Simulation.Groups;
 
-/// <summary>What became of one seed.</summary>
+/// <summary>The result of one seed.</summary>
 /// <param name="Acts">Events of clients, clocks, the cluster and the coordinator.</param>
-/// <param name="Steps">Steps of the shard: what these events and the checks asked of it.</param>
+/// <param name="Steps">The shard steps that these events and the checks caused.</param>
 /// <param name="Records">Length of the log in the end.</param>
-/// <param name="VirtualMs">How long it lasted, in its own time.</param>
+/// <param name="VirtualMs">The duration in simulated time.</param>
 /// <param name="Upgrades">Times the group changed to the consumer protocol.</param>
 /// <param name="Downgrades">Times the group changed to the classic protocol.</param>
-/// <param name="Violation">What must never happen and did; null when all went well.</param>
+/// <param name="Violation">The violated invariant; null when there is none.</param>
 public sealed record GroupResult(int Acts, long Steps, int Records, long VirtualMs, int Upgrades, int Downgrades, string? Violation);

@@ -9,8 +9,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// A shard of groups with its log and its clock, in the place of the shell: records go through their bytes, so a reload sees what a disk
-/// would hold.
+/// A group shard with its log and its clock; replaces the broker's shell. Records are serialized, so a reload sees what a disk would hold.
 /// </summary>
 internal sealed class GroupRun
 {
@@ -35,7 +34,7 @@ internal sealed class GroupRun
 
     public bool FailsToAppend { get; set; }
 
-    /// <summary>False while the share coordinator does not answer.</summary>
+    /// <summary>False while the share coordinator does not respond.</summary>
     public bool InitializesShares { get; set; } = true;
     public IReadOnlyList<Entry> Log => _log;
 

@@ -6,7 +6,7 @@ public static class GroupSimulator
     /// <summary>The protocol of a seed for which none is demanded: all of them in turn.</summary>
     public static GroupProtocol ProtocolOf(ulong seed) => (GroupProtocol)(seed % 5);
 
-    /// <summary>Runs the history of one seed; <paramref name="tell"/> gets every event in words.</summary>
+    /// <summary>Runs the history of one seed; <paramref name="tell"/> receives a description of every event.</summary>
     public static GroupResult Run(ulong seed, GroupProtocol protocol, Action<string>? tell = null)
     {
         SimulatedRandom random = new(seed);

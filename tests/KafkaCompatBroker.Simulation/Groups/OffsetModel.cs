@@ -4,7 +4,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// What the offsets of a group must be after all that was acknowledged: commits and transactions go through it, and it compares.
+/// A model of a group's offsets after all acknowledged operations. Commits and transactions go through it, and the coordinator's offsets
+/// are checked against it.
 /// </summary>
 internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
 {
@@ -15,7 +16,7 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
     private long _lastOffset;
     private (GroupShard Shard, int LogLength) _checked;
 
-    /// <summary>Commits the next offset as a member, or as nobody with epoch -1.</summary>
+    /// <summary>Commits the next offset as a member, or outside the group with epoch -1.</summary>
     public ErrorCode Commit(string topic, int partition, string memberId, string? instanceId, int epoch)
     {
         long offset = ++_lastOffset;
@@ -80,7 +81,8 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
     }
 
     /// <summary>
-    /// Compares with what a client is told. Offsets change with the log only, and are looked at anew when another coordinator has read it.
+    /// Compares the model with the OffsetFetch response. Offsets change only with the log, and are checked again after a new coordinator
+    /// has loaded it.
     /// </summary>
     public void Check()
     {
@@ -90,7 +92,7 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
         CheckOffsets(run.Fetch(groupId, requireStable: true).Topics, hidesPending: true);
         if (_pending.Count == 0) return;
 
-        // What open transactions hide is there all the same, for who does not mind.
+        // A client that does not require stable offsets gets the committed ones despite open transactions.
         CheckOffsets(run.Fetch(groupId).Topics, hidesPending: false);
         foreach (Dictionary<(string Topic, int Partition), Stored> pending in _pending.Values)
         {

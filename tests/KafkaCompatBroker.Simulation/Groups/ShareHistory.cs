@@ -6,8 +6,9 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// A share group on one partition: members that come, go and have whims, writes that fail, new leaders and old ones that go on writing,
-/// crashes of both coordinators. A record has one holder, is delivered until it is settled and not after, and locks end.
+/// A share group on one partition: members that join, leave and acknowledge at random, failed writes, new leaders and old ones that keep
+/// writing, crashes of both coordinators. A record has one holder and is delivered until it is settled but not afterwards, and acquisition
+/// locks expire.
 /// </summary>
 internal sealed class ShareHistory : GroupHistory
 {

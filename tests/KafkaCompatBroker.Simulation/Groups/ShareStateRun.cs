@@ -3,7 +3,7 @@ using KafkaCompatBroker.Coordination.SharedPartitions;
 
 namespace KafkaCompatBroker.Simulation.Groups;
 
-/// <summary>A share coordinator with its log, in the place of the shell.</summary>
+/// <summary>A share coordinator with its log; replaces the broker's shell.</summary>
 internal sealed class ShareStateRun
 {
     private const int IntervalMs = 20_000;

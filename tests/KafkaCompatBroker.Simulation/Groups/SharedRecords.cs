@@ -57,7 +57,7 @@ internal sealed class SharedRecords
         else _fates[offset].Said = type;
     }
 
-    /// <summary>All that members said counts now, or none of it.</summary>
+    /// <summary>The pending acknowledgements take effect now, either all or none.</summary>
     public void WriteEnded(bool isWritten)
     {
         foreach (Fate fate in _fates.Values)
@@ -67,7 +67,7 @@ internal sealed class SharedRecords
         }
     }
 
-    /// <summary>Locks end whose time is over, and those of a member that is gone.</summary>
+    /// <summary>Releases the expired locks and those of a member that has left.</summary>
     public void Expire(long nowMs, string? gone = null)
     {
         foreach (Fate fate in _fates.Values.Where(static fate => fate.Holder is not null))
@@ -84,7 +84,7 @@ internal sealed class SharedRecords
         fate.OwesLetter = false;
     }
 
-    /// <summary>The next leader knows what was written, and members have nothing from it.</summary>
+    /// <summary>The next leader knows only the persisted state, and members hold no records from it.</summary>
     public void LeaderChanged()
     {
         foreach (Fate fate in _fates.Values.Where(static fate => fate.Holder is not null))

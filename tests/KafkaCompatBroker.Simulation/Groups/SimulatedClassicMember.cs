@@ -3,7 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// A cooperative member of the classic protocol that reads the topic "a": joins, syncs, sends heartbeats, joins again when it is told to.
+/// A cooperative member of the classic protocol that reads the topic "a": joins, syncs, sends heartbeats, and rejoins on a rebalance.
 /// </summary>
 internal sealed class SimulatedClassicMember(ConsumerRun run)
 {
@@ -21,7 +21,7 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
 
     public int[] Owned { get; private set; } = [];
 
-    /// <summary>True when it neither waits nor has anything to ask.</summary>
+    /// <summary>True when it has no JoinGroup or SyncGroup in flight or due.</summary>
     public bool IsAtRest => !_mustJoin && !_mustSync;
 
     public void Act()
@@ -96,7 +96,7 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
 
         int[] assigned = [.. EmbeddedProtocol.Partitions(response.Assignment).SelectMany(static topic => topic.Partitions)];
 
-        // What it has to give up it says with another join.
+        // It reports revoked partitions by joining again.
         _mustJoin = Owned.Except(assigned).Any();
         Owned = assigned;
     }

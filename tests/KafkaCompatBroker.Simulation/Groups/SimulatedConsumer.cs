@@ -5,8 +5,8 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// A client of the classic protocol: joins, assigns when it leads, heartbeats, and joins again when it is told to. One call of <see
-/// cref="Act"/> is one thing it does.
+/// A client of the classic protocol: joins, assigns when it is the leader, heartbeats, and rejoins on a rebalance. Each call of <see
+/// cref="Act"/> performs one action.
 /// </summary>
 internal sealed class SimulatedConsumer(GroupRun run, string groupId, string? instanceId, short joinVersion)
 {
@@ -29,7 +29,7 @@ internal sealed class SimulatedConsumer(GroupRun run, string groupId, string? in
 
     public bool IsWaiting => _join is { IsLost: false, IsAnswered: false } || _sync is { IsLost: false, IsAnswered: false };
 
-    /// <summary>Who it is to others: a static member stays the same when it starts again.</summary>
+    /// <summary>Its identity in the group: a static member keeps it across restarts.</summary>
     public string Identity => instanceId ?? MemberId;
 
     public void Act()

@@ -4,8 +4,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// A member as a client library behaves: it gives up what it is told to before it says so, takes what it is given, and starts anew when it
-/// is fenced. Answers may get lost.
+/// A member that behaves like a client library: it revokes partitions before it acknowledges that, takes new assignments, and rejoins when
+/// it is fenced. Responses may get lost.
 /// </summary>
 internal sealed class SimulatedMember(string memberId, string? instanceId, Random random)
 {
@@ -21,10 +21,10 @@ internal sealed class SimulatedMember(string memberId, string? instanceId, Rando
 
     public string? Regex { get; set; }
 
-    /// <summary>What it reads.</summary>
+    /// <summary>The partitions that it reads.</summary>
     public HashSet<(Uuid Topic, int Partition)> Owned { get; private set; } = [];
 
-    /// <summary>What it was told to read, when it has not done that yet.</summary>
+    /// <summary>The assignment that it has received but not yet reconciled.</summary>
     public HashSet<(Uuid Topic, int Partition)>? Assigned { get; private set; }
 
     public ErrorCode LastError { get; private set; }
@@ -49,7 +49,9 @@ internal sealed class SimulatedMember(string memberId, string? instanceId, Rando
     /// <summary>Changes the subscription, which the next heartbeat says.</summary>
     public void Subscribe(string[] topics, string? regex) => (Topics, Regex, _mustSayEverything) = (topics, regex, true);
 
-    /// <summary>An answer did not come: what an earlier one gave may be another's by now, so it asks again for everything first.</summary>
+    /// <summary>
+    /// A response was lost. An earlier assignment may belong to another member by now, so the next heartbeat is a full one.
+    /// </summary>
     public void Lost() => (_mustSayEverything, Assigned) = (true, null);
 
     public void Heard(ConsumerGroupHeartbeatResponse response)
@@ -76,7 +78,7 @@ internal sealed class SimulatedMember(string memberId, string? instanceId, Rando
         }
     }
 
-    /// <summary>Gives up, then takes, what the last answer said.</summary>
+    /// <summary>Revokes, then takes partitions according to the last response.</summary>
     public void Reconcile()
     {
         if (Assigned is null) return;

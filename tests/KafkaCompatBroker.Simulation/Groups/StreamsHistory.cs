@@ -4,9 +4,9 @@ using static KafkaCompatBroker.Protocol.Messages.StreamsGroupDescribeResponse;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// A streams group: threads of several processes that come, die, dawdle and lose answers, internal topics that are deleted, another number
-/// of standby tasks, crashes of the coordinator, failed appends. No task has two active owners or two threads in one process, and in the
-/// end all tasks are done, evenly.
+/// A streams group: threads of several processes that join, crash, reconcile slowly and lose responses, deleted internal topics, changes to
+/// the number of standby tasks, crashes of the coordinator, failed appends. No task has two active owners or two threads in one process,
+/// and in the end all tasks are assigned evenly.
 /// </summary>
 internal sealed class StreamsHistory : GroupHistory
 {
@@ -70,7 +70,7 @@ internal sealed class StreamsHistory : GroupHistory
     {
         if (_describedAt != _run.LogLength) (_describedAt, _group) = (_run.LogLength, Describe());
 
-        // Who was thrown out and does not know it yet cannot commit.
+        // A member that was removed and does not know it yet cannot commit.
         StreamsThread[] members = [.. _threads.Where(thread => _group.Members.Any(member => member.MemberId == thread.MemberId))];
         Require(AreDistinct(members.SelectMany(static thread => thread.Active)), "a task has two active owners");
         Require(
@@ -80,7 +80,7 @@ internal sealed class StreamsHistory : GroupHistory
 
     protected override void Settle()
     {
-        // Until nothing was decided for longer than a session lasts.
+        // Runs until no record was written for longer than the session timeout.
         for (int round = 0, calm = 0; calm < 5; round++)
         {
             Require(round < 60, "the group does not come to rest");

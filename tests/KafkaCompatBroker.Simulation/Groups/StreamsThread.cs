@@ -6,8 +6,8 @@ using static KafkaCompatBroker.Protocol.Messages.StreamsGroupHeartbeatRequest;
 namespace KafkaCompatBroker.Simulation.Groups;
 
 /// <summary>
-/// A member of the streams group "g" that counts what is in the topic "in". As Kafka Streams does, it names its tasks only when they have
-/// changed, an answer did not come, or the coordinator is another.
+/// A member of the streams group "g" that counts the records of the topic "in". Like Kafka Streams, it sends its tasks only when they have
+/// changed, a response was lost, or the coordinator has changed.
 /// </summary>
 internal sealed class StreamsThread(ConsumerRun run, string memberId, string processId)
 {
@@ -44,7 +44,7 @@ internal sealed class StreamsThread(ConsumerRun run, string memberId, string pro
     /// <summary>Sends a heartbeat, and creates the topics that the group asks for.</summary>
     public StreamsGroupHeartbeatResponse Beat(bool losesAnswer = false)
     {
-        // The protocol cannot keep a thread from beginning a task when it does not hear that the task was taken back.
+        // The protocol cannot keep a thread from starting a task when the response that revokes the task is lost.
         if (losesAnswer) Reconcile();
         _hasNews |= _coordinator != run.Shard;
         _coordinator = run.Shard;
@@ -66,7 +66,7 @@ internal sealed class StreamsThread(ConsumerRun run, string memberId, string pro
         return response;
     }
 
-    /// <summary>Does what it was told last.</summary>
+    /// <summary>Applies the last assignment that it received.</summary>
     public void Reconcile()
     {
         if (_told is not null) (Active, Standby, _hasNews, _told) = (Tasks(_told.ActiveTasks!), Tasks(_told.StandbyTasks!), true, null);

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Simulation.Invariants;
 
-/// <summary>What a client was told to be committed is in the committed log where it was said to be.</summary>
+/// <summary>Every write that was acknowledged to a client is in the committed log at the acknowledged offset.</summary>
 internal sealed class AcknowledgedIsCommitted(History history) : Invariant(history)
 {
     private readonly List<(long EndOffset, ReadOnlyMemory<byte> Bytes)> _acknowledged = [];

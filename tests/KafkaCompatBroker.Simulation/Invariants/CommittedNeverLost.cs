@@ -44,7 +44,7 @@ internal sealed class CommittedNeverLost(History history) : Invariant(history)
             offset = entry.NextOffset;
         }
         Committed.PublishedEpoch = Math.Max(Committed.PublishedEpoch, node.Raft!.Epoch);
-        // A disk that was wiped since it acknowledged is missed, but nobody can be elected in its name.
+        // A disk that was wiped after it acknowledged no longer holds the batch, but its replica cannot vote either.
         if (isNews)
         {
             CheckSets((voters, holders) =>

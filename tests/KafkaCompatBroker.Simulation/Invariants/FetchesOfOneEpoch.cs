@@ -4,8 +4,8 @@ using KafkaCompatBroker.Simulation.Cluster;
 namespace KafkaCompatBroker.Simulation.Invariants;
 
 /// <summary>
-/// A leader serves only who follows it in the same epoch (KIP-595). Records would not be lost by more than that, for a position of an
-/// earlier epoch is below what a leader may commit; but a leader that nobody follows any more would hold itself for followed.
+/// A leader serves only followers of its own epoch (KIP-595). Serving others would not lose records, because a position from an earlier
+/// epoch is below what a leader may commit; but a leader without followers would believe that it still has them.
 /// </summary>
 internal sealed class FetchesOfOneEpoch(History history) : Invariant(history)
 {

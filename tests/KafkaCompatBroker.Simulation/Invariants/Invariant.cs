@@ -40,7 +40,7 @@ internal abstract class Invariant(History history)
 
     public virtual void Applied(SimulatedNode node) { }
 
-    /// <summary>A client was told that its records below the offset are committed.</summary>
+    /// <summary>A client's records below the offset were acknowledged as committed.</summary>
     public virtual void Acknowledged(long endOffset, ReadOnlyMemory<byte> bytes) { }
 
     public virtual void Ended() { }

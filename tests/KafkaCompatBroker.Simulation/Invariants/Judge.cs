@@ -3,7 +3,7 @@ using KafkaCompatBroker.Simulation.Cluster;
 
 namespace KafkaCompatBroker.Simulation.Invariants;
 
-/// <summary>Tells every invariant what happens. The committed log comes first: others compare with it.</summary>
+/// <summary>Notifies every invariant of each event. The committed log is updated first, because the others compare with it.</summary>
 internal sealed class Judge(History history)
 {
     private readonly Invariant[] _invariants =

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Simulation.Cluster;
 
 namespace KafkaCompatBroker.Simulation.Invariants;
 
-/// <summary>Whoever is elected has everything that was committed in earlier epochs.</summary>
+/// <summary>An elected leader has everything that was committed in earlier epochs.</summary>
 internal sealed class LeaderCompleteness(History history) : Invariant(history)
 {
     public override void RoleChanged(SimulatedNode node, RoleKind? before)

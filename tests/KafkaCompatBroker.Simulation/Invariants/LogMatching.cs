@@ -4,8 +4,8 @@ using KafkaCompatBroker.Simulation.Cluster;
 namespace KafkaCompatBroker.Simulation.Invariants;
 
 /// <summary>
-/// A batch is named by its offset and epoch: wherever it stands, it is the same and follows a batch of the same epoch. So two logs that
-/// have it are equal up to it.
+/// Offset and epoch identify a batch: in every log it is the same and follows a batch of the same epoch. So two logs that have it are equal
+/// up to it.
 /// </summary>
 internal sealed class LogMatching(History history) : Invariant(history)
 {

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Simulation.Cluster;
 
 namespace KafkaCompatBroker.Simulation.Invariants;
 
-/// <summary>Nothing leaves a node that its disk would not remember: no epoch, no vote, no records acknowledged.</summary>
+/// <summary>A node sends no epoch, vote or acknowledgement of records before it is durable on its disk.</summary>
 internal sealed class PersistedBeforeSent(History history) : Invariant(history)
 {
     private readonly Dictionary<(int Epoch, ReplicaKey Voter), ReplicaKey> _votes = [];

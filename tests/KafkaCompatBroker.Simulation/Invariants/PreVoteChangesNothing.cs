@@ -3,7 +3,7 @@ using KafkaCompatBroker.Simulation.Cluster;
 
 namespace KafkaCompatBroker.Simulation.Invariants;
 
-/// <summary>Being sounded out in its own epoch changes neither a node's epoch nor its role nor its vote (KIP-996).</summary>
+/// <summary>A pre-vote request in a node's own epoch changes neither its epoch nor its role nor its vote (KIP-996).</summary>
 internal sealed class PreVoteChangesNothing(History history) : Invariant(history)
 {
     private (int Epoch, RoleKind Role)? _before;

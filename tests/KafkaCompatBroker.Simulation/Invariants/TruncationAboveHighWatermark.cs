@@ -3,7 +3,7 @@ using KafkaCompatBroker.Simulation.Cluster;
 
 namespace KafkaCompatBroker.Simulation.Invariants;
 
-/// <summary>No node takes back what it has published, nor what it holds of the committed log; a leader takes nothing back.</summary>
+/// <summary>No node truncates records that it has published or that are committed; a leader never truncates.</summary>
 internal sealed class TruncationAboveHighWatermark(History history) : Invariant(history)
 {
     public override void Truncating(SimulatedNode node, long endOffset)

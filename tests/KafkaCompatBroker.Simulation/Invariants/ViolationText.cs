@@ -3,7 +3,7 @@ using System.Text;
 
 namespace KafkaCompatBroker.Simulation.Invariants;
 
-/// <summary>The words of a violation, put together only when there is one: a check costs nothing while it holds.</summary>
+/// <summary>The text of a violation, formatted only when there is one: a check costs nothing while it holds.</summary>
 [InterpolatedStringHandler]
 internal readonly struct ViolationText
 {

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Simulation.Cluster;
 
 namespace KafkaCompatBroker.Simulation.Invariants;
 
-/// <summary>The voters in force are those of the newest record in the log, appended or read, cut or restarted.</summary>
+/// <summary>The voters in force are those of the newest voters record in the log, also after a truncation or a restart.</summary>
 internal sealed class VotersFollowLog(History history) : Invariant(history)
 {
     public override void Sending(SimulatedNode node, RaftMessage message)

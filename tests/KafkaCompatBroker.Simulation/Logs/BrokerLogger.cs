@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Simulation.Logs;
 
-/// <summary>Tells what the storage logs, between the acts that it follows from.</summary>
+/// <summary>Forwards the storage's log lines to the trace, between the actions that cause them.</summary>
 internal sealed class BrokerLogger(Action<string> tell) : ILogger
 {
     public IDisposable? BeginScope<TState>(TState state)

@@ -25,10 +25,10 @@ internal enum DiskCall
     /// <summary>Renames or deletes: a directory may have to grow for it, and copy-on-write file systems need space for either.</summary>
     ChangeName,
 
-    /// <summary>Overwrites, cuts or syncs; these fail only with the device.</summary>
+    /// <summary>Overwrites, truncates or syncs; these fail only with a device error.</summary>
     Other,
 
-    /// <summary>Fails only with the device too.</summary>
+    /// <summary>Reads, which also fail only with a device error.</summary>
     Read,
 }
 

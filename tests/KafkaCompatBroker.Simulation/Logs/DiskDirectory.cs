@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Simulation.Logs;
 
 /// <summary>
-/// Names of files and directories. What was not synced is lost with the power from some change on, in each directory for itself.
+/// The entries of a directory. A power loss undoes the unsynced changes from some point on, independently in each directory.
 /// </summary>
 internal sealed class DiskDirectory
 {
@@ -16,7 +16,7 @@ internal sealed class DiskDirectory
 
     public string[] Names<TEntry>() => [.. _entries.Where(entry => entry.Value is TEntry).Select(entry => entry.Key)];
 
-    /// <summary>Gives a name to something, or to nothing.</summary>
+    /// <summary>Sets an entry, or removes it when the entry is null.</summary>
     public void Put(string name, object? entry)
     {
         object? before = _entries.GetValueOrDefault(name);

@@ -8,7 +8,7 @@ internal sealed class ExpectedLog
     private readonly List<ExpectedRecord> _records = [];
     private readonly Dictionary<long, ExpectedTransaction> _open = [];
 
-    // Cut off, or appended when the process was killed: a process that starts then may find them.
+    // Records that were being truncated or appended when the process was killed: the next process may or may not find them.
     private readonly List<ExpectedRecord> _undecided = [];
 
     public IReadOnlyList<ExpectedRecord> Records => _records;
@@ -23,7 +23,7 @@ internal sealed class ExpectedLog
         }
     }
 
-    /// <summary>Where it has begun at the latest: a crash may bring deleted records back, but not the epochs of before.</summary>
+    /// <summary>The highest log start offset so far. A crash may bring deleted records back, but not their leader epochs.</summary>
     public long HighestStart { get; private set; }
 
     public long End { get; private set; }
@@ -38,10 +38,10 @@ internal sealed class ExpectedLog
         }
     }
 
-    /// <summary>Where the high watermark has been at most: nobody cuts off what is below.</summary>
+    /// <summary>The highest high watermark so far; the log is never truncated below it.</summary>
     public long Replicated { get; private set; }
 
-    /// <summary>The high watermark that was written last; a process that starts then believes it.</summary>
+    /// <summary>The last checkpointed high watermark, which the next process loads.</summary>
     public long NotedHighWatermark { get; set; }
 
     /// <summary>Everything below survives a loss of power.</summary>
@@ -115,9 +115,7 @@ internal sealed class ExpectedLog
     /// <summary>Everything is on the device.</summary>
     public void Flushed() => DurableEnd = End;
 
-    /// <summary>
-    /// Another process has opened the log and found these records: says what is wrong with them, or takes them for the truth.
-    /// </summary>
+    /// <summary>Checks the records that a new process found when it opened the log, and adopts them if they are valid.</summary>
     /// <param name="found">What it has found.</param>
     /// <param name="start">Where the log begins now.</param>
     /// <param name="end">Where it ends now.</param>

@@ -17,7 +17,7 @@ internal sealed class ExpectedTransaction
 /// <param name="Offset">Its offset.</param>
 /// <param name="TimestampMs">Its time.</param>
 /// <param name="Epoch">Leader epoch of its batch.</param>
-/// <param name="ProducerId">Who wrote it; -1 for nobody in particular.</param>
+/// <param name="ProducerId">The producer id; -1 for none.</param>
 /// <param name="Key">Number of its key; -1 without one.</param>
 /// <param name="Value">Number of its value, no two alike; -1 for a tombstone.</param>
 /// <param name="Marker">Whether it is a marker that commits or aborts; null for data.</param>
@@ -50,7 +50,9 @@ internal sealed class ExpectedRecord(in RecordFacts facts)
     /// <summary>Whether a round of compaction was allowed to remove it.</summary>
     public bool MayBeGone { get; set; }
 
-    /// <summary>Whether its producer wrote another: compaction keeps no trace of it then, though the other may be cut off later.</summary>
+    /// <summary>
+    /// Whether its producer wrote a later record. Compaction then keeps no trace of this one, although the later one may be truncated.
+    /// </summary>
     public bool WasFollowed { get; set; }
 
     /// <summary>From when on a round may remove this tombstone.</summary>
@@ -59,6 +61,6 @@ internal sealed class ExpectedRecord(in RecordFacts facts)
     /// <summary>Whether it is known whether readers of committed data see it.</summary>
     public bool IsDecided => Transaction is null || Transaction.MarkerOffset >= 0;
 
-    /// <summary>Whether a late reader of committed data counts it.</summary>
+    /// <summary>Whether a read_committed consumer that starts late sees it.</summary>
     public bool Counts => Facts.Marker is null && (Transaction is null || Transaction.IsCommitted);
 }

@@ -23,7 +23,7 @@ internal sealed class LogBroker
     private long _epoch;
 
     /// <summary>Starts on empty disks.</summary>
-    /// <param name="random">Where chance comes from.</param>
+    /// <param name="random">The source of randomness.</param>
     /// <param name="directories">How many disks there are.</param>
     /// <param name="config">The topic's properties.</param>
     /// <param name="tell">Gets what the storage logs.</param>
@@ -35,7 +35,7 @@ internal sealed class LogBroker
         _logger = tell is null ? NullLogger.Instance : new BrokerLogger(tell);
         Disks = [.. Enumerable.Range(0, directories).Select(at => new SimulatedDisk($"{home}/disk-{at}", _process, () => Time.NowMs))];
         Config = config;
-        // Everything that is done from time to time is due at every tick.
+        // Every periodic task is due at every tick.
         _options = new LogStoreOptions
         {
             Directories = [.. Disks.Select(disk => disk.Root)],
@@ -77,7 +77,7 @@ internal sealed class LogBroker
     /// <summary>Whether a copy of the log is on its way to another directory.</summary>
     public bool IsMoving => Store.Futures.Find(Partition) is not null;
 
-    /// <summary>Whether the process was killed; a lane that survives everything may have kept quiet about it.</summary>
+    /// <summary>Whether the process was killed; a lane that catches all exceptions may have hidden that.</summary>
     public bool IsDead => _process.IsDead;
 
     /// <summary>Changes of the disks so far.</summary>
@@ -88,7 +88,7 @@ internal sealed class LogBroker
     /// <summary>Has the process killed in one of its next changes of a disk.</summary>
     public void KillSoon(int changes) => _process.DieIn(changes);
 
-    /// <summary>The kill has not come and is called off.</summary>
+    /// <summary>Cancels a scheduled kill that has not happened yet.</summary>
     public void Spare() => _process.DieIn(0);
 
     public string DoBackgroundWork(int count)
@@ -97,7 +97,7 @@ internal sealed class LogBroker
         return "background work";
     }
 
-    /// <summary>Stops in order; the next process has yet to start.</summary>
+    /// <summary>Shuts down cleanly, without starting the next process.</summary>
     public void Close() => Store.Close(clean: true, brokerEpoch: _epoch);
 
     /// <summary>Another process starts on what the last one left.</summary>
@@ -155,7 +155,7 @@ internal sealed class LogBroker
         return $"moved to {Log.LogDirectory}";
     }
 
-    /// <summary>Loses or damages index files of the log while no process runs; tells which.</summary>
+    /// <summary>Deletes or damages index files of the log while no process runs; returns which.</summary>
     public string DamageIndexes()
     {
         List<string> damaged = [];
@@ -170,7 +170,7 @@ internal sealed class LogBroker
                 if ((!isTransactions && !name.EndsWith(".index", StringComparison.Ordinal)) || _random.Next(3) > 0) continue;
                 if (!disk.FileExists(path)) continue;
                 damaged.Add(name.TrimStart('0'));
-                // Without its offset index a segment is read anew; a transaction index alone cannot be missed.
+                // A segment without its offset index is recovered, but a missing transaction index alone cannot be detected.
                 if (isTransactions) disk.Write(path, disk.ReadAll(path).AsSpan()[1..], durable: true);
                 else disk.Delete(path);
                 if (!isTransactions && _random.Next(2) == 0) disk.Delete(Path.ChangeExtension(path, ".txnindex"));

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Simulation.Logs;
 
-/// <summary>Holds a log against what is expected of it.</summary>
+/// <summary>Compares a log with the model.</summary>
 internal sealed class LogChecks(ExpectedLog expected)
 {
     private readonly LogConsumer _consumer = new();
@@ -68,7 +68,7 @@ internal sealed class LogChecks(ExpectedLog expected)
             throw new InvariantViolation("Unexpired", $"all from {expected.Start} to {end} is older than {retentionMs}");
     }
 
-    /// <summary>Nothing is due any more: what can go has gone.</summary>
+    /// <summary>Checks the final state: everything that retention or compaction can remove is gone.</summary>
     public void CheckAtRest(LogBroker broker)
     {
         if (broker.Config.IsCompacted && expected.Start == expected.HighestStart) CheckCompacted(broker.Log);
@@ -116,7 +116,7 @@ internal sealed class LogChecks(ExpectedLog expected)
         if (at < found.Count) throw new InvariantViolation("Invented", $"{found[at]} was never there, or not any more");
     }
 
-    // Readers of committed data see what was committed and nothing else; who comes late sees the latest value of each key, or none.
+    // A read_committed consumer sees only committed records; one that starts late sees the latest value of each key, or none.
     private void CheckCommitted(PartitionLog log)
     {
         _latest.Clear();
@@ -161,7 +161,7 @@ internal sealed class LogChecks(ExpectedLog expected)
 
     private static TimestampedOffset Timed(in RecordFacts record) => new(record.TimestampMs, record.Offset, record.Epoch);
 
-    // Who has a record in the log goes on with the sequence number after it.
+    // A producer that has a record in the log continues with the next sequence number.
     private void CheckProducers(PartitionLog log)
     {
         ProducerRecord[] known = log.Producers.Active();

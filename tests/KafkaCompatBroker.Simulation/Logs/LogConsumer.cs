@@ -48,7 +48,7 @@ internal sealed class LogConsumer
 
     private long Take(PartitionLog log, ReadOnlySpan<byte> bytes, long fetched, long from)
     {
-        // As the broker answers a fetch: all of the segment that the last batch is in, in order of the markers.
+        // As in a Fetch response: the aborted transactions up to the end of the last batch's segment, in the order of their markers.
         _aborted.Clear();
         _ahead.Clear();
         _ahead.AddRange(log.AbortedTransactions(fetched, log.UpperBoundAt(EndOf(bytes) - 1)));

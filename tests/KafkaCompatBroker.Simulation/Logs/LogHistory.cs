@@ -8,8 +8,8 @@ using KafkaCompatBroker.Storage.Policies;
 namespace KafkaCompatBroker.Simulation.Logs;
 
 /// <summary>
-/// The history of one log: acts that follow from the seed, checks after each, and an end in which nothing disturbs and all must come to
-/// rest.
+/// The history of one log: actions that follow from the seed, checks after each, and a final phase without faults in which all background
+/// work must finish.
 /// </summary>
 internal sealed class LogHistory
 {
@@ -133,7 +133,7 @@ internal sealed class LogHistory
         RecordBatchOptions options = new();
         if (isIdempotent)
         {
-            // The log may have forgotten a producer of which it has no record any more; who is in doubt begins with a new epoch.
+            // The log may have forgotten a producer whose records are all gone; such a producer starts with a new epoch.
             ExpectedRecord? last = _expected.LastOf(producerId);
             bool isKnown = last is not null && _expected.IsRemembered(last);
             if (!isKnown && _expected.Open.ContainsKey(producerId)) return $"{producerId} is in doubt";
@@ -181,7 +181,7 @@ internal sealed class LogHistory
         return $"{(commits ? "commit" : "abort")}: {what}";
     }
 
-    // A producer sends its last batch again, whose answer it has not seen.
+    // A producer resends its last batch because it did not receive the response.
     private string Repeat()
     {
         ExpectedRecord? last = _expected.LastOf((_random.Next(2) == 0 ? TransactionalProducer : IdempotentProducer) + _random.Next(3));
@@ -237,7 +237,7 @@ internal sealed class LogHistory
         return $"follow: {Append(records, () => Log.AppendFromLeader(bytes, NowMs))}";
     }
 
-    // A follower cuts only what was not replicated.
+    // A follower truncates only records that were not replicated.
     private string Truncate()
     {
         Heal();

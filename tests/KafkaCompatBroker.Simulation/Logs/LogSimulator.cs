@@ -8,8 +8,8 @@ public static class LogSimulator
     private const int ActsShown = 12;
 
     /// <summary>
-    /// Runs the history of one seed; <paramref name="tell"/> gets every act in words. With <paramref name="home"/>, an empty directory, on
-    /// real files, which cannot lose power.
+    /// Runs the history of one seed; <paramref name="tell"/> receives a description of every action. When <paramref name="home"/> names an
+    /// empty directory, the history uses real files, which cannot lose power.
     /// </summary>
     public static LogResult Run(ulong seed, Action<string>? tell = null, string? home = null)
     {

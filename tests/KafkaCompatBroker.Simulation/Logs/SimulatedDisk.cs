@@ -20,7 +20,7 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     /// <summary>There is no room for anything new.</summary>
     public bool IsFull { get; set; }
 
-    /// <summary>The device answers the flush of a segment with an error.</summary>
+    /// <summary>The flush of a segment fails with a device error.</summary>
     public bool FailsToSync { get; set; }
 
     public CallFailures Failures { get; } = new(root);
@@ -44,10 +44,10 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
         _open.Clear();
     }
 
-    /// <summary>What takes space for nothing: files that wait to be deleted, and those without a name that somebody has open.</summary>
+    /// <summary>Files that waste space: those that wait to be deleted, and deleted ones that are still open.</summary>
     public string[] Leftovers()
     {
-        // What belongs to nobody is set aside for its owner to look at.
+        // Stray directories are set aside on purpose, for the operator to inspect.
         IEnumerable<string> waiting = DirectoryNames(root).Where(name => !name.EndsWith("-stray", StringComparison.Ordinal)).SelectMany(
             directory => FileNames(Path.Combine(root, directory)).Append("").Select(file => $"{directory}/{file}"));
         return

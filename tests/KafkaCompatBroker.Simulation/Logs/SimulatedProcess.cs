@@ -10,13 +10,13 @@ internal sealed class SimulatedProcess
 
     public bool IsDead { get; private set; }
 
-    /// <summary>Told at the moment of the kill.</summary>
+    /// <summary>Called at the moment of the kill.</summary>
     public Action? Died { get; init; }
 
-    /// <summary>Has it killed in that many changes; 0 for never.</summary>
+    /// <summary>Schedules a kill after that many changes; 0 for never.</summary>
     public void DieIn(int changes) => _changesLeft = changes;
 
-    /// <summary>Does work whose changes bring no kill nearer.</summary>
+    /// <summary>Runs work whose changes do not count towards a scheduled kill.</summary>
     public void Unharmed(Action work)
     {
         (int left, _changesLeft) = (_changesLeft, 0);
@@ -45,7 +45,7 @@ internal sealed class SimulatedProcess
         Look();
     }
 
-    /// <summary>Called before every look at a disk.</summary>
+    /// <summary>Called before every read of a disk.</summary>
     /// <exception cref="KilledException">It was killed.</exception>
     public void Look()
     {

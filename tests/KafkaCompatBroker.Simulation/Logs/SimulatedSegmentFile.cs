@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Simulation.Logs;
 
-/// <summary>The data file of a segment; at rest it has no descriptor and is opened again by its name.</summary>
+/// <summary>The data file of a segment. While idle it has no descriptor, and it is reopened by name.</summary>
 internal sealed class SimulatedSegmentFile(SimulatedDisk disk, string path) : ISegmentFile
 {
     private DiskFile? _file;
@@ -25,7 +25,7 @@ internal sealed class SimulatedSegmentFile(SimulatedDisk disk, string path) : IS
         }
         catch (IOException)
         {
-            // As the real one: nobody may find half a batch behind the end.
+            // Like the real file: a failed append must not leave a partial batch after the end.
             file.Truncate(position, disk.Now());
             throw;
         }

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Simulation.Replication;
 
-/// <summary>A process: of a broker, a controller or a client. What it waits for never comes once it has ended.</summary>
+/// <summary>A process of a broker, a controller or a client. Once it has ended, nothing that it awaits completes.</summary>
 /// <param name="history">Where it lives.</param>
 /// <param name="id">Its node, as the network knows it.</param>
 internal class Actor(ClusterHistory history, int id)
@@ -16,12 +16,12 @@ internal class Actor(ClusterHistory history, int id)
 
     public bool IsAlive { get; private set; } = true;
 
-    /// <summary>It stands still until then, and notices nothing of that.</summary>
+    /// <summary>The process is paused until this time, and does not notice it.</summary>
     public long PausedUntilMs { get; set; }
 
     public void End() => IsAlive = false;
 
-    /// <summary>Called after each of its events, and before an answer leaves it.</summary>
+    /// <summary>Called after each of its events, and before it sends a response.</summary>
     public virtual void Settle()
     {
     }
@@ -35,7 +35,7 @@ internal class Actor(ClusterHistory history, int id)
         return woken.Task;
     }
 
-    /// <summary>Begins work that nobody waits for; what it throws ends the history.</summary>
+    /// <summary>Starts work in the background; an exception from it ends the history.</summary>
     public async void Spawn(Func<Task> work)
     {
         try
@@ -54,7 +54,7 @@ internal class Actor(ClusterHistory history, int id)
         if (IsAlive || failure is InvariantViolation) history.Timeline.Failure ??= failure;
     }
 
-    /// <summary>Asks another process through the network; null when no answer comes.</summary>
+    /// <summary>Sends a request to another process over the network; returns null when no response arrives.</summary>
     public Task<TAnswer?> CallAsync<TServer, TAnswer>(TServer? server, Func<TServer, Task<TAnswer?>> serve)
         where TServer : Actor
         where TAnswer : class => history.Network.CallAsync(this, server, serve);

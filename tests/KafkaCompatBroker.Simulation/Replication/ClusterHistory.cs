@@ -5,7 +5,7 @@ using KafkaCompatBroker.Simulation.Replication.Nodes;
 
 namespace KafkaCompatBroker.Simulation.Replication;
 
-/// <summary>The history of one cluster: it starts, serves clients while faults come, is healed, and must come to rest.</summary>
+/// <summary>The history of one cluster: it starts, serves clients during faults, is healed, and must converge.</summary>
 internal sealed class ClusterHistory
 {
     public const string Topic = "data";

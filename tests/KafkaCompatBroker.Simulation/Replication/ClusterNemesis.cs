@@ -53,7 +53,7 @@ internal sealed class ClusterNemesis(ClusterHistory history, Administrator admin
         After(Random.Exponential(Swarm.CalmMs), Strike);
     }
 
-    // Fewer brokers than min.insync.replicas may be unable at a time to say that they have everything.
+    // Fewer than min.insync.replicas brokers at a time may be unable to prove that they have all their records.
     private bool TryDoubt(BrokerMachine machine)
     {
         if (!Swarm.LosesPower || Swarm.Settings.Flushes || Swarm.Settings.ElectsUnclean) return true;
@@ -64,7 +64,7 @@ internal sealed class ClusterNemesis(ClusterHistory history, Administrator admin
         return machine.IsInDoubt = true;
     }
 
-    // Who is killed before it has heard its new epoch names the one before, and is not believed.
+    // A broker that is killed before it learns its new epoch reports the previous one, which the controller does not accept as proof.
     private void Kill(BrokerMachine machine)
     {
         if (machine.Running is { Epoch: >= 0 } || TryDoubt(machine)) machine.Kill(Random.Next(OutageMs));
@@ -88,7 +88,7 @@ internal sealed class ClusterNemesis(ClusterHistory history, Administrator admin
         if (!Swarm.Settings.Flushes && TryDoubt(machine)) machine.Wipe(Random.Next(OutageMs));
     }
 
-    // The others go first, in order or killed; then the last one loses what it has not flushed, and is the first to come back.
+    // The other brokers stop or are killed first; then the last one loses its unflushed data, and is the first to come back.
     private void LeaveLastReplica(BrokerMachine last)
     {
         foreach (BrokerMachine other in History.Machines.Where(other => other != last && History.Serving(other.Id) is not null))
@@ -105,7 +105,7 @@ internal sealed class ClusterNemesis(ClusterHistory history, Administrator admin
 
     private void Pause(BrokerMachine machine) => machine.Running?.PausedUntilMs = History.Timeline.NowMs + Random.Next(OutageMs);
 
-    // From the controllers, and perhaps from the brokers; clients still come.
+    // Cuts a broker off from the controllers, and perhaps from the other brokers; clients still reach it.
     private void CutOff(BrokerMachine machine)
     {
         foreach (int other in History.Quorum.Ids.Concat(Enumerable.Range(0, Random.Next(2) * Swarm.Brokers)))

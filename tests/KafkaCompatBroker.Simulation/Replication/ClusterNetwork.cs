@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Simulation.Replication;
 /// </summary>
 internal sealed class ClusterNetwork(ClusterHistory history, SimulatedRandom random)
 {
-    /// <summary>How long anybody waits for an answer.</summary>
+    /// <summary>The request timeout of all processes.</summary>
     public const int TimeoutMs = 400;
 
     private readonly HashSet<(int From, int To)> _cuts = [];

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Coordination.Controller;
 
 namespace KafkaCompatBroker.Simulation.Replication;
 
-/// <summary>The properties of all nodes. Time-outs are short, so that a few seconds hold many elections.</summary>
+/// <summary>The properties of all nodes. Timeouts are short, so that a few seconds hold many elections.</summary>
 /// <param name="MinInSync">min.insync.replicas.</param>
 /// <param name="Rolls">Segments fill up, and are flushed then.</param>
 /// <param name="Flushes">Every append is flushed: all brokers may lose power at once.</param>

@@ -1,17 +1,17 @@
 namespace KafkaCompatBroker.Simulation.Replication;
 
-/// <summary>What became of one seed.</summary>
+/// <summary>The result of one seed.</summary>
 /// <param name="Hash">The whole history in one number.</param>
 /// <param name="Events">How many events it had.</param>
-/// <param name="Acknowledged">How many writes clients were told of.</param>
-/// <param name="Reached">What it got into.</param>
-/// <param name="Violation">What must never happen and did; null when all went well.</param>
+/// <param name="Acknowledged">How many writes were acknowledged to clients.</param>
+/// <param name="Reached">The situations that it reached.</param>
+/// <param name="Violation">The violated invariant; null when there is none.</param>
 public sealed record ClusterResult(ulong Hash, int Events, int Acknowledged, IReadOnlySet<Situation> Reached, string? Violation);
 
 /// <summary>Runs histories of clusters.</summary>
 public static class ClusterSimulator
 {
-    /// <summary>Runs the history of one seed; <paramref name="tell"/> gets what happens in words.</summary>
+    /// <summary>Runs the history of one seed; <paramref name="tell"/> receives a description of every event.</summary>
     public static ClusterResult Run(ulong seed, SimulationForm form = SimulationForm.Short, Action<string>? tell = null)
     {
         // A test runner's context would take what follows an await to other threads.

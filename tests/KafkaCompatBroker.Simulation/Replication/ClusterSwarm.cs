@@ -12,7 +12,7 @@ internal sealed record ClusterSwarm
     /// <summary>Partitions that clients use.</summary>
     public int Partitions { get; private init; }
 
-    /// <summary>Partitions beside them, all with one leader: fetch sessions treat many otherwise than few.</summary>
+    /// <summary>Further partitions, all with one leader, because fetch sessions behave differently with many partitions.</summary>
     public int IdlePartitions { get; private init; }
 
     public required ClusterSettings Settings { get; init; }

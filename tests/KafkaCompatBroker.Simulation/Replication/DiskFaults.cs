@@ -3,18 +3,18 @@ using KafkaCompatBroker.Simulation.Replication.Nodes;
 
 namespace KafkaCompatBroker.Simulation.Replication;
 
-/// <summary>What happens to the disks of running brokers.</summary>
+/// <summary>The disk faults of running brokers.</summary>
 /// <param name="nemesis">Ends each fault after a while.</param>
-/// <param name="tryDoubt">Whether the cluster survives that one more broker cannot say that it has everything.</param>
+/// <param name="tryDoubt">Whether the cluster survives one more broker that cannot prove that it has all its records.</param>
 internal sealed class DiskFaults(Actor nemesis, Func<BrokerMachine, bool> tryDoubt)
 {
     private const int OutageMs = 1_200;
     private const int CallsMax = 12;
 
-    /// <summary>Those that lose nothing.</summary>
+    /// <summary>Faults that lose no data.</summary>
     public Action<BrokerMachine>[] Harmless => [Fill, FillAll, Freeze, RefuseOneCall];
 
-    /// <summary>Those that take a log directory offline.</summary>
+    /// <summary>Faults that take a log directory offline.</summary>
     public Action<BrokerMachine>[] Fatal => [FailSync, FailOneCall];
 
     private void Fill(BrokerMachine machine)

@@ -1,8 +1,8 @@
 namespace KafkaCompatBroker.Simulation.Replication;
 
 /// <summary>
-/// The true time and what is due in it. Tasks are completed by these events only and go on right there, so one thread does everything, in
-/// one order.
+/// The true time and the events that are due. Only these events complete tasks, and continuations run inline, so one thread does everything
+/// in one order.
 /// </summary>
 internal sealed class Timeline
 {
@@ -53,6 +53,6 @@ internal sealed class Timeline
         }
     }
 
-    /// <summary>Work of an actor; a time-out is void once what it guards has completed.</summary>
+    /// <summary>Work of an actor. A timeout is cancelled once the task that it guards has completed.</summary>
     private sealed record Due(Actor Actor, Action Work, Task? Unless);
 }

@@ -5,25 +5,25 @@ internal enum SeededBug
 {
     None,
 
-    /// <summary>Clients are answered although nothing was appended to the coordinator's log.</summary>
+    /// <summary>Clients get a response although nothing was appended to the coordinator's log.</summary>
     AnswersBeforeTheLog,
 
     /// <summary>Partitions take markers of the epoch that is open.</summary>
     LateMarkersCount,
 
-    /// <summary>Partitions take first records without the coordinator's word.</summary>
+    /// <summary>Partitions accept the first records of a transaction without verifying it with the coordinator.</summary>
     NobodyVerifies,
 
     /// <summary>Partitions take records of fenced producers.</summary>
     OldEpochsMayWrite,
 
-    /// <summary>Partitions do not know a batch again.</summary>
+    /// <summary>Partitions do not detect duplicate batches.</summary>
     ForgetsSequences,
 
     /// <summary>A transaction is completed when one of its partitions has its marker.</summary>
     CompletesTooEarly,
 
-    /// <summary>No transaction runs out of time.</summary>
+    /// <summary>Transactions never time out.</summary>
     NobodyWatchesTheClock,
 
     /// <summary>A new coordinator does not resume what is prepared.</summary>

@@ -7,7 +7,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Simulation.Transactions;
 
 /// <summary>
-/// A shard with its log and its clock, in the place of the shell: records go through their bytes, so a reload sees what a disk would hold.
+/// A shard with its log and its clock; replaces the broker's shell. Records are serialized, so a reload sees what a disk would hold.
 /// </summary>
 internal sealed class ShardRun
 {
@@ -34,13 +34,13 @@ internal sealed class ShardRun
 
     public bool FailsToAppend { get; set; }
 
-    /// <summary>A shell with a bug: it answers although the append failed.</summary>
+    /// <summary>A seeded bug: the shell responds although the append failed.</summary>
     public bool AnswersWhatItLost { get; init; }
 
-    /// <summary>A shell with a bug: it carries no markers out.</summary>
+    /// <summary>A seeded bug: the shell writes no markers.</summary>
     public bool IgnoresMarkers { get; set; }
 
-    /// <summary>A shell with a bug: no deadline ever comes.</summary>
+    /// <summary>A seeded bug: deadlines never expire.</summary>
     public bool IgnoresDeadlines { get; init; }
 
     /// <summary>Steps taken so far.</summary>
@@ -68,7 +68,7 @@ internal sealed class ShardRun
         Shard = Load();
     }
 
-    /// <summary>The process is killed: nobody who waits hears of it, and another coordinator takes over from the log.</summary>
+    /// <summary>The process is killed: pending requests get no response, and another coordinator takes over from the log.</summary>
     public void Kill()
     {
         foreach (Reply reply in _unanswered)
@@ -109,7 +109,7 @@ internal sealed class ShardRun
         }
     }
 
-    /// <summary>Runs a command, and again with a new producer id when it asks for one.</summary>
+    /// <summary>Runs a command, and runs it again with a new producer id when it needs one.</summary>
     public TestReply<ProducerAnswer> Ask(Action<ShardStep, long, Reply<ProducerAnswer>> command)
     {
         TestReply<ProducerAnswer> reply = NewReply<ProducerAnswer>();
@@ -172,7 +172,7 @@ internal sealed class ShardRun
     {
         TestReply<ProducerAnswer> reply = NewReply<ProducerAnswer>();
         Step(step => Shard.MarkersWritten(step, markers.Producer, markers.DecidedMs, reply));
-        // Those who waited for this come before everybody else.
+        // Requests that waited for this step run before any new one.
         TickIfDue();
         return reply;
     }

@@ -4,8 +4,8 @@ using KafkaCompatBroker.Storage.Policies;
 namespace KafkaCompatBroker.Simulation.Transactions;
 
 /// <summary>
-/// Producers, a coordinator and partitions in one thread: answers get lost, requests and markers come late and twice, coordinators and
-/// partitions are killed at any step, appends fail. Everything follows from the seed.
+/// Producers, a coordinator and partitions in one thread. Responses get lost, requests and markers arrive late and twice, coordinators and
+/// partitions are killed at any step, and appends fail. Everything follows from the seed.
 /// </summary>
 internal sealed class SimulatedCluster
 {
@@ -59,7 +59,7 @@ internal sealed class SimulatedCluster
 
     public void Later(Action action) => _later.Add(action);
 
-    /// <summary>Gives an answer on when it is there; null when it is lost.</summary>
+    /// <summary>Calls back with the response when it arrives, or with null when it is lost.</summary>
     public void When<TAnswer>(TestReply<TAnswer> reply, Action<TAnswer?> then)
         where TAnswer : class => _waiting.Add((reply, () => then(reply.IsLost ? null : reply.Response)));
 
@@ -145,7 +145,7 @@ internal sealed class SimulatedCluster
 
     private void Send(WriteMarkers markers, int partition, HashSet<int> left) => Later(() =>
     {
-        // Nothing tells a second marker of version 1 from that of the next transaction but its coming in time.
+        // With version 1, only its timing distinguishes a duplicate marker from the marker of the next transaction.
         if (Random.Next(5) == 0 && markers.TransactionVersion >= TransactionState.EpochBumpVersion)
             Later(() => Partitions[partition].Mark(markers));
         ProducerVerdict verdict = Partitions[partition].Mark(markers);
@@ -153,7 +153,7 @@ internal sealed class SimulatedCluster
             return;
         if (Random.Next(6) == 0)
         {
-            // The answer is lost: the same again.
+            // The response is lost, so the marker is sent again.
             Send(markers, partition, left);
             return;
         }

@@ -6,10 +6,10 @@ using KafkaCompatBroker.Storage.Policies;
 namespace KafkaCompatBroker.Simulation.Transactions;
 
 /// <summary>
-/// A transactional producer by the rules of real ones: it commits only what was acknowledged, repeats requests whose answers are lost,
-/// starts over after an error, stops for good when it is fenced. Its requests may arrive a second time, much later. One of version 2 takes
-/// a new epoch with every transaction; one of version 1 adds its partitions itself and keeps its epoch, so that it has to rely on its
-/// EndTxn not coming again in its next transaction: what KIP-890 found, and could mend for version 2 only.
+/// A transactional producer that follows the rules of real ones. It commits only what was acknowledged, retries requests whose responses
+/// are lost, starts over after an error, and stops for good when it is fenced. Its requests may arrive a second time, much later. With
+/// version 2 it gets a new epoch with every transaction. With version 1 it adds its partitions itself and keeps its epoch, so it relies on
+/// its EndTxn not arriving again during its next transaction; KIP-890 fixes that for version 2 only.
 /// </summary>
 internal sealed class SimulatedProducer(SimulatedCluster cluster, string transactionalId, bool bumpsEpochs)
 {
@@ -109,7 +109,7 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
         };
         Produce(claim, record, sequence, outcome =>
         {
-            // Who has given up waiting has tried again.
+            // A producer that timed out has retried already.
             if (_transaction != transaction || !transaction.Unwritten.TryPeek(out (int Partition, int Value) awaited) || awaited != record)
                 return;
             _asking = null;
@@ -131,7 +131,7 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
         });
     }
 
-    /// <summary>The whole path of a Produce; null tells the client to try again.</summary>
+    /// <summary>The whole path of a Produce request; a null verdict makes the client retry.</summary>
     private void Produce(ProducerClaim claim, (int Partition, int Value) record, int sequence, Action<ProducerVerdict?> done)
     {
         SimulatedPartition partition = cluster.Partitions[record.Partition];
@@ -214,7 +214,7 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
         _added.Clear();
     }
 
-    /// <summary>Does nothing else until the answer is there; an answer that the coordinator lost is no answer.</summary>
+    /// <summary>Does nothing else until the response arrives; a response that the coordinator lost does not count.</summary>
     private void Await(TestReply<ProducerAnswer> reply, Action<ProducerAnswer> then) => _asking = () =>
     {
         if (!reply.IsSettled)
@@ -226,7 +226,7 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
     };
 }
 
-/// <summary>What one producer tried to write in one transaction, and what it was told.</summary>
+/// <summary>What one producer tried to write in one transaction, and the acknowledged outcome.</summary>
 internal sealed class SimulatedTransaction
 {
     public Queue<(int Partition, int Value)> Unwritten { get; } = new();

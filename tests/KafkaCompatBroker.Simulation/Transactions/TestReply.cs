@@ -6,10 +6,10 @@ namespace KafkaCompatBroker.Simulation.Transactions;
 /// <summary>A reply of any type, as the tests' shell keeps it.</summary>
 internal interface ITestReply
 {
-    /// <summary>Whoever waits for it hears no more than that it is lost.</summary>
+    /// <summary>The response was lost; the waiting client learns nothing else.</summary>
     bool IsLost { get; set; }
 
-    /// <summary>It was answered, or is lost.</summary>
+    /// <summary>The response has arrived or is lost.</summary>
     bool IsSettled { get; }
 }
 

@@ -23,7 +23,7 @@ internal sealed class CommittedBatches(TopicPartition name)
     public bool? OutcomeOf(BatchFacts batch) =>
         All.Find(later => later.Offset > batch.Offset && later.ProducerId == batch.ProducerId && later.Marker is not null)?.Marker;
 
-    /// <summary>A replica holds a batch for committed, which is the known one or the next.</summary>
+    /// <summary>A replica considers a batch committed; it must be a known batch or the next one.</summary>
     public void Confirm(int broker, BatchFacts batch)
     {
         if (batch.Offset != End)

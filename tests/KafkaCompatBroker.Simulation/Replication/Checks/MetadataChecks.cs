@@ -14,7 +14,7 @@ internal sealed class MetadataChecks(ClusterHistory history)
     /// <summary>The newest image that any controller has.</summary>
     public MetadataImage Image { get; private set; } = MetadataImage.Empty;
 
-    /// <summary>Whether any broker came back without being able to vouch for its last run.</summary>
+    /// <summary>Whether any broker registered again without proving that it kept all data of its previous run.</summary>
     public bool HasDoubted { get; private set; }
 
     public PartitionImage Placement(TopicPartition name) => Image.Topic(name.Topic)!.Partitions[name.Partition];
@@ -71,7 +71,7 @@ internal sealed class MetadataChecks(ClusterHistory history)
         history.Note(Situation.LastKnownLeaderElected, old.LastKnownElr.Contains(now.Leader) && !MayLead(old, now.Leader));
     }
 
-    // The last replica standing: who cannot vouch for its last run may not lead; who can stays eligible.
+    // The last replica standing: a broker that cannot prove its previous epoch must not lead; one that can stays eligible.
     private void CheckRegistration(MetadataImage before, BrokerImage old, BrokerImage now)
     {
         if (now.Epoch <= old.Epoch) throw new InvariantViolation("EpochsGrow", $"broker {now.Id} goes from {old.Epoch} to {now.Epoch}");

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Simulation.Replication.Checks;
 
-/// <summary>What a producer tried in one transaction, and whether it was told that this has ended as it wanted.</summary>
+/// <summary>What a producer attempted in one transaction, and whether the outcome was acknowledged.</summary>
 internal sealed class AttemptedTransaction
 {
     public List<(TopicPartition Name, long Value)> Writes { get; } = [];
@@ -14,7 +14,7 @@ internal sealed class AttemptedTransaction
     public bool IsAcknowledged { get; set; }
 }
 
-/// <summary>Holds what clients were told against what is committed.</summary>
+/// <summary>Compares what was acknowledged to clients with what is committed.</summary>
 internal sealed class PromiseChecks(ClusterHistory history)
 {
     private readonly List<AttemptedTransaction> _transactions = [];
@@ -24,7 +24,7 @@ internal sealed class PromiseChecks(ClusterHistory history)
     /// <summary>How many writes were acknowledged.</summary>
     public int Count { get; private set; }
 
-    /// <summary>What is acknowledged is committed, and where the answer says if it does.</summary>
+    /// <summary>An acknowledged write must be committed, at the offset in the response if there is one.</summary>
     public void Acknowledged(TopicPartition name, long value, long offset = -1)
     {
         Count++;
@@ -55,7 +55,7 @@ internal sealed class PromiseChecks(ClusterHistory history)
             throw new InvariantViolation("OneOwner", $"partition {partition} has two in epoch {epoch}");
     }
 
-    /// <summary>All of a transaction or nothing, as its producer was told.</summary>
+    /// <summary>Each transaction is visible as a whole or not at all, as acknowledged to its producer.</summary>
     public void CheckTransactions()
     {
         HashSet<long> visible =

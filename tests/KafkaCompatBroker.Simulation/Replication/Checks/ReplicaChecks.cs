@@ -9,7 +9,7 @@ using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Simulation.Replication.Checks;
 
-/// <summary>Holds the logs of brokers against what is committed, after each of their events.</summary>
+/// <summary>Compares the logs of brokers with the committed batches after each of their events.</summary>
 internal sealed class ReplicaChecks(ClusterHistory history)
 {
     private readonly Dictionary<TopicPartition, CommittedBatches> _committed = [];
@@ -42,7 +42,7 @@ internal sealed class ReplicaChecks(ClusterHistory history)
     }
 
     /// <summary>
-    /// Whoever may be elected has all that is committed. The leader waits for all of them that are in sync.
+    /// Every replica that may be elected has all committed batches. The leader waits for all of them that are in the ISR.
     /// </summary>
     public void CheckCandidates(TopicPartition name)
     {
@@ -55,7 +55,7 @@ internal sealed class ReplicaChecks(ClusterHistory history)
                 throw new InvariantViolation("CandidateComplete", $"{name} is committed to {committed.End}, but not on {id}");
         }
 
-        // The next loss of power must leave somebody who has everything.
+        // The next power loss must leave a replica that has all committed batches.
         int candidates = placement.Isr.Length + placement.EligibleLeaderReplicas.Length;
         if (candidates < history.Swarm.Settings.MinInSync && !history.Metadata.HasDoubted)
             throw new InvariantViolation("EnoughCandidates", $"{name} has {candidates}, although no broker has lost anything");
@@ -77,7 +77,7 @@ internal sealed class ReplicaChecks(ClusterHistory history)
         }
     }
 
-    /// <summary>What keeps the cluster from being whole and at rest; null when nothing does.</summary>
+    /// <summary>Describes why the cluster has not converged; null when it has.</summary>
     public string? FindUnrest()
     {
         foreach (TopicPartition name in history.Partitions)

@@ -20,7 +20,7 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
         if (answer?.Topics[0].ErrorCode != ErrorCode.None) throw new InvariantViolation("Heals", $"{topic} cannot be created");
     }
 
-    /// <summary>Gives a partition other replicas or another order of them, or calls that off; then leaders go where they belong.</summary>
+    /// <summary>Reassigns or reorders a partition's replicas, or cancels the reassignment; then elects the preferred leaders.</summary>
     public async Task ReassignAsync()
     {
         TopicPartition name = Random.Pick(History.Partitions);

@@ -10,7 +10,7 @@ using KafkaCompatBroker.Simulation.Replication.Nodes;
 namespace KafkaCompatBroker.Simulation.Replication.Clients;
 
 /// <summary>
-/// What all clients do: find leaders by the metadata of any broker, never go back to an older leader epoch, and try again.
+/// Shared by all clients: finds leaders through any broker's metadata, never goes back to an older leader epoch, and retries.
 /// </summary>
 internal abstract class ClusterClient(ClusterHistory history) : Actor(history, Outside)
 {
@@ -24,7 +24,7 @@ internal abstract class ClusterClient(ClusterHistory history) : Actor(history, O
 
     protected BrokerProcess? LeaderOf(TopicPartition name) => History.Serving(PlacementOf(name)?.Leader ?? -1);
 
-    /// <summary>Backs off and asks for metadata.</summary>
+    /// <summary>Backs off and refreshes the metadata.</summary>
     protected async Task RefreshAsync()
     {
         await SleepAsync(_placements.Count == 0 ? 5 : BackoffMs);
@@ -36,7 +36,7 @@ internal abstract class ClusterClient(ClusterHistory history) : Actor(history, O
         }
     }
 
-    /// <summary>Asks the leader of a partition until there is an answer that trying again would not change.</summary>
+    /// <summary>Sends a request to a partition's leader until it gets a response without a retriable error.</summary>
     protected async Task<TAnswer> InsistAsync<TAnswer>(
         TopicPartition name, Func<BrokerProcess, Task<TAnswer?>> ask, Func<TAnswer, ErrorCode> errorOf)
         where TAnswer : class

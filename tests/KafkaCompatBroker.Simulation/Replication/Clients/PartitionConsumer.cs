@@ -7,7 +7,7 @@ using KafkaCompatBroker.Simulation.Replication.Nodes;
 
 namespace KafkaCompatBroker.Simulation.Replication.Clients;
 
-/// <summary>Reads one partition to its end, from the leader or any replica, and watches the end that leaders tell.</summary>
+/// <summary>Reads one partition to its end, from the leader or any replica, and checks the end offsets that leaders report.</summary>
 internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition name) : ClusterClient(history)
 {
     private readonly bool _readsCommitted = history.Swarm.HasTransactions;

@@ -92,7 +92,7 @@ internal sealed class PipeliningProducer(ClusterHistory history, TopicPartition 
         Spawn(async () => handled.SetResult(await ProduceAsync(batch, earlierRequest)));
     }
 
-    // With acks=1 and to anybody: leaders without followers take it, and logs come to differ.
+    // Sends with acks=1 to every broker: a leader without followers accepts the batch, so the logs diverge.
     private void SendCarelessly()
     {
         byte[] batch = BatchOf(History.NextNumber(), Random.Next(1, 4), new RecordBatchOptions());

@@ -8,8 +8,9 @@ using KafkaCompatBroker.Simulation.Replication.Checks;
 namespace KafkaCompatBroker.Simulation.Replication.Clients;
 
 /// <summary>
-/// Writes records, and offsets of a group, in transactions, and starts over after an error; another may have the same id. One of version 2
-/// gets a new epoch with each transaction (KIP-890). One of version 1 asks for it: nothing else saves it from requests that come late.
+/// Writes records and group offsets in transactions, and starts over after an error; another producer may have the same id. With
+/// transaction version 2 it gets a new epoch with each transaction (KIP-890). With version 1 it requests one, which is its only protection
+/// from delayed requests.
 /// </summary>
 internal sealed class TransactionalProducer(ClusterHistory history, string transactionalId) : ClusterClient(history)
 {

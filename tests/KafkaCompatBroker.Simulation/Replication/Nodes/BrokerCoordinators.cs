@@ -61,7 +61,7 @@ internal sealed class BrokerCoordinators
         Groups.MetadataChanged(changes);
     }
 
-    /// <summary>Asks the coordinator before a transaction begins in a partition (KIP-890).</summary>
+    /// <summary>Verifies with the coordinator before a transaction begins in a partition (KIP-890).</summary>
     public async Task<(ErrorCode Error, VerificationGuard? Guard)> VerifyAsync(
         Partition partition, ProducerClaim claim, int sequence, bool addsPartition)
     {

@@ -27,7 +27,7 @@ internal sealed class BrokerMachine : Actor
 
     public BrokerProcess? Running => _last is { IsAlive: true } ? _last : null;
 
-    /// <summary>It copies nothing from leaders, and is well otherwise.</summary>
+    /// <summary>The broker does not fetch from leaders, but is otherwise healthy.</summary>
     public bool IsStalled { get; set; }
 
     /// <summary>It may have lost records, or cannot know, and has not caught up since.</summary>
@@ -52,7 +52,7 @@ internal sealed class BrokerMachine : Actor
         long named = _last.PreviousEpoch;
         Tell($"starts after epoch {named}");
 
-        // Who has cut off committed records for an unclean leader takes that for a loss.
+        // A broker that has truncated committed records for an unclean leader treats that as data loss.
         if (named != (_owedEpoch ?? named) && !(named < 0 && History.Swarm.Settings.ElectsUnclean))
             throw new InvariantViolation("PreviousEpoch", $"broker {Id} names {named} instead of {_owedEpoch}");
         History.Note(_wasStopped ? Situation.VouchedAfterStop : Situation.VouchedAfterKill, named >= 0);
@@ -71,7 +71,7 @@ internal sealed class BrokerMachine : Actor
         After(downMs, Start);
     }
 
-    /// <summary>The controller has let the broker go.</summary>
+    /// <summary>The controller has completed the controlled shutdown.</summary>
     public void Stop(int downMs)
     {
         Life.DieIn(0);

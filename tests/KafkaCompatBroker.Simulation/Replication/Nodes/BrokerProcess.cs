@@ -87,7 +87,7 @@ internal sealed class BrokerProcess : Actor
 
     public bool IsStopping => _stopsForMs is not null;
 
-    /// <summary>A fault waits for it.</summary>
+    /// <summary>A fault is scheduled for this process.</summary>
     public bool IsDoomed { get; set; }
 
     public long WallMs => Machine.Clock.WallMs;

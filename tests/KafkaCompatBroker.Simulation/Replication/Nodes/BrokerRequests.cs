@@ -12,7 +12,7 @@ using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 
-/// <summary>The way into a broker's own handlers of Produce, Fetch and ListOffsets.</summary>
+/// <summary>Calls a broker's real handlers of Produce, Fetch and ListOffsets.</summary>
 internal sealed class BrokerRequests(BrokerProcess broker)
 {
     public const long Latest = -1;
@@ -31,7 +31,7 @@ internal sealed class BrokerRequests(BrokerProcess broker)
         new WaitingFetches(broker.Timers, new InstantDiskReads()),
         bytesMax: 8_000);
 
-    // The verifier reaches coordinators by sockets: records of transactions go another way here.
+    // The verifier uses sockets to reach coordinators, so transactional records take another route here.
     private readonly ProduceHandler _produces = new(broker.Host, broker.Timers, verifier: null!, new InstantDiskReads());
 
     public async Task<FetchResponse?> FetchAsync(FetchRequest request, long connectionId = 0, CancellationToken closed = default)

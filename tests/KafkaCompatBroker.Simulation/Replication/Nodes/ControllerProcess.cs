@@ -11,8 +11,8 @@ namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 internal sealed record MetadataStep(MetadataImage Image, MetadataChanges Changes);
 
 /// <summary>
-/// A voter of the quorum with the controller on top: one command at a time is decided, committed and answered. Its disk is sound; what
-/// disks do to a quorum is in the histories of quorums.
+/// A voter of the quorum with the controller on top. It decides, commits and responds to one command at a time. Its disk never fails; the
+/// quorum simulation covers disk faults.
 /// </summary>
 internal sealed class ControllerProcess : Actor
 {
@@ -137,7 +137,7 @@ internal sealed class ControllerProcess : Actor
         After(100, FenceSilent);
     }
 
-    // What need not be written as one is sometimes cut, and a next leader may have a part of it only.
+    // Records that need not be atomic are sometimes split into batches, so the next leader may have only some of them.
     private void Propose(IReadOnlyList<IMessage> records, bool isAtomic)
     {
         if (records.Count == 0) return;

@@ -24,7 +24,7 @@ internal sealed class ControllerQuorum(ClusterHistory history)
             _running[id - FirstId] = new ControllerProcess(history, id, this[id]?.Disk ?? new());
     }
 
-    /// <summary>One that holds itself for the active controller, rightly or not.</summary>
+    /// <summary>Picks a controller that considers itself active, rightly or not.</summary>
     public ControllerProcess? Guess(SimulatedRandom random)
     {
         for (int first = random.Next(_running.Length), at = 0; at < _running.Length; at++)

@@ -8,7 +8,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 
 /// <summary>
-/// Copies what one other broker leads: carries the requests of <see cref="OutgoingFetches"/>, and their answers to the copies.
+/// Replicates from one leader: sends the requests of <see cref="OutgoingFetches"/> and hands the responses to the local replicas.
 /// </summary>
 internal sealed class FollowerLane(BrokerProcess broker, int leader)
 {

@@ -43,7 +43,7 @@ internal sealed class HostedShard<TShard>
         }));
     }
 
-    /// <summary>The shard's answer; null when it is not here or cannot write, and the client has to ask again.</summary>
+    /// <summary>Returns the shard's response; null when the shard is not here or cannot write, and the client must retry.</summary>
     public async Task<TResponse?> AskAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> command)
         where TResponse : class => (await InTermAsync<TResponse>((term, reply) => term.Execute(command, reply))).Response;
 

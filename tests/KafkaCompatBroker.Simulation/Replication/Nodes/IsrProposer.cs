@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 
-/// <summary>Takes what the leaders of a broker propose to the controller, again and again until it has decided.</summary>
+/// <summary>Sends the ISR changes that a broker's leaders propose to the controller, and retries until it has decided.</summary>
 internal sealed class IsrProposer(BrokerProcess broker)
 {
     private readonly Dictionary<Partition, IsrProposal> _latest = [];

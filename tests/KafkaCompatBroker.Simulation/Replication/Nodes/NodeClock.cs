@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 
-/// <summary>The clocks of one machine: the time of day may jump, the other does not.</summary>
+/// <summary>The clocks of one machine: the wall clock may jump, the monotonic clock does not.</summary>
 internal sealed class NodeClock(Timeline timeline) : TimeProvider
 {
     public const long StartMs = 1_700_000_000_000;
