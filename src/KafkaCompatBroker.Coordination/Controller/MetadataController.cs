@@ -164,7 +164,7 @@ public sealed class MetadataController
     public Decision<UnregisterBrokerResponse> UnregisterBroker(UnregisterBrokerRequest request) =>
         BrokerCommands.Unregister(Context, request);
 
-    /// <summary>A_volume_of_the_earlier_image_is_refused_with_the_step_that_fixes_it</summary>
+    /// <summary>Registers a controller node.</summary>
     public Decision<ControllerRegistrationResponse> RegisterController(ControllerRegistrationRequest request) =>
         BrokerCommands.RegisterController(Context, request);
 

@@ -23,9 +23,7 @@ public sealed class UsageRate
 
     /// <summary>Counts usage.</summary>
     /// <param name="amount">How much; negative takes back what was counted.</param>
-    /// <param name="nowMs">
-    /// Maximum number of record errors in a response. A batch may hold a million invalid records, but a producer only needs the first ones.
-    /// </param>
+    /// <param name="nowMs">When, in milliseconds.</param>
     public void Add(double amount, long nowMs)
     {
         if (_count == 0) _kept[_count++] = new Window(nowMs);
