@@ -55,11 +55,11 @@ internal sealed class CommitConnection(WireClient client, LoadOptions options, i
         for (int digit = GroupDigits - 1; digit >= 0; digit--, number /= 10) frame[_groupAt + digit] = (byte)('0' + (number % 10));
     }
 
-    protected override (int Records, int Bytes) OnAnswer(ReadOnlySpan<byte> answer)
+    protected override (int Records, int Bytes) OnResponse(ReadOnlySpan<byte> response)
     {
         for (int partition = 0; partition < options.Partitions; partition++)
         {
-            var error = (ErrorCode)BinaryPrimitives.ReadInt16BigEndian(answer[(_firstErrorAt + (partition * 6))..]);
+            var error = (ErrorCode)BinaryPrimitives.ReadInt16BigEndian(response[(_firstErrorAt + (partition * 6))..]);
             if (error != ErrorCode.None) throw new IOException($"commit failed: {error}");
         }
         // Counts one byte per offset, so that --bytes can end a run after a number of offsets.

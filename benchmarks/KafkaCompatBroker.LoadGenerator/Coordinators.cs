@@ -15,7 +15,7 @@ internal static class Coordinators
     /// <summary>Makes sure that a key has a coordinator.</summary>
     public static void Find(WireClient client, string key, sbyte kind)
     {
-        while (client.Ask<FindCoordinatorRequest, FindCoordinatorResponse>(
+        while (client.Call<FindCoordinatorRequest, FindCoordinatorResponse>(
             new FindCoordinatorRequest { Key = key, KeyType = kind }, FindVersion).ErrorCode != ErrorCode.None)
         {
             Thread.Sleep(PollMs);
@@ -40,12 +40,12 @@ internal static class Coordinators
     {
         while (true)
         {
-            OffsetFetchResponse answer = client.Ask<OffsetFetchRequest, OffsetFetchResponse>(
+            OffsetFetchResponse response = client.Call<OffsetFetchRequest, OffsetFetchResponse>(
                 new OffsetFetchRequest { GroupId = group, Topics = null }, FetchVersion);
-            if (answer.ErrorCode == ErrorCode.None) return;
+            if (response.ErrorCode == ErrorCode.None) return;
             bool isComing =
-                answer.ErrorCode is ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable;
-            if (!isComing) throw new IOException($"offsets cannot be read: {answer.ErrorCode}");
+                response.ErrorCode is ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable;
+            if (!isComing) throw new IOException($"offsets cannot be read: {response.ErrorCode}");
             Thread.Sleep(PollMs);
         }
     }

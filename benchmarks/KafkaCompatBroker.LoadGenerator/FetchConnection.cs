@@ -8,13 +8,13 @@ namespace KafkaCompatBroker.LoadGenerator;
 internal sealed class FetchConnection(WireClient client, LoadOptions options, int index) : LoadConnection(client, 1)
 {
     private const long MarkedOffset = 0x0123456789ABCDEF;
-    private readonly FetchAnswer _layout = new(options.Topic);
+    private readonly FetchResponseLayout _layout = new(options.Topic);
     private int _offsetAt;
     private long _nextOffset;
 
     protected override byte[] FirstFrame()
     {
-        byte[] frame = FetchAnswer.Request(options.Topic, index % options.Partitions, MarkedOffset, options.MaxBytes, waitMs: 0);
+        byte[] frame = FetchResponseLayout.Request(options.Topic, index % options.Partitions, MarkedOffset, options.MaxBytes, waitMs: 0);
         Span<byte> mark = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt64BigEndian(mark, MarkedOffset);
         _offsetAt = frame.AsSpan().IndexOf(mark);
@@ -23,9 +23,9 @@ internal sealed class FetchConnection(WireClient client, LoadOptions options, in
 
     protected override void BeforeSend(Span<byte> frame) => BinaryPrimitives.WriteInt64BigEndian(frame[_offsetAt..], _nextOffset);
 
-    protected override (int Records, int Bytes) OnAnswer(ReadOnlySpan<byte> answer)
+    protected override (int Records, int Bytes) OnResponse(ReadOnlySpan<byte> response)
     {
-        ReadOnlySpan<byte> batches = _layout.Records(answer);
+        ReadOnlySpan<byte> batches = _layout.Records(response);
         int records = 0;
         int bytes = batches.Length;
         while (RecordBatchView.TryRead(batches, out RecordBatchView batch) == RecordBatchStatus.Ok)

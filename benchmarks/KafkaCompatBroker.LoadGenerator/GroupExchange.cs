@@ -60,7 +60,7 @@ internal sealed class GroupExchange(IEnumerable<GroupMember> members)
                 }
 
                 Thread.Sleep(HeartbeatMs);
-                isIn = member.Beat();
+                isIn = member.SendHeartbeat();
             }
         }
         catch (Exception exception) when (exception is IOException or System.Net.Sockets.SocketException)

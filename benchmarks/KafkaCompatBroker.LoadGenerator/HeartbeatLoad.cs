@@ -16,7 +16,7 @@ internal static class HeartbeatLoad
     {
         GroupMember[] members = Form(options);
         var frames = members.Select(member => member.HeartbeatFrame()).ToArray();
-        byte[] answer = new byte[frames[0].AnswerBytes];
+        byte[] response = new byte[frames[0].AnswerBytes];
         long errors = 0;
         string firstError = "";
 
@@ -27,7 +27,7 @@ internal static class HeartbeatLoad
         double cpu = 0;
         long beats = 0;
         bool measures = false;
-        bool[] isAsked = new bool[members.Length];
+        bool[] isInFlight = new bool[members.Length];
         for (long turn = 0; errors == 0; turn++)
         {
             long due = start + (long)(turn * step);
@@ -41,9 +41,9 @@ internal static class HeartbeatLoad
             PreciseSleep.Until(due);
             int index = (int)(turn % members.Length);
             // The response to the member's last heartbeat arrived three seconds ago.
-            if (isAsked[index]) Take(members[index].Client, answer, frames[index].ErrorAt, ref errors, ref firstError);
+            if (isInFlight[index]) Take(members[index].Client, response, frames[index].ErrorAt, ref errors, ref firstError);
             members[index].Client.Socket.Send(frames[index].Frame);
-            isAsked[index] = true;
+            isInFlight[index] = true;
             if (measures) beats++;
         }
 
@@ -72,16 +72,16 @@ internal static class HeartbeatLoad
         return members;
     }
 
-    private static void Take(WireClient client, byte[] answer, int errorAt, ref long errors, ref string firstError)
+    private static void Take(WireClient client, byte[] response, int errorAt, ref long errors, ref string firstError)
     {
-        for (int at = 0; at < answer.Length;)
+        for (int at = 0; at < response.Length;)
         {
-            int received = client.Socket.Receive(answer.AsSpan(at));
+            int received = client.Socket.Receive(response.AsSpan(at));
             if (received == 0) throw new IOException("the broker closed the connection");
             at += received;
         }
 
-        var error = (ErrorCode)BinaryPrimitives.ReadInt16BigEndian(answer.AsSpan(errorAt));
+        var error = (ErrorCode)BinaryPrimitives.ReadInt16BigEndian(response.AsSpan(errorAt));
         if (error != ErrorCode.None && errors++ == 0) firstError = $"heartbeat failed: {error}";
     }
 }

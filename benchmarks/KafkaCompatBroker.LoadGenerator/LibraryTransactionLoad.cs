@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.LoadGenerator;
 /// <summary>Transactions of one record by librdkafka, each producer's first included: what the client's own pauses add.</summary>
 internal static class LibraryTransactionLoad
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(60);
 
     public static LoadResult Run(LoadOptions options)
     {
@@ -28,7 +28,7 @@ internal static class LibraryTransactionLoad
         var config = new ProducerConfig { BootstrapServers = options.Bootstrap.ToString(), TransactionalId = $"{options.Topic}-{index}" };
         foreach (var property in options.Configs.Select(TopicSetup.Config)) config.Set(property.Name, property.Value);
         using IProducer<Null, byte[]> producer = new ProducerBuilder<Null, byte[]>(config).Build();
-        producer.InitTransactions(Patience);
+        producer.InitTransactions(CallTimeout);
 
         List<long> times = [];
         var record = new Message<Null, byte[]> { Value = new byte[options.RecordBytes] };
@@ -37,7 +37,7 @@ internal static class LibraryTransactionLoad
             long begun = Stopwatch.GetTimestamp();
             producer.BeginTransaction();
             producer.Produce(options.Topic, record);
-            producer.CommitTransaction(Patience);
+            producer.CommitTransaction(CallTimeout);
             times.Add(Stopwatch.GetTimestamp() - begun);
         }
 

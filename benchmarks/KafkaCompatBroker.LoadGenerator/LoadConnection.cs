@@ -98,7 +98,7 @@ internal abstract class LoadConnection : IDisposable
 
     /// <summary>Checks a response and returns how many records and bytes it stands for.</summary>
     /// <exception cref="IOException">The response has an error.</exception>
-    protected abstract (int Records, int Bytes) OnAnswer(ReadOnlySpan<byte> answer);
+    protected abstract (int Records, int Bytes) OnResponse(ReadOnlySpan<byte> response);
 
     /// <summary>True when every frame differs, so each is patched and sent separately.</summary>
     protected virtual bool SendsOneByOne => false;
@@ -224,9 +224,9 @@ internal abstract class LoadConnection : IDisposable
         SendWaiting();
     }
 
-    private void Count(ReadOnlySpan<byte> answer, long now)
+    private void Count(ReadOnlySpan<byte> response, long now)
     {
-        (int records, int bytes) = OnAnswer(answer);
+        (int records, int bytes) = OnResponse(response);
         long sent = _sentTicks.Dequeue();
         if (_measures)
         {

@@ -8,9 +8,9 @@ internal sealed class PingConnection(WireClient client, LoadOptions options, int
 {
     protected override byte[] FirstFrame() => WireClient.Frame(new ApiVersionsRequest(), 0);
 
-    protected override (int Records, int Bytes) OnAnswer(ReadOnlySpan<byte> answer)
+    protected override (int Records, int Bytes) OnResponse(ReadOnlySpan<byte> response)
     {
-        var error = (ErrorCode)BinaryPrimitives.ReadInt16BigEndian(answer[4..]);
-        return error == ErrorCode.None ? (0, answer.Length) : throw new IOException($"connection {index}: {error}");
+        var error = (ErrorCode)BinaryPrimitives.ReadInt16BigEndian(response[4..]);
+        return error == ErrorCode.None ? (0, response.Length) : throw new IOException($"connection {index}: {error}");
     }
 }

@@ -16,7 +16,7 @@ internal sealed class ProduceConnection(WireClient client, LoadOptions options, 
     // correlation id, topic count, topic name length; the name and what follows come after.
     private readonly int _errorAt = 4 + 4 + 2 + options.Topic.Length + 4 + 4;
     private readonly InitProducerIdResponse? _producer = options.IsIdempotent
-        ? client.Ask<InitProducerIdRequest, InitProducerIdResponse>(
+        ? client.Call<InitProducerIdRequest, InitProducerIdResponse>(
             new InitProducerIdRequest { ProducerId = -1, ProducerEpoch = -1 }, InitVersion)
         : null;
 
@@ -50,9 +50,9 @@ internal sealed class ProduceConnection(WireClient client, LoadOptions options, 
         _sequence = unchecked(_sequence + options.BatchRecords) & int.MaxValue;
     }
 
-    protected override (int Records, int Bytes) OnAnswer(ReadOnlySpan<byte> answer)
+    protected override (int Records, int Bytes) OnResponse(ReadOnlySpan<byte> response)
     {
-        var error = (ErrorCode)BinaryPrimitives.ReadInt16BigEndian(answer[_errorAt..]);
+        var error = (ErrorCode)BinaryPrimitives.ReadInt16BigEndian(response[_errorAt..]);
         return error == ErrorCode.None
             ? (options.BatchRecords, options.BatchRecords * options.RecordBytes)
             : throw new IOException($"produce failed: {error}");

@@ -22,10 +22,10 @@ internal sealed class ShareMember(WireClient client, string group, Uuid topic, L
     {
         string group = $"{options.GroupName}-{Guid.NewGuid()}";
         Coordinators.Find(client, group, Coordinators.Group);
-        AlterShareGroupOffsetsResponse answer = client.Ask<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
+        AlterShareGroupOffsetsResponse response = client.Call<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
             new() { GroupId = group, Topics = [new() { TopicName = options.Topic, Partitions = [new() { StartOffset = offset }] }] }, 0);
-        return answer.Responses is [{ Partitions: [{ ErrorCode: ErrorCode.None }] } made]
-            ? (group, made.TopicId) : throw new IOException($"the share group was not made: {answer.ErrorCode}");
+        return response.Responses is [{ Partitions: [{ ErrorCode: ErrorCode.None }] } made]
+            ? (group, made.TopicId) : throw new IOException($"the share group was not made: {response.ErrorCode}");
     }
 
     /// <summary>The batches with its next records, in a buffer; empty when none came for a while.</summary>
@@ -40,7 +40,7 @@ internal sealed class ShareMember(WireClient client, string group, Uuid topic, L
                 LastOffset = range.LastOffset,
                 AcknowledgeTypes = [Accept],
             });
-        ShareFetchResponse answer = client.Ask<ShareFetchRequest, ShareFetchResponse>(new()
+        ShareFetchResponse response = client.Call<ShareFetchRequest, ShareFetchResponse>(new()
         {
             GroupId = group,
             MemberId = _id,
@@ -52,8 +52,8 @@ internal sealed class ShareMember(WireClient client, string group, Uuid topic, L
             BatchSize = _most.Records,
             Topics = [new() { TopicId = topic, Partitions = [new() { AcknowledgementBatches = accepted }] }],
         }, FetchVersion, buffer);
-        ShareFetchResponse.PartitionData got = answer.Responses is [{ Partitions: [var one] }] ? one : new();
-        if ((answer.ErrorCode, got.ErrorCode, got.AcknowledgeErrorCode) is var errors && errors != default)
+        ShareFetchResponse.PartitionData got = response.Responses is [{ Partitions: [var one] }] ? one : new();
+        if ((response.ErrorCode, got.ErrorCode, got.AcknowledgeErrorCode) is var errors && errors != default)
             throw new IOException($"a share fetch failed: {errors}");
         _held = got.AcquiredRecords;
         return got.Records;

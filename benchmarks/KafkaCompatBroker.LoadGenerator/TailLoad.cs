@@ -94,35 +94,35 @@ internal static class TailLoad
 
     public static long EndOffset(WireClient client, LoadOptions options)
     {
-        ListOffsetsResponse answer = client.Ask<ListOffsetsRequest, ListOffsetsResponse>(
+        ListOffsetsResponse response = client.Call<ListOffsetsRequest, ListOffsetsResponse>(
             new ListOffsetsRequest
             {
                 ReplicaId = -1,
                 Topics = [new() { Name = options.Topic, Partitions = [new() { PartitionIndex = 0, Timestamp = -1 }] }],
             },
             5);
-        return answer.Topics[0].Partitions[0].Offset;
+        return response.Topics[0].Partitions[0].Offset;
     }
 
     private static void Consume(WireClient client, LoadOptions options, long offset, long measureFrom, LatencyHistogram latency)
     {
-        var layout = new FetchAnswer(options.Topic);
-        byte[] answer = new byte[(2 * options.MaxBytes) + 4096];
+        var layout = new FetchResponseLayout(options.Topic);
+        byte[] response = new byte[(2 * options.MaxBytes) + 4096];
         int valueBytes = options.RecordBytes;
         while (true)
         {
-            client.Socket.Send(FetchAnswer.Request(options.Topic, 0, offset, options.MaxBytes, waitMs: 500));
-            if (ReadFrame(client.Socket, answer) is not { } length) return;
-            offset = Note(layout.Records(answer.AsSpan(0, length)), valueBytes, measureFrom, latency) ?? offset;
+            client.Socket.Send(FetchResponseLayout.Request(options.Topic, 0, offset, options.MaxBytes, waitMs: 500));
+            if (ReadFrame(client.Socket, response) is not { } length) return;
+            offset = Note(layout.Records(response.AsSpan(0, length)), valueBytes, measureFrom, latency) ?? offset;
         }
     }
 
     private static void Share(ShareMember member, LoadOptions options, long measureFrom, LatencyHistogram latency)
     {
-        (byte[] answer, int valueBytes) = (new byte[2 * options.MaxBytes], options.RecordBytes);
+        (byte[] response, int valueBytes) = (new byte[2 * options.MaxBytes], options.RecordBytes);
         try
         {
-            while (true) Note(member.Fetch(answer).Span, valueBytes, measureFrom, latency);
+            while (true) Note(member.Fetch(response).Span, valueBytes, measureFrom, latency);
         }
         catch (Exception cause) when (cause is IOException or SocketException)
         {

@@ -38,10 +38,10 @@ internal static class TopicLoad
                 })],
             };
             long sent = Stopwatch.GetTimestamp();
-            CreateTopicsResponse answer = client.Ask<CreateTopicsRequest, CreateTopicsResponse>(request, CreateVersion);
+            CreateTopicsResponse response = client.Call<CreateTopicsRequest, CreateTopicsResponse>(request, CreateVersion);
             latency.Record(Stopwatch.GetTimestamp() - sent);
             requests++;
-            foreach (CreateTopicsResponse.CreatableTopicResult topic in answer.Topics)
+            foreach (CreateTopicsResponse.CreatableTopicResult topic in response.Topics)
             {
                 if (topic.ErrorCode == ErrorCode.None)
                 {
@@ -91,7 +91,7 @@ internal static class TopicLoad
             {
                 using var client = new WireClient(options.Bootstrap);
                 long asked = Stopwatch.GetTimestamp();
-                MetadataResponse metadata = client.Ask<MetadataRequest, MetadataResponse>(
+                MetadataResponse metadata = client.Call<MetadataRequest, MetadataResponse>(
                     new MetadataRequest { Topics = null }, MetadataVersion);
                 double answerMs = Stopwatch.GetElapsedTime(asked).TotalMilliseconds;
                 int led = metadata.Topics.Count(
@@ -126,7 +126,7 @@ internal static class TopicLoad
         int failed = Enumerable.Range(options.FirstTopic, options.Topics).Select(number => NameOf(options, number))
             .Chunk(options.PerRequest)
             .Select(names => new DeleteTopicsRequest { TopicNames = names, TimeoutMs = TimeoutMs })
-            .SelectMany(request => client.Ask<DeleteTopicsRequest, DeleteTopicsResponse>(request, DeleteVersion).Responses)
+            .SelectMany(request => client.Call<DeleteTopicsRequest, DeleteTopicsResponse>(request, DeleteVersion).Responses)
             .Count(static topic => topic.ErrorCode != ErrorCode.None);
         return new LoadResult { Seconds = Stopwatch.GetElapsedTime(start).TotalSeconds, Records = options.Topics, Errors = failed };
     }

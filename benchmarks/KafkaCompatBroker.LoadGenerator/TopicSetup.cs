@@ -22,9 +22,9 @@ internal static class TopicSetup
             Assignments = [.. Enumerable.Range(0, isPlaced ? options.Partitions : 0).Select(index => Placed(index, options.Replicas))],
             Configs = [.. options.Configs.Select(Config)],
         };
-        CreateTopicsResponse answer = client.Ask<CreateTopicsRequest, CreateTopicsResponse>(
+        CreateTopicsResponse response = client.Call<CreateTopicsRequest, CreateTopicsResponse>(
             new CreateTopicsRequest { Topics = [topic], TimeoutMs = 30_000 }, CreateVersion);
-        ErrorCode error = answer.Topics[0].ErrorCode;
+        ErrorCode error = response.Topics[0].ErrorCode;
         if (error is not (ErrorCode.None or ErrorCode.TopicAlreadyExists)) throw new IOException($"the topic was not created: {error}");
         while (!HasLeaders(client, options) || !ServesAll(client, options)) Thread.Sleep(10);
         return new LoadResult();
@@ -33,7 +33,7 @@ internal static class TopicSetup
     public static LoadResult Delete(LoadOptions options)
     {
         using var client = new WireClient(options.Bootstrap);
-        client.Ask<DeleteTopicsRequest, DeleteTopicsResponse>(
+        client.Call<DeleteTopicsRequest, DeleteTopicsResponse>(
             new DeleteTopicsRequest { TopicNames = [options.Topic], TimeoutMs = 30_000 }, DeleteVersion);
         return new LoadResult();
     }
@@ -50,7 +50,7 @@ internal static class TopicSetup
     /// <summary>Metadata may name a leader a moment before it serves.</summary>
     private static bool ServesAll(WireClient client, LoadOptions options)
     {
-        ListOffsetsResponse answer = client.Ask<ListOffsetsRequest, ListOffsetsResponse>(
+        ListOffsetsResponse response = client.Call<ListOffsetsRequest, ListOffsetsResponse>(
             new ListOffsetsRequest
             {
                 ReplicaId = -1,
@@ -66,13 +66,13 @@ internal static class TopicSetup
                 ],
             },
             ListOffsetsVersion);
-        return answer.Topics[0].Partitions.All(partition => partition.ErrorCode == ErrorCode.None);
+        return response.Topics[0].Partitions.All(partition => partition.ErrorCode == ErrorCode.None);
     }
 
     private static bool HasLeaders(WireClient client, LoadOptions options)
     {
         string topic = options.Topic;
-        MetadataResponse metadata = client.Ask<MetadataRequest, MetadataResponse>(
+        MetadataResponse metadata = client.Call<MetadataRequest, MetadataResponse>(
             new MetadataRequest { Topics = [new() { Name = topic }], AllowAutoTopicCreation = false }, MetadataVersion);
         return metadata.Topics[0].ErrorCode == ErrorCode.None
             && metadata.Topics[0].Partitions.All(partition =>

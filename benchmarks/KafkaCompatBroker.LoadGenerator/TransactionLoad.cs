@@ -91,7 +91,7 @@ internal static class TransactionLoad
         {
             while (true)
             {
-                InitProducerIdResponse answer = client.Ask<InitProducerIdRequest, InitProducerIdResponse>(
+                InitProducerIdResponse response = client.Call<InitProducerIdRequest, InitProducerIdResponse>(
                     new InitProducerIdRequest
                     {
                         TransactionalId = _id,
@@ -99,9 +99,9 @@ internal static class TransactionLoad
                         ProducerId = -1,
                         ProducerEpoch = -1,
                     }, InitVersion);
-                (_producerId, _epoch) = (answer.ProducerId, answer.ProducerEpoch);
-                if (answer.ErrorCode == ErrorCode.None) return;
-                if (!IsRetriable(answer.ErrorCode)) throw new IOException($"no producer id: {answer.ErrorCode}");
+                (_producerId, _epoch) = (response.ProducerId, response.ProducerEpoch);
+                if (response.ErrorCode == ErrorCode.None) return;
+                if (!IsRetriable(response.ErrorCode)) throw new IOException($"no producer id: {response.ErrorCode}");
                 Thread.Sleep(BackoffMs);
             }
         }
@@ -123,7 +123,7 @@ internal static class TransactionLoad
             byte[] batch = builder.Build();
             while (true)
             {
-                ProduceResponse answer = client.Ask<ProduceRequest, ProduceResponse>(
+                ProduceResponse response = client.Call<ProduceRequest, ProduceResponse>(
                     new ProduceRequest
                     {
                         TransactionalId = _id,
@@ -132,7 +132,7 @@ internal static class TransactionLoad
                         TopicData = [new() { Name = options.Topic, PartitionData = [new() { Index = partition, Records = batch }] }],
                     },
                     ProduceVersion);
-                ErrorCode error = answer.Responses[0].PartitionResponses[0].ErrorCode;
+                ErrorCode error = response.Responses[0].PartitionResponses[0].ErrorCode;
                 if (error == ErrorCode.None) break;
                 if (!IsRetriable(error)) throw new IOException($"produce failed: {error}");
                 if (Measures) Concurrent++;
@@ -146,18 +146,18 @@ internal static class TransactionLoad
         {
             while (true)
             {
-                EndTxnResponse answer = client.Ask<EndTxnRequest, EndTxnResponse>(
+                EndTxnResponse response = client.Call<EndTxnRequest, EndTxnResponse>(
                     new EndTxnRequest { TransactionalId = _id, ProducerId = _producerId, ProducerEpoch = _epoch, Committed = true },
                     EndVersion);
-                if (answer.ErrorCode == ErrorCode.None)
+                if (response.ErrorCode == ErrorCode.None)
                 {
                     // A new epoch starts every sequence again.
-                    (_producerId, _epoch) = (answer.ProducerId, answer.ProducerEpoch);
+                    (_producerId, _epoch) = (response.ProducerId, response.ProducerEpoch);
                     _sequences.Clear();
                     return;
                 }
 
-                if (!IsRetriable(answer.ErrorCode)) throw new IOException($"the transaction did not end: {answer.ErrorCode}");
+                if (!IsRetriable(response.ErrorCode)) throw new IOException($"the transaction did not end: {response.ErrorCode}");
                 Thread.Sleep(BackoffMs);
             }
         }

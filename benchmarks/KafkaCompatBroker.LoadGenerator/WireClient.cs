@@ -56,14 +56,14 @@ internal sealed class WireClient : IDisposable
     }
 
     /// <summary>Sends a request. The response's bytes are in <paramref name="buffer"/> when one is given.</summary>
-    public TResponse Ask<TRequest, TResponse>(TRequest request, short version, byte[]? buffer = null)
+    public TResponse Call<TRequest, TResponse>(TRequest request, short version, byte[]? buffer = null)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
     {
         if (Tls is null) Socket.Send(Frame(request, version));
         else Tls.Write(Frame(request, version));
-        Memory<byte> answer = Read(BinaryPrimitives.ReadInt32BigEndian(Read(sizeof(int), buffer).Span), buffer);
-        var reader = new WireReader(answer);
+        Memory<byte> response = Read(BinaryPrimitives.ReadInt32BigEndian(Read(sizeof(int), buffer).Span), buffer);
+        var reader = new WireReader(response);
         reader.ReadInt32();
         if (ApiTable.ResponseHeaderVersion(TRequest.ApiKey, version) > 0) reader.SkipTaggedFields();
         return TResponse.Read(ref reader, version);

@@ -45,7 +45,7 @@ internal static class MetadataScale
     {
         MetadataImage image = MakeImage(partitions, perTopic);
         long began = Stopwatch.GetTimestamp();
-        var store = new SnapshotStore(new MappedFileStore(directory), directory, TimeProvider.System, NullLogger.Instance);
+        var store = new SnapshotStore(new LocalFileStore(directory), directory, TimeProvider.System, NullLogger.Instance);
         store.Write(id, 0, 0, null, ImageRecords.Of(image).Select(static record => (record, RecordVersions.Of(record, MetadataVersion))));
         Print("snapshot written", $"{Ms(began):F0} ms, {store.SizeBytes(id) / 1e6:F1} MB");
     }
@@ -56,7 +56,7 @@ internal static class MetadataScale
         long allocated = GC.GetTotalAllocatedBytes();
         TimeSpan cpu = Process.GetCurrentProcess().TotalProcessorTime;
         long began = Stopwatch.GetTimestamp();
-        var store = new SnapshotStore(new MappedFileStore(directory), directory, TimeProvider.System, NullLogger.Instance);
+        var store = new SnapshotStore(new LocalFileStore(directory), directory, TimeProvider.System, NullLogger.Instance);
         double readMs = Ms(began);
         (MetadataImage image, _) = SnapshotImage.Of(store.Newest!.Records, id.Offset - 1, id.Epoch, MetadataImage.Empty);
         double totalMs = Ms(began);

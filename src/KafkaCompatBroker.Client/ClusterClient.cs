@@ -24,7 +24,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     private const sbyte ControllerEndpoints = 2;
 
     // The timeout of the first connection attempt when there are other servers to try.
-    private const int FirstChanceMs = 2_000;
+    private const int FirstAttemptTimeoutMs = 2_000;
 
     private readonly Dictionary<DnsEndPoint, ServerConnection> _connections = [];
     private readonly Dictionary<int, DnsEndPoint> _brokers = [];
@@ -39,13 +39,13 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     public ClientSettings Settings => settings;
 
     /// <summary>Polled while a response is outstanding, as during a rebalance; true fails the attempt.</summary>
-    public Func<bool>? GivesUp
+    public Func<bool>? ShouldAbort
     {
         get;
         set
         {
             field = value;
-            foreach (ServerConnection connection in _connections.Values) connection.GivesUp = value;
+            foreach (ServerConnection connection in _connections.Values) connection.ShouldAbort = value;
         }
     }
 
@@ -58,7 +58,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         string call, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)>? error = null, short highest = short.MaxValue)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
-        Repeat(call, () => Ask(Any(), request, error, highest));
+        Retry(call, () => SendChecked(Any(), request, error, highest));
 
     /// <summary>Sends a request to one broker.</summary>
     public TResponse CallBroker<TRequest, TResponse>(
@@ -66,14 +66,14 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         short highest = short.MaxValue)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
-        Repeat(call, () => Ask(Broker(broker), request, error, highest));
+        Retry(call, () => SendChecked(Broker(broker), request, error, highest));
 
     /// <summary>Sends a request to every broker. If one is lost, all are retried, because others take over its work.</summary>
     public List<(int Broker, TResponse Answer)> CallAll<TRequest, TResponse>(
         string call, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)> error)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
-        Repeat(call, () => Metadata(call, []).Brokers.Select(one => (one.NodeId, CallBroker(call, one.NodeId, request, error))).ToList());
+        Retry(call, () => Metadata(call, []).Brokers.Select(one => (one.NodeId, CallBroker(call, one.NodeId, request, error))).ToList());
 
     /// <summary>Sends a request to the coordinator of a group or a transactional id.</summary>
     public TResponse CallCoordinator<TRequest, TResponse>(
@@ -81,11 +81,11 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         short highest = short.MaxValue)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
-        Repeat($"{call}(api=FIND_COORDINATOR)", () => Ask(Broker(FindCoordinator(kind, key).NodeId), request, error, highest));
+        Retry($"{call}(api=FIND_COORDINATOR)", () => SendChecked(Broker(FindCoordinator(kind, key).NodeId), request, error, highest));
 
     /// <summary>Finds the coordinator of a group or a transactional id.</summary>
     public FindCoordinatorResponse.Coordinator Coordinator(CoordinatorKind kind, string key) =>
-        Repeat("findCoordinator", () => FindCoordinator(kind, key));
+        Retry("findCoordinator", () => FindCoordinator(kind, key));
 
     /// <summary>Fetches metadata of the named topics, or of all when null. The caller handles per-topic errors.</summary>
     public MetadataResponse Metadata(string call, IEnumerable<string>? topics = null, bool mayCreate = false)
@@ -95,9 +95,9 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
             Topics = topics?.Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToArray(),
             AllowAutoTopicCreation = mayCreate,
         };
-        MetadataResponse answer = Call<MetadataRequest, MetadataResponse>(call, request);
-        Remember(answer);
-        return answer;
+        MetadataResponse response = Call<MetadataRequest, MetadataResponse>(call, request);
+        Remember(response);
+        return response;
     }
 
     /// <summary>The partition leaders of the topics that exist; -1 for no leader.</summary>
@@ -126,7 +126,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
             EndpointType = settings.AreControllers ? ControllerEndpoints : BrokerEndpoints,
             IncludeFencedBrokers = withFenced,
         },
-        static answer => (answer.ErrorCode, answer.ErrorMessage));
+        static response => (response.ErrorCode, response.ErrorMessage));
 
     /// <summary>A connection to any server, for example to inspect its API versions.</summary>
     /// <exception cref="IOException">No server can be reached.</exception>
@@ -154,7 +154,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     /// <summary>Retries an operation until it succeeds, fails with a non-retriable error or times out.</summary>
     /// <exception cref="TimeoutException">It did not succeed in time.</exception>
     /// <exception cref="ServerErrorException">A server refused it.</exception>
-    public T Repeat<T>(string call, Func<T> attempt)
+    public T Retry<T>(string call, Func<T> attempt)
     {
         // In a nested call, the outermost one decides whether to retry.
         if (_isTrying) return attempt();
@@ -186,7 +186,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         return false;
     }
 
-    public void Dispose() => Forget();
+    public void Dispose() => CloseConnections();
 
     private Exception? Try(Action attempt)
     {
@@ -197,7 +197,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
             attempt();
             return null;
         }
-        catch (ServerErrorException refusal) when (MayPass(refusal.Code))
+        catch (ServerErrorException refusal) when (IsRetriable(refusal.Code))
         {
             if (refusal.Code is ErrorCode.NotController or ErrorCode.NotLeaderOrFollower) _any = null;
             return refusal;
@@ -205,7 +205,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         catch (Exception lost) when (lost is IOException or TimeoutException)
         {
             Report(lost);
-            Forget();
+            CloseConnections();
             return lost;
         }
         finally
@@ -219,20 +219,20 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         if (_reported.Add(lost.Message)) settings.Unreachable?.Invoke(lost.Message);
     }
 
-    private static bool MayPass(ErrorCode code) => code is ErrorCode.NotController or ErrorCode.CoordinatorLoadInProgress
+    private static bool IsRetriable(ErrorCode code) => code is ErrorCode.NotController or ErrorCode.CoordinatorLoadInProgress
         or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.LeaderNotAvailable or ErrorCode.NotLeaderOrFollower
         or ErrorCode.RequestTimedOut or ErrorCode.ReplicaNotAvailable or ErrorCode.KafkaStorageError or ErrorCode.OffsetNotAvailable
         or ErrorCode.UnknownLeaderEpoch or ErrorCode.FencedLeaderEpoch or ErrorCode.ConcurrentTransactions
         or ErrorCode.UnstableOffsetCommit or ErrorCode.NetworkException;
 
-    private static TResponse Ask<TRequest, TResponse>(
+    private static TResponse SendChecked<TRequest, TResponse>(
         ServerConnection server, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)>? error, short highest)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
     {
-        TResponse answer = server.Call<TRequest, TResponse>(request, highest);
-        if (error?.Invoke(answer) is { Code: not ErrorCode.None } refusal) throw new ServerErrorException(refusal.Code, refusal.Text);
-        return answer;
+        TResponse response = server.Call<TRequest, TResponse>(request, highest);
+        if (error?.Invoke(response) is { Code: not ErrorCode.None } refusal) throw new ServerErrorException(refusal.Code, refusal.Text);
+        return response;
     }
 
     private FindCoordinatorResponse.Coordinator FindCoordinator(CoordinatorKind kind, string key)
@@ -276,9 +276,10 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
             if (_connections.TryGetValue(server, out ServerConnection? known)) return known;
             try
             {
-                bool isHasty = servers.Count > 1 && !_failedAtMs.ContainsKey(server) && settings.RequestTimeoutMs > FirstChanceMs;
-                ServerConnection opened = ServerConnection.Open(server, settings, isHasty ? FirstChanceMs : null);
-                opened.GivesUp = GivesUp;
+                bool usesShortTimeout = servers.Count > 1 && !_failedAtMs.ContainsKey(server)
+                    && settings.RequestTimeoutMs > FirstAttemptTimeoutMs;
+                ServerConnection opened = ServerConnection.Open(server, settings, usesShortTimeout ? FirstAttemptTimeoutMs : null);
+                opened.ShouldAbort = ShouldAbort;
                 return _connections[server] = opened;
             }
             catch (Exception cause) when (cause is IOException or TimeoutException)
@@ -296,15 +297,15 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         throw last ?? new IOException("There is no server to connect to.");
     }
 
-    private void Remember(MetadataResponse answer)
+    private void Remember(MetadataResponse response)
     {
-        foreach (MetadataResponse.MetadataResponseBroker broker in answer.Brokers)
+        foreach (MetadataResponse.MetadataResponseBroker broker in response.Brokers)
             _brokers[broker.NodeId] = new DnsEndPoint(broker.Host, broker.Port);
         _lastSeen = [.. _brokers.Values];
     }
 
     /// <summary>Closes all connections; the next call makes new ones.</summary>
-    public void Forget()
+    public void CloseConnections()
     {
         foreach (ServerConnection connection in _connections.Values) connection.Dispose();
         _connections.Clear();

@@ -110,9 +110,9 @@ public abstract class HeartbeatMember : GroupMember
 /// <summary>A member of a group of the consumer protocol.</summary>
 public sealed class ConsumerMember(ClusterClient client, MemberSettings settings) : HeartbeatMember(client)
 {
-    private const int ComingBackEpoch = -2;
+    private const int StaticLeaveEpoch = -2;
 
-    protected override int LastEpoch => settings.InstanceId is null ? LeavingEpoch : ComingBackEpoch;
+    protected override int LastEpoch => settings.InstanceId is null ? LeavingEpoch : StaticLeaveEpoch;
 
     protected override HeartbeatResult SendHeartbeat(string[]? topics)
     {

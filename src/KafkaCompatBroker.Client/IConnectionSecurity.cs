@@ -10,5 +10,5 @@ public interface IConnectionSecurity
     Stream Secure(Stream connection, string host);
 
     /// <summary>Begins SASL authentication with a host; null without SASL.</summary>
-    ISaslClient? BeginLogIn(string host);
+    ISaslClient? BeginAuthentication(string host);
 }

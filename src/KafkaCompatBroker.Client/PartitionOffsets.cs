@@ -24,12 +24,12 @@ public static class PartitionOffsets
     {
         Dictionary<TopicPartition, long> found = [];
         HashSet<TopicPartition> failed = [];
-        client.Repeat(CallName, () =>
+        client.Retry(CallName, () =>
         {
             List<TopicPartition> missing = [.. times.Keys.Where(one => !found.ContainsKey(one) && !failed.Contains(one))];
             if (missing.Count == 0) return true;
             foreach (IGrouping<int, TopicPartition> group in ByLeader(client, missing, failed, skipped))
-                Ask(client, group, times, committedOnly, found, failed, skipped);
+                ListAtLeader(client, group, times, committedOnly, found, failed, skipped);
             return true;
         });
         return found;
@@ -64,7 +64,7 @@ public static class PartitionOffsets
         return partitions.Where(one => !failed.Contains(one)).GroupBy(one => leaders[one]).ToList();
     }
 
-    private static void Ask(
+    private static void ListAtLeader(
         ClusterClient client, IGrouping<int, TopicPartition> group, IReadOnlyDictionary<TopicPartition, long> times, bool committedOnly,
         Dictionary<TopicPartition, long> found, HashSet<TopicPartition> failed, Action<TopicPartition, ServerErrorException>? skipped)
     {

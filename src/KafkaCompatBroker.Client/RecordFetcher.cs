@@ -95,7 +95,7 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
 
     /// <summary>Delivers the available records, or waits for the first. Returns the number of records.</summary>
     /// <exception cref="ServerErrorException">A partition cannot be read.</exception>
-    public int Poll(int waitMs, RecordVisitor visit, IReadOnlyCollection<TopicPartition>? only = null) => client.Repeat("fetch", () =>
+    public int Poll(int waitMs, RecordVisitor visit, IReadOnlyCollection<TopicPartition>? only = null) => client.Retry("fetch", () =>
     {
         if (_outOfRange.Count > 0) Seek(Available([.. _outOfRange.Where(_positions.ContainsKey)]), settings.ResetTo!.Value);
         _outOfRange.Clear();

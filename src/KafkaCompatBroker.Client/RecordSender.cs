@@ -196,7 +196,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             if (server.HasEnded)
             {
                 // A write to the socket would still succeed, and with acks=0 the loss would go unnoticed.
-                client.Forget();
+                client.CloseConnections();
                 return;
             }
 

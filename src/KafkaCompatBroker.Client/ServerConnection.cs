@@ -23,7 +23,7 @@ public sealed class ServerConnection : IDisposable
     private const int FirstRequests = 2;
 
     // Longer than the fetches of tools wait for records.
-    private const int SilenceMs = 1_000;
+    private const int AbortPollMs = 1_000;
 
     private readonly Socket _socket;
     private readonly Stream _stream;
@@ -50,7 +50,7 @@ public sealed class ServerConnection : IDisposable
     public bool HasEnded => _socket.Poll(0, SelectMode.SelectRead);
 
     /// <summary>Polled every second while a response is outstanding; true ends the wait like a timeout.</summary>
-    internal Func<bool>? GivesUp { get; set; }
+    internal Func<bool>? ShouldAbort { get; set; }
 
     /// <summary>The API versions that the server supports.</summary>
     public ApiVersionsResponse Served => _versions.Response;
@@ -97,7 +97,7 @@ public sealed class ServerConnection : IDisposable
     /// <summary>
     /// Sends ApiVersions in a newer version, because the one that every server supports omits features whose lowest level is 0.
     /// </summary>
-    public ApiVersionsResponse AskFeatures() =>
+    public ApiVersionsResponse FetchFeatures() =>
         Call<ApiVersionsRequest, ApiVersionsResponse>(VersionNegotiation.Request(SoftwareName), AllFeaturesVersion);
 
     public bool Serves(ApiKey api) => _versions.Supports(api);
@@ -131,7 +131,7 @@ public sealed class ServerConnection : IDisposable
     {
         try
         {
-            AwaitAnswer(TRequest.ApiKey);
+            AwaitResponse(TRequest.ApiKey);
             _stream.ReadExactly(_length);
             int size = BinaryPrimitives.ReadInt32BigEndian(_length);
             if (!ClientFrames.IsResponseSize(size))
@@ -146,7 +146,7 @@ public sealed class ServerConnection : IDisposable
             SocketErrorCode: SocketError.TimedOut or SocketError.WouldBlock,
         })
         {
-            throw Silence(TRequest.ApiKey, _socket.ReceiveTimeout);
+            throw TimedOut(TRequest.ApiKey, _socket.ReceiveTimeout);
         }
         catch (IOException cause) when (cause is EndOfStreamException || cause.InnerException is SocketException)
         {
@@ -167,14 +167,15 @@ public sealed class ServerConnection : IDisposable
         _socket.Dispose();
     }
 
-    private TimeoutException Silence(ApiKey api, long ms) => new($"{Address.Host}:{Address.Port} did not respond to {api} in {ms} ms.");
+    private TimeoutException TimedOut(ApiKey api, long ms) => new($"{Address.Host}:{Address.Port} did not respond to {api} in {ms} ms.");
 
-    private void AwaitAnswer(ApiKey api)
+    private void AwaitResponse(ApiKey api)
     {
-        int stepMs = Math.Min(SilenceMs, _settings.RequestTimeoutMs);
-        for (long ms = stepMs; GivesUp is not null && !_socket.Poll(TimeSpan.FromMilliseconds(stepMs), SelectMode.SelectRead); ms += stepMs)
+        int stepMs = Math.Min(AbortPollMs, _settings.RequestTimeoutMs);
+        for (long ms = stepMs; ShouldAbort is not null
+            && !_socket.Poll(TimeSpan.FromMilliseconds(stepMs), SelectMode.SelectRead); ms += stepMs)
         {
-            if (ms >= _settings.RequestTimeoutMs || GivesUp()) throw Silence(api, ms);
+            if (ms >= _settings.RequestTimeoutMs || ShouldAbort()) throw TimedOut(api, ms);
         }
     }
 
@@ -219,7 +220,7 @@ public sealed class ServerConnection : IDisposable
 
     private void Authenticate()
     {
-        if (_settings.Security?.BeginLogIn(Address.Host) is not { } mechanism) return;
+        if (_settings.Security?.BeginAuthentication(Address.Host) is not { } mechanism) return;
         _reauthenticateAtMs = long.MaxValue;
         SaslAuthentication sasl = new(mechanism);
         SaslAuthenticateRequest? request =

@@ -94,7 +94,8 @@ public sealed record BrokerConfig
 
         ConfigResolver resolver = new(given);
         ConfigValues values = resolver.BrokerValues(DynamicBrokerConfigs.None);
-        string? conflict = MissingSecurity.Find(given) ?? BrokerConfigRules.CheckTogether(values) ?? BrokerConfigRules.CheckCordons(values);
+        string? conflict = SecurityPluginClasses.Find(given) ?? BrokerConfigRules.CheckTogether(values)
+            ?? BrokerConfigRules.CheckCordons(values);
         if (conflict is not null)
             throw new BrokerConfigException(conflict);
         (bool isBroker, bool isController) = Roles(values);

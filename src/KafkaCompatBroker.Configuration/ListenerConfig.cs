@@ -57,7 +57,7 @@ public sealed record ListenerConfig(
         {
             if (listeners.Find(one => !protocols.ContainsKey(one.Name)) is { } unknown)
             {
-                throw new BrokerConfigException(ListenerAddress.Refusal(
+                throw new BrokerConfigException(ListenerAddress.ErrorMessage(
                     ConfigItems.Of(values, property), $"No security protocol defined for listener {unknown.Name}"));
             }
         }

@@ -22,7 +22,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     public const string SeriesProperty = "metrics.series.max";
 
     /// <summary>Whether metrics and MBeans require authentication.</summary>
-    public const string MetricsLogInProperty = "metrics.login.required";
+    public const string MetricsAuthenticationProperty = "metrics.login.required";
 
     /// <summary>LOGGER=LEVEL, ...: the levels with which the node starts.</summary>
     public const string LevelsProperty = "log.levels";
@@ -41,7 +41,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     /// <summary>
     /// Null when the property is not set: metrics then require no authentication, and a node with an authorizer logs a warning.
     /// </summary>
-    public bool? MetricsNeedLogIn { get; private init; }
+    public bool? MetricsRequireAuthentication { get; private init; }
 
     /// <summary>Labels that every series gets.</summary>
     public ImmutableArray<(string Name, string Value)> Labels { get; private init; } = [];
@@ -64,7 +64,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     /// <summary>Whether a property is one of these. Those of OpenTelemetry are read by the executable.</summary>
     public static bool Owns(string property) => property.StartsWith("otel.", StringComparison.Ordinal) || ConsoleConfig.Owns(property)
         || property is ListenerProperty or SeriesProperty or LevelsProperty or "log.format" or "log.slow.request.ms"
-            or MetricsListenerProperty or MetricsLogInProperty or "metrics.labels" or "metrics.jvm.names"
+            or MetricsListenerProperty or MetricsAuthenticationProperty or "metrics.labels" or "metrics.jvm.names"
             or "metrics.topics.include" or "metrics.topics.exclude" or "metrics.groups.include" or "metrics.groups.exclude";
 
     /// <summary>Whether Prometheus accepts a text as the name of a label.</summary>
@@ -84,7 +84,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
             SlowRequest = Read<TimeSpan?>("log.slow.request.ms", static text => TimeSpan.FromMilliseconds(Number(text, 0)), null),
             Labels = Read("metrics.labels", ConstantLabels, []),
             HasJvmNames = Read("metrics.jvm.names", static text => IsFirst(text, "true", "false"), true),
-            MetricsNeedLogIn = Read<bool?>(MetricsLogInProperty, static text => IsFirst(text, "true", "false"), null),
+            MetricsRequireAuthentication = Read<bool?>(MetricsAuthenticationProperty, static text => IsFirst(text, "true", "false"), null),
             Topics = Filter("metrics.topics"),
             Groups = Filter("metrics.groups"),
             Console = ConsoleConfig.Read(properties),

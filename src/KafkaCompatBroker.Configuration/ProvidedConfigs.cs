@@ -9,8 +9,8 @@ namespace KafkaCompatBroker.Configuration;
 /// </summary>
 /// <param name="staticConfigs">The node's own properties, which name the providers.</param>
 /// <param name="time">Decides when the providers are read again.</param>
-/// <param name="refused">Called with the reason when a value can no longer be read.</param>
-public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticConfigs, TimeProvider time, Action<string> refused)
+/// <param name="warn">Called with the reason when a value can no longer be read.</param>
+public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticConfigs, TimeProvider time, Action<string> warn)
 {
     // Renewed files take effect automatically, but a burst of connections does not read them once per connection.
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(1);
@@ -31,7 +31,7 @@ public sealed class ProvidedConfigs(IReadOnlyDictionary<string, string> staticCo
         List<string> problems = [];
         DynamicBrokerConfigs values = new(
             Resolve(dynamic.OfBroker, last?.Values.OfBroker, problems), Resolve(dynamic.OfCluster, last?.Values.OfCluster, problems));
-        foreach (string problem in problems.Except(last?.Problems ?? [])) refused(problem);
+        foreach (string problem in problems.Except(last?.Problems ?? [])) warn(problem);
         bool hasVariables = dynamic.OfBroker.Values.Concat(dynamic.OfCluster.Values).Any(HasVariable);
         _last = new Resolved(dynamic, values, hasVariables ? time.GetTimestamp() : null, problems);
         return values;

@@ -23,5 +23,5 @@ public sealed record Decision<TResponse>(IReadOnlyList<IMessage> Records, TRespo
     public int RecordsChecked { get; init; }
 
     /// <summary>A decision that changes nothing.</summary>
-    public static Decision<TResponse> Answer(TResponse response) => new([], response);
+    public static Decision<TResponse> WithoutRecords(TResponse response) => new([], response);
 }

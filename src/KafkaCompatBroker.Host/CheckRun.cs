@@ -25,21 +25,21 @@ internal static class CheckRun
         _ = new InitialTopics(properties, findings);
         findings.Warnings.AddRange([.. IgnoredProperties.Warnings(properties), .. IgnoredProperties.WithoutEffect(properties)]);
         IReadOnlyList<string> open = [];
-        if (Read(properties, findings.Refusals) is { } config)
+        if (Read(properties, findings.Errors) is { } config)
         {
-            if (options.AutoFormat && new DataDirectories(config, properties).QuorumRefusal is { } refusal) findings.Refusals.Add(refusal);
+            if (options.AutoFormat && new DataDirectories(config, properties).QuorumRefusal is { } refusal) findings.Errors.Add(refusal);
             List<string> refused = [];
             NodeProtection protection = new(config, static () => MetadataImage.Empty, TimeProvider.System, refused.Add);
-            findings.Refusals.AddRange([.. protection.FindProblems(), .. refused]);
+            findings.Errors.AddRange([.. protection.FindProblems(), .. refused]);
             findings.Warnings.AddRange(protection.FindWarnings().Select(warning => warning.TrimEnd('.')));
-            open = protection.FindOpen();
+            open = protection.FindUnauthenticatedListeners();
         }
 
-        foreach (string refusal in findings.Refusals.Distinct()) output.WriteLine(refusal);
+        foreach (string refusal in findings.Errors.Distinct()) output.WriteLine(refusal);
         foreach (string warning in findings.Warnings) output.WriteLine($"Warning: {warning}.");
         foreach (string listener in open) output.WriteLine($"Note: clients of {listener} are not authenticated.");
-        if (findings.Refusals.Count == 0) output.WriteLine("The node can start with these properties.");
-        return findings.Refusals.Count == 0;
+        if (findings.Errors.Count == 0) output.WriteLine("The node can start with these properties.");
+        return findings.Errors.Count == 0;
     }
 
     /// <summary>Drops each rejected property and continues without it; null if an error cannot be bypassed that way.</summary>
@@ -49,7 +49,7 @@ internal static class CheckRun
         foreach ((string name, string value) in properties.OrderBy(pair => pair.Key, StringComparer.Ordinal).ToArray())
         {
             Dictionary<string, string> alone = new() { [name] = value };
-            if ((BrokerConfigRules.CheckStatic(alone) is [var bad] ? bad : MissingSecurity.Find(alone)) is not { } refusal) continue;
+            if ((BrokerConfigRules.CheckStatic(alone) is [var bad] ? bad : SecurityPluginClasses.Find(alone)) is not { } refusal) continue;
             refusals.Add(refusal);
             properties.Remove(name);
             isUsable &= !Structural.Contains(name);

@@ -28,7 +28,7 @@ internal sealed class InitialTopics
             .Split(separators, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
             if (Parse(entry.Trim('"').Split(':', StringSplitOptions.TrimEntries)) is { } topic) topics.Add(topic);
-            else findings.Refusals.Add($"{Property}: '{entry}' is not NAME:PARTITIONS:REPLICAS, with :compact or :delete if wanted.");
+            else findings.Errors.Add($"{Property}: '{entry}' is not NAME:PARTITIONS:REPLICAS, with :compact or :delete if wanted.");
         }
 
         _missing = [.. topics.DistinctBy(topic => topic.Name)];

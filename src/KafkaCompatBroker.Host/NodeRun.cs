@@ -21,7 +21,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         Findings findings = new();
         var properties = NodeProperties.Load(options, environment, findings);
         InitialTopics topics = new(properties, findings);
-        if (findings.Refusals is [var refusal, ..]) throw new BrokerConfigException(refusal);
+        if (findings.Errors is [var refusal, ..]) throw new BrokerConfigException(refusal);
         properties.TryAdd(ObservationConfig.ListenerProperty, DefaultHttpListener);
         var config = BrokerConfig.From(properties);
         PrepareDirectories(new DataDirectories(config, properties), properties);
@@ -50,7 +50,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
 
             HostLog.Listening(logger, string.Join(", ", config.Listeners.Select(Address)), string.Join(", ", config.LogDirectories));
             HostLog.Started(logger, config.NodeId);
-            var notice = new ServiceNotice(environment["NOTIFY_SOCKET"] as string, logger);
+            var notice = new SystemdNotifier(environment["NOTIFY_SOCKET"] as string, logger);
             notice.Ready();
             using var idle = IdleHeap.Watch(time);
             using var running = new CancellationTokenSource();

@@ -36,8 +36,8 @@ internal sealed class FetchMetrics(FetchSessions sessions, TimerQueue timers, Re
         writer.Add(waiting, timers.CountOf<WaitingDeletion>(), ("delayedOperation", "DeleteRecords"));
 
         List<WatchedCopy> behind = [];
-        Dictionary<ReplicaFetchLane, double> rates = [];
-        foreach ((FollowerCopy copy, ReplicaFetchLane lane) in fetchers.Followed())
+        Dictionary<ReplicaFetcher, double> rates = [];
+        foreach ((FollowerCopy copy, ReplicaFetcher lane) in fetchers.Followed())
         {
             if (copy.Lag > 0)
                 behind.Add(new(copy));

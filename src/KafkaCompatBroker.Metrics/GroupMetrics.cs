@@ -15,7 +15,7 @@ internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, Partit
 
     public async ValueTask WriteAsync(MetricsWriter writer)
     {
-        ShardAnswer<IReadOnlyList<GroupProgress>>[] responses = await groups.ReadAllAsync<IReadOnlyList<GroupProgress>>(
+        ShardResult<IReadOnlyList<GroupProgress>>[] responses = await groups.ReadAllAsync<IReadOnlyList<GroupProgress>>(
             static (shard, step, reply) => shard.Progress(step, reply)).ConfigureAwait(false);
         List<GroupProgress> all = [.. responses.SelectMany(static response => response.Response ?? [])];
         AddCounts(writer, all);

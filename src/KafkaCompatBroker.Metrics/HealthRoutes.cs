@@ -39,7 +39,7 @@ internal sealed class HealthRoutes(NodeHealth health, IQuorumView quorum, StopCh
         if (reason is null) return HttpResponse.Of(200, """{"status":"stoppable"}""", Json);
 
         // Scripts poll this route without a log-in, so it keeps the names to itself where metrics need one.
-        if (config.MetricsNeedLogIn == true) atRisk = [];
+        if (config.MetricsRequireAuthentication == true) atRisk = [];
 
         // Topic names contain nothing that JSON would escape.
         IEnumerable<string> named = atRisk.OrderBy(static partition => partition.Topic, StringComparer.Ordinal)

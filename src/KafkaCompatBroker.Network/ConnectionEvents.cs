@@ -51,7 +51,7 @@ internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics m
         else if (reason == CloseReason.AuthenticationFailed)
         {
             if (_rejections.TryPass(nowMs(), out long leftOut))
-                NetworkLog.LogInFailed(logger, connection.RemoteAddress, connection.ListenerName, detail, leftOut);
+                NetworkLog.AuthenticationFailed(logger, connection.RemoteAddress, connection.ListenerName, detail, leftOut);
         }
         else if (_rejections.TryPass(nowMs(), out long suppressed))
         {

@@ -10,7 +10,7 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
 {
     private const int Idle = 0;
     private const int Waiting = 1;
-    private const int Told = 2;
+    private const int Signaled = 2;
 
     private readonly Lock _gate = new();
     private readonly SafeSocketHandle _handle = socket.SafeHandle;
@@ -82,7 +82,7 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
         while (true)
         {
             // This attempt consumes any earlier signal.
-            Interlocked.CompareExchange(ref _writing, Idle, Told);
+            Interlocked.CompareExchange(ref _writing, Idle, Signaled);
             status = Send([piece], out bytes);
             if (status != TransferStatus.WouldBlock)
             {
@@ -111,14 +111,14 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
     /// <summary>Called by the loop when the socket becomes ready.</summary>
     internal void OnEvent(uint mask, long wokenTicks)
     {
-        if ((mask & (NativeEpoll.PeerStoppedSending | NativeEpoll.Over)) != 0) _hasEnded = true;
-        if ((mask & ~NativeEpoll.Writable) != 0 && TryTell(ref _reading))
+        if ((mask & (NativeEpoll.PeerStoppedSending | NativeEpoll.ErrorOrHangUp)) != 0) _hasEnded = true;
+        if ((mask & ~NativeEpoll.Writable) != 0 && TrySignal(ref _reading))
         {
             WokenTicks = wokenTicks;
             _events!.OnReadable();
         }
 
-        if ((mask & (NativeEpoll.Writable | NativeEpoll.Over)) == 0 || !TryTell(ref _writing)) return;
+        if ((mask & (NativeEpoll.Writable | NativeEpoll.ErrorOrHangUp)) == 0 || !TrySignal(ref _writing)) return;
         if (SendWaiting(_unsent, out int bytes, out TransferStatus status)) _events!.OnSent(bytes, status);
     }
 
@@ -137,12 +137,12 @@ internal sealed class EpollTransport(Socket socket, ReadinessLoops loops) : ITra
     }
 
     /// <summary>Signals a direction; returns true when it has a waiter that must be called.</summary>
-    private static bool TryTell(ref int direction)
+    private static bool TrySignal(ref int direction)
     {
         while (true)
         {
             if (TryWake(ref direction)) return true;
-            if (Interlocked.CompareExchange(ref direction, Told, Idle) != Waiting) return false;
+            if (Interlocked.CompareExchange(ref direction, Signaled, Idle) != Waiting) return false;
         }
     }
 

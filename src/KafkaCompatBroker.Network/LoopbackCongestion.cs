@@ -13,7 +13,7 @@ internal static class LoopbackCongestion
 
     /// <param name="socket">A socket that will listen, whose connections then never start pacing, or an accepted socket.</param>
     /// <param name="address">The bind address of a listening socket, or the peer of an accepted one. Only loopback has an effect.</param>
-    public static void Simplify(Socket socket, IPAddress address)
+    public static void UseReno(Socket socket, IPAddress address)
     {
         if (!OperatingSystem.IsLinux() || !IPAddress.IsLoopback(address)) return;
         try

@@ -15,7 +15,7 @@ internal static unsafe partial class NativeEpoll
     public const uint PeerStoppedSending = 0x2000;
 
     /// <summary>EPOLLERR or EPOLLHUP: both a waiting reader and a waiting writer must be woken.</summary>
-    public const uint Over = 0x8 | 0x10;
+    public const uint ErrorOrHangUp = 0x8 | 0x10;
 
     private const uint EdgeTriggered = 1u << 31;
     private const int CloseOnExec = 0x80000;

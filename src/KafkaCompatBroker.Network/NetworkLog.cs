@@ -52,7 +52,7 @@ internal static partial class NetworkLog
     // This and the next in Kafka's words, which operators search for.
     [LoggerMessage(
         19, LogLevel.Warning, "Failed authentication with {Remote} on listener {Listener}: {Reason} ({Suppressed} such lines left out)")]
-    public static partial void LogInFailed(ILogger logger, EndPoint remote, string listener, string? reason, long suppressed);
+    public static partial void AuthenticationFailed(ILogger logger, EndPoint remote, string listener, string? reason, long suppressed);
 
     [LoggerMessage(
         20, LogLevel.Warning, "Failed authentication with {Remote} (SSL handshake failed): {Reason} ({Suppressed} such lines left out)")]

@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Network;
 public sealed class NetworkServer : IAsyncDisposable
 {
     // Each check misses the CPU caches. With very many connections each is checked less often, and timeouts become less exact.
-    private const int LooksPerSecondMax = 2_000;
+    private const int ChecksPerSecondMax = 2_000;
     private const int ControllerThreads = 2;
     private const long SentAtOnceBytes = 1024 * 1024;
 
@@ -24,7 +24,7 @@ public sealed class NetworkServer : IAsyncDisposable
     private readonly ITimer _timer;
     private long _lastConnectionId;
     private int _isChecking;
-    private long _nextLookMs;
+    private long _nextCheckMs;
 
     /// <param name="meter">The broker's meter; the caller owns it.</param>
     public NetworkServer(NetworkOptions options, TimeProvider time, Meter meter, ILogger<NetworkServer> logger)
@@ -108,7 +108,7 @@ public sealed class NetworkServer : IAsyncDisposable
     public void ReplaceBlockedThreads(TimeSpan longerThan) => _services.Loops.ReplaceBlockedThreads(longerThan);
 
     /// <summary>Closes the connections of clients and brokers that have requests in service now, unless those complete in time.</summary>
-    public async Task CloseUnansweredAsync(TimeSpan grace)
+    public async Task CloseBlockedAsync(TimeSpan grace)
     {
         (Connection Connection, ResponseSlot? Newest)[] waiting =
         [
@@ -168,9 +168,9 @@ public sealed class NetworkServer : IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _isChecking, 1) == 1) return;
         long nowMs = NowMs();
-        if (nowMs >= _nextLookMs)
+        if (nowMs >= _nextCheckMs)
         {
-            _nextLookMs = nowMs + ((long)ConnectionCount * 1000 / LooksPerSecondMax);
+            _nextCheckMs = nowMs + ((long)ConnectionCount * 1000 / ChecksPerSecondMax);
             CloseOverdue(nowMs);
             FreeUnread(nowMs);
         }

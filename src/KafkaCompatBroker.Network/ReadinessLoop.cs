@@ -136,7 +136,7 @@ internal sealed class ReadinessLoop
             if (token == BellToken) continue;
             long number = ++_lastEventNumber;
             Volatile.Write(ref _eventInService, number);
-            Tell(mask, token, wokenTicks);
+            Dispatch(mask, token, wokenTicks);
             if (Interlocked.CompareExchange(ref _eventInService, 0, number) != number) return false;
         }
 
@@ -145,7 +145,7 @@ internal sealed class ReadinessLoop
         return true;
     }
 
-    private void Tell(uint mask, long token, long wokenTicks)
+    private void Dispatch(uint mask, long token, long wokenTicks)
     {
         EpollTransport? transport = Volatile.Read(ref _transports)[(int)(uint)token];
         if (transport is not null && transport.Token == token) transport.OnEvent(mask, wokenTicks);

@@ -101,7 +101,7 @@ public sealed class TcpListenerLoop
             if (address.AddressFamily == AddressFamily.InterNetworkV6) socket.DualMode = address.Equals(IPAddress.IPv6Any);
             // Accepted sockets inherit it, and only so does the window scale follow a large buffer.
             if (options.ReceiveBufferBytes > 0) socket.ReceiveBufferSize = options.ReceiveBufferBytes;
-            LoopbackCongestion.Simplify(socket, address);
+            LoopbackCongestion.UseReno(socket, address);
             socket.Bind(new IPEndPoint(address, listener.Port));
             socket.Listen(options.ListenBacklog);
             return socket;
@@ -213,7 +213,7 @@ public sealed class TcpListenerLoop
         try
         {
             Configure(socket);
-            LoopbackCongestion.Simplify(socket, origin.Remote.Address);
+            LoopbackCongestion.UseReno(socket, origin.Remote.Address);
         }
         catch (SocketException)
         {

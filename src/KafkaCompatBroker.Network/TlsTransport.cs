@@ -205,10 +205,10 @@ internal sealed class TlsTransport : ITransport
     {
         try
         {
-            if (_isOpen) await _stream.ShutdownAsync().WaitAsync(_factory.FarewellTimeMax).ConfigureAwait(false);
+            if (_isOpen) await _stream.ShutdownAsync().WaitAsync(_factory.ShutdownTimeout).ConfigureAwait(false);
             // SslStream validates a certificate after the handshake and sends no alert, so the client would retry forever. The session keys
             // are not accessible, but even an unencrypted alert makes the client report a TLS failure rather than a network failure.
-            if (_isDistrusted) await _socket.SendAsync(CertificateAlert).WaitAsync(_factory.FarewellTimeMax).ConfigureAwait(false);
+            if (_isDistrusted) await _socket.SendAsync(CertificateAlert).WaitAsync(_factory.ShutdownTimeout).ConfigureAwait(false);
         }
         catch (Exception cause) when (IsEnd(cause) || cause is TimeoutException)
         {

@@ -22,7 +22,7 @@ public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> opt
     public TimeSpan HandshakeTimeMax { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a closing connection may take to send its TLS alert.</summary>
-    internal TimeSpan FarewellTimeMax { get; } = TimeSpan.FromSeconds(1);
+    internal TimeSpan ShutdownTimeout { get; } = TimeSpan.FromSeconds(1);
 
     internal Func<SslServerAuthenticationOptions> Options { get; } = options;
 

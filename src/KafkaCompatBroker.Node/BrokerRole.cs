@@ -34,29 +34,29 @@ namespace KafkaCompatBroker.Node;
 /// </summary>
 internal sealed class BrokerRole
 {
-    private readonly NodeSite _node;
+    private readonly NodeContext _node;
     private readonly NodeDirectories _directories;
     private readonly BrokerLifecycle _lifecycle;
     private readonly PartitionHost _host;
 
     /// <summary>Composes the parts and registers their handlers; nothing runs yet.</summary>
     public BrokerRole(
-        NodeSite node, NodeDirectories directories, ClusterView cluster, ActiveController controller, HandlerTable brokers,
+        NodeContext node, NodeDirectories directories, ClusterView cluster, ActiveController controller, HandlerTable brokers,
         TopicCreation creation)
     {
         _node = node;
         _directories = directories;
         BrokerLifecycle lifecycle = _lifecycle = CreateLifecycle(controller, cluster);
-        PeerListener peers = new(node.Config.InterBrokerListener, node.Protection.AtBrokers(), node.Config.Link);
-        ILogger ofReplicas = node.Loggers.CreateLogger<PartitionHost>();
-        IsrProposals proposals = new(controller, NodeId, () => lifecycle.BrokerEpoch, node.Time, ofReplicas);
+        PeerListener peers = new(node.Config.InterBrokerListener, node.Protection.ForBrokerConnections(), node.Config.Link);
+        ILogger replicaLogger = node.Loggers.CreateLogger<PartitionHost>();
+        IsrProposals proposals = new(controller, NodeId, () => lifecycle.BrokerEpoch, node.Time, replicaLogger);
         node.Stops.Add("ISR change requests", async _ =>
         {
             await proposals.StopAsync().ConfigureAwait(false);
             proposals.Dispose();
         });
-        ReplicaFetchers fetchers = new(cluster, peers, () => lifecycle.BrokerEpoch, node.Time, ofReplicas);
-        PartitionHost host = _host = new(node.Config, directories.Logs, proposals.Submit, fetchers, node.Time, ofReplicas);
+        ReplicaFetchers fetchers = new(cluster, peers, () => lifecycle.BrokerEpoch, node.Time, replicaLogger);
+        PartitionHost host = _host = new(node.Config, directories.Logs, proposals.Submit, fetchers, node.Time, replicaLogger);
         DirectoryAssignments assignments = new(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
         LeaderLookups lookups = new(host, cluster, new PeerConnections(peers, $"broker-{NodeId}-leaders", () => host.Image), node.Time);
         host.Withdrawals.Changed += _ => lookups.Start();
@@ -67,14 +67,14 @@ internal sealed class BrokerRole
         GroupCoordinator coordinator = new(cluster);
         CoordinatorRuntime<GroupShard> groups = coordinator.CreateRuntime(
             host, node.Timers, node.Time, node.Loggers.CreateLogger<GroupCoordinator>());
-        CoordinatorSite site = new(cluster, host, node.Timers, node.Time, node.Logger);
-        ShareServices shares = new(site, peers, creation);
+        CoordinatorContext context = new(cluster, host, node.Timers, node.Time, node.Logger);
+        ShareServices shares = new(context, peers, creation);
         ShareStateInitializer initializer = new(shares.States, groups);
         coordinator.InitializeShareState = (partition, asked) => _ = initializer.RunAsync(partition, asked);
         new ShareHandlers(shares, groups, cluster, host).AddToBroker(brokers);
         new StreamsHandlers(groups, cluster, creation).AddToBroker(brokers);
         new GroupHandlers(groups, cluster, shares.States).AddToBroker(brokers);
-        TransactionServices transactions = new(site, ProducerIdsFrom(controller), peers, groups.WriteMarkerAsync);
+        TransactionServices transactions = new(context, ProducerIdsFrom(controller), peers, groups.WriteMarkerAsync);
         new TransactionHandlers(transactions, groups, host, cluster).AddToBroker(brokers);
         node.Observation.Health.LoadProgress = () => directories.Logs.LoadProgress;
         node.Observation.Watch(host, groups, cluster, peers);
@@ -96,7 +96,7 @@ internal sealed class BrokerRole
             {
                 Metrics = [new FetchMetrics(sessions, node.Timers, fetchers, node.Time)],
             },
-            .. DamageControl(peers, ofReplicas),
+            .. RepairServices(peers, replicaLogger),
             NodeService.Of("ISR expiration", lagKeeper.Start, lagKeeper.Stop),
             NodeService.Of("groups", () => groups.Follow(publisher), groups.Stop),
             NodeService.Of("share groups", () => shares.Follow(publisher), shares.Stop),
@@ -190,7 +190,7 @@ internal sealed class BrokerRole
             logs.StartCleaner(() => CleanerSettings.Of(_node.Config.Resolver.BrokerValues(_host.Image.DynamicConfigsOf(NodeId))));
     }
 
-    private NodeService[] DamageControl(PeerListener listener, ILogger logger)
+    private NodeService[] RepairServices(PeerListener listener, ILogger logger)
     {
         LogStore logs = _directories.Logs;
         LogScrubs scrubs = new(logs, _node.Config, _node.Timers, _node.Time, logger);
@@ -216,7 +216,7 @@ internal sealed class BrokerRole
         {
             AllocateProducerIdsResponse block = await controller.AllocateProducerIdsAsync(
                 new AllocateProducerIdsRequest { BrokerId = NodeId, BrokerEpoch = _lifecycle.BrokerEpoch }, CancellationToken.None);
-            if (block.ErrorCode != ErrorCode.None && refusals.IsNews("producer ids", block.ErrorCode.ToString()))
+            if (block.ErrorCode != ErrorCode.None && refusals.ShouldLog("producer ids", block.ErrorCode.ToString()))
                 NodeLog.ProducerIdsRefused(_node.Logger, block.ErrorCode);
             return block;
         });

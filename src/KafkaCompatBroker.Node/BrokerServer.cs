@@ -37,7 +37,7 @@ namespace KafkaCompatBroker.Node;
 /// </summary>
 public sealed class BrokerServer : IAsyncDisposable
 {
-    private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
 
     private readonly BrokerConfig _config;
     private readonly LoggerLevels _loggerLevels = new();
@@ -62,7 +62,7 @@ public sealed class BrokerServer : IAsyncDisposable
         foreach ((string name, LogLevel level) in config.Observation.Levels) _loggerLevels.Set(name, level);
         _warnings = new RecentWarnings(loggers, time);
         _loggers = new LeveledLoggers(_warnings, _loggerLevels, time);
-        _logger = _loggers.CreateLogger(NodeSite.LogCategory);
+        _logger = _loggers.CreateLogger(NodeContext.LogCategory);
         _time = time;
         _protection = new NodeProtection(config, () => _publisher.Image, time, reason => NodeLog.ProtectionRefused(_logger, reason));
         _observation = new NodeObservation(config.Observation, time, _loggers, _logger);
@@ -157,7 +157,7 @@ public sealed class BrokerServer : IAsyncDisposable
         MetadataPublisher publisher = _publisher;
         publisher.Lane = new PublishingLane(_services.Fail);
         _services.Stops.Add("images", _ => publisher.Lane.Dispose());
-        if (_protection.FindOpen() is { Count: > 0 } open) NodeLog.Unprotected(_logger, string.Join(", ", open));
+        if (_protection.FindUnauthenticatedListeners() is { Count: > 0 } open) NodeLog.Unprotected(_logger, string.Join(", ", open));
         QuorumEndpoints endpoints = ConfiguredControllers();
         RaftTransport transport = new(endpoints, ClusterId, NodeId, RaftTransportOptions.From(_config.Values));
         _services.Stops.Add("connections to the quorum", _ => transport.Dispose());
@@ -179,13 +179,13 @@ public sealed class BrokerServer : IAsyncDisposable
             cluster, controller, creation, new LoggerConfigs(NodeId, _loggerLevels), _observation.Clients, _time);
         administration.AddToBroker(brokers);
         if (shell is not null) administration.AddToController(controllers, new LocalController(shell));
-        NodeSite site = new(_config, timers, _loggers, _protection, _observation, _services);
-        if (_config.IsBroker) _broker = new BrokerRole(site, directories, cluster, controller, brokers, creation);
+        NodeContext context = new(_config, timers, _loggers, _protection, _observation, _services);
+        if (_config.IsBroker) _broker = new BrokerRole(context, directories, cluster, controller, brokers, creation);
         if (shell is not null) _observation.Watch(shell, cluster, publisher);
         _observation.Watch(
             new QuorumMetrics(metadataLog, transport.Traffic, _config.IsController, _time), new DirectoryMetrics(directories.Logs),
             new QuotaMetrics(quotas));
-        BindListeners(site, cluster, metadataLog, quotas, brokers, controllers);
+        BindListeners(context, cluster, metadataLog, quotas, brokers, controllers);
         IDisposable certificateWatch = _protection.WatchCertificates();
         _services.Stops.Add("certificate watch", _ => certificateWatch.Dispose());
 
@@ -261,9 +261,9 @@ public sealed class BrokerServer : IAsyncDisposable
     private void StartController(
         ControllerShell shell, ActiveController controller, ClusterView cluster, TimerQueue timers, IReadOnlyList<VoterEndpoint> own)
     {
-        ControllerChores chores = new(shell, timers, _config.Values, _logger);
-        _services.Stops.Add("controller's periodic tasks", _ => chores.Stop());
-        chores.Start();
+        PeriodicControllerTasks periodicTasks = new(shell, timers, _config.Values, _logger);
+        _services.Stops.Add("controller's periodic tasks", _ => periodicTasks.Stop());
+        periodicTasks.Start();
         _listeners!.Start(isController: true);
         _listeners.StartWithAcls(_publisher, _incarnationId);
         ControllerRegistration registration = new(controller, cluster, _time, _logger);
@@ -272,17 +272,17 @@ public sealed class BrokerServer : IAsyncDisposable
         NodeLog.ControllerRunning(_logger, NodeId);
     }
 
-    private QuorumEndpoints ConfiguredControllers() => FromOperator(() => new QuorumEndpoints(
+    private QuorumEndpoints ConfiguredControllers() => OpenOrFailStartup(() => new QuorumEndpoints(
         QuorumAddresses.ParseVoters(_config.QuorumVoters), _config.QuorumBootstrapServers, _config.ControllerListener,
-        _protection.AtControllers(), _config.Link));
+        _protection.ForControllerConnections(), _config.Link));
 
-    private MetadataLog OpenMetadataLog(NodeDirectories directories) => FromOperator(() =>
+    private MetadataLog OpenMetadataLog(NodeDirectories directories) => OpenOrFailStartup(() =>
     {
         MetadataLogOptions options = MetadataLogOptions.From(_config.Values, directories.Metadata.Id);
         return MetadataLog.Open(options, directories.Logs, directories.Metadata, _time, _loggers.CreateLogger<MetadataLog>());
     });
 
-    private static T FromOperator<T>(Func<T> open)
+    private static T OpenOrFailStartup<T>(Func<T> open)
     {
         try
         {
@@ -296,20 +296,20 @@ public sealed class BrokerServer : IAsyncDisposable
 
     [MemberNotNull(nameof(_listeners))]
     private void BindListeners(
-        NodeSite site, ClusterView cluster, IQuorumView quorum, ClientQuotas quotas, HandlerTable brokers, HandlerTable controllers)
+        NodeContext context, ClusterView cluster, IQuorumView quorum, ClientQuotas quotas, HandlerTable brokers, HandlerTable controllers)
     {
         Meter meter = new(ObservationConfig.SourceName);
         _services.Stops.Add("meter", _ => meter.Dispose());
         ActivitySource spans = new(ObservationConfig.SourceName);
         _services.Stops.Add("spans", _ => spans.Dispose());
         NetworkServer network = new(_config.NetworkOptions(), _time, meter, _loggers.CreateLogger<NetworkServer>());
-        _services.Stops.Add("network", isClean => network.StopAsync(isClean ? DrainTime : TimeSpan.Zero));
+        _services.Stops.Add("network", isClean => network.StopAsync(isClean ? DrainTimeout : TimeSpan.Zero));
         _broker?.WatchDisks(network);
         new ConnectionQuotas(_config, _publisher, network).Start();
         RequestMetrics metrics = _observation.WatchRequests(meter, spans);
         foreach (HandlerTable table in (HandlerTable[])[brokers, controllers])
             table.Add(new ApiVersionsHandler(table, cluster, ClusterId, NodeId));
-        ConsoleNode node = new(site, cluster, network, () => Endpoints, brokers.Authorizer, _warnings);
+        ConsoleNode node = new(context, cluster, network, () => Endpoints, brokers.Authorizer, _warnings);
         NodeHttp http = _http = new(node, network);
         _services.Stops.Add("console", _ => http.Dispose());
         NodeListeners listeners = new(_config, network, Serve, _logger);

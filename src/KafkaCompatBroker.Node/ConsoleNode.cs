@@ -19,7 +19,7 @@ namespace KafkaCompatBroker.Node;
 
 /// <summary>Exposes the parts of a node to the console, which does not reference the broker.</summary>
 internal sealed class ConsoleNode(
-    NodeSite node, ClusterView cluster, NetworkServer network, Func<IReadOnlyDictionary<string, IPEndPoint>> endpoints,
+    NodeContext node, ClusterView cluster, NetworkServer network, Func<IReadOnlyDictionary<string, IPEndPoint>> endpoints,
     Authorizer authorizer, RecentWarnings warnings) : IConsoleNode
 {
     public const string HttpListenerName = "HTTP";
@@ -27,7 +27,7 @@ internal sealed class ConsoleNode(
     private readonly ConcurrentDictionary<string, ListenerIdentity> _listeners = new();
 
     private readonly Lazy<PeerListener> _interBroker = new(
-        () => new(node.Config.InterBrokerListener, node.Protection.AtBrokers()), LazyThreadSafetyMode.PublicationOnly);
+        () => new(node.Config.InterBrokerListener, node.Protection.ForBrokerConnections()), LazyThreadSafetyMode.PublicationOnly);
 
     public BrokerConfig Config => node.Config;
 
@@ -54,7 +54,7 @@ internal sealed class ConsoleNode(
         where session is { IsIdentified: true }
         select new ConnectedClient(
             session.LastClientId, session.HasSoftware ? $"{session.SoftwareName} {session.SoftwareVersion}" : null, session.Principal.Name,
-            ClientAddress.Of((session.VisitorAddress ?? (IPEndPoint)connection.RemoteAddress).Address).Text, connection.ListenerName,
+            ClientAddress.Of((session.ConsoleUserAddress ?? (IPEndPoint)connection.RemoteAddress).Address).Text, connection.ListenerName,
             connection.IsMuted);
 
     public IEnumerable<DamagedRecords> FindDamage() => node.Observation.FindDamage().Select(static range =>
@@ -73,7 +73,7 @@ internal sealed class ConsoleNode(
 
     // Without an authorizer there are no ACLs to apply, so the user's principal is not forwarded.
     public PeerListener ListenerFor(Principal user, IPAddress host) =>
-        InterBroker with { Introduction = authorizer.IsOn ? Introduction.Of(user, host) : null };
+        InterBroker with { Introduction = authorizer.IsOn ? ConnectionHandover.Of(user, host) : null };
 
     public async Task<List<PushedMetric>> ReadPushedMetricsAsync(string prefix)
     {

@@ -15,10 +15,10 @@ internal static partial class HttpExposure
     public static void Warn(IConsoleNode node, IEnumerable<IPEndPoint> endpoints, IPEndPoint? metricsOnly = null)
     {
         if (Reachable(endpoints) is { Length: > 0 } console && MessageAccess.IsOpenToAll(node)) MessagesExposed(node.Logger, console);
-        if (node.Authorizer is not null && node.Config.Observation.MetricsNeedLogIn is null
+        if (node.Authorizer is not null && node.Config.Observation.MetricsRequireAuthentication is null
             && Reachable(endpoints.Append(metricsOnly).OfType<IPEndPoint>()) is { Length: > 0 } reachable)
         {
-            NamesExposed(node.Logger, reachable, ObservationConfig.MetricsLogInProperty);
+            NamesExposed(node.Logger, reachable, ObservationConfig.MetricsAuthenticationProperty);
         }
     }
 

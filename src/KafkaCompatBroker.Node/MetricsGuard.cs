@@ -35,9 +35,10 @@ internal sealed partial class MetricsGuard
         _listeners = listeners;
         _attempts = new(concurrency: 1, ProcessorShare, node.Time);
         bool takesCredentials = listeners().SelectMany(static sasl => sasl.Mechanisms).Any(static name => name != SaslMechanisms.Kerberos);
-        if (takesCredentials || node.Https?.Tls is { AsksForCertificates: true }) return;
+        if (takesCredentials || node.Https?.Tls is { RequestsCertificates: true }) return;
         throw new BrokerConfigException(
-            $"{ObservationConfig.MetricsLogInProperty}=true, but nobody could log in: this node needs a listener with PLAIN, SCRAM or "
+            $"{ObservationConfig.MetricsAuthenticationProperty}=true, but nobody could log in: "
+            + "this node needs a listener with PLAIN, SCRAM or "
             + "OAUTHBEARER, or http.ssl.enable=true with listener.name.http.ssl.client.auth=requested.");
     }
 

@@ -26,7 +26,7 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
     /// <summary>The dedicated HTTP endpoint; null when there is none.</summary>
     public IPEndPoint? Endpoint { get; private set; }
 
-    public bool IsWanted => Config.Port is not null || Config.MetricsListener.Port is not null || Config.Console.IsOnKafkaListeners;
+    public bool IsEnabled => Config.Port is not null || Config.MetricsListener.Port is not null || Config.Console.IsOnKafkaListeners;
 
     private ObservationConfig Config => node.Config.Observation;
 
@@ -36,7 +36,7 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
     public ListenerService Join(ListenerService kafka)
     {
         ListenerIdentity listener = kafka.Identity;
-        if (!IsWanted) return kafka;
+        if (!IsEnabled) return kafka;
         bool isOfBroker = listener.Kind == ApiListeners.Broker;
 
         // The users of a controller listener are nodes, so they count only if the node has no broker listener.
@@ -51,7 +51,7 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
     {
         _console = new(node);
         if (node.Config.IsBroker) metrics = [.. metrics, new ClusterMetricsRoute(node).CreateRoute()];
-        if (Config.MetricsNeedLogIn == true)
+        if (Config.MetricsRequireAuthentication == true)
         {
             MetricsGuard guard = new(node, () => OpenListeners().Select(static open => open.Listener.Sasl).OfType<SaslListener>());
             metrics = Array.ConvertAll(metrics, route => route with { Guard = guard.CheckAsync });

@@ -82,10 +82,10 @@ internal sealed class NodeListeners(
     }
 
     /// <summary>From now on, opens and closes broker listeners according to this node's dynamic configs.</summary>
-    public void Follow(MetadataPublisher publisher) => publisher.Follow(TakeOver, (before, after, _) =>
+    public void Follow(MetadataPublisher publisher) => publisher.Follow(ScheduleUpdate, (before, after, _) =>
     {
         if (!ReferenceEquals(before.Configs, after.Configs))
-            TakeOver(after);
+            ScheduleUpdate(after);
     });
 
     /// <summary>Stops applying changes.</summary>
@@ -107,7 +107,7 @@ internal sealed class NodeListeners(
     }
 
     // Runs on the thread pool, because DNS lookups must not block the publishing thread. The newest image always applies.
-    private void TakeOver(MetadataImage image)
+    private void ScheduleUpdate(MetadataImage image)
     {
         _newest = image;
         ThreadPool.UnsafeQueueUserWorkItem(static listeners => listeners.Change(), this, preferLocal: false);

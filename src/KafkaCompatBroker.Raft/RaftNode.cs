@@ -197,7 +197,7 @@ public sealed class RaftNode
             _state.Requests.BackOff(response.Source, nowMs);
             return;
         }
-        if (TellsOfLeader(response))
+        if (RevealsLeader(response))
         {
             if (response.LeaderId >= 0 && response.LeaderId != _state.Options.Local.Id)
                 _state.BecomeFollower(response.Epoch, response.LeaderId, nowMs);
@@ -216,7 +216,7 @@ public sealed class RaftNode
     }
 
     /// <summary>Whether the response reveals a newer epoch, or this epoch's leader to a node that follows none.</summary>
-    private bool TellsOfLeader(RaftResponse response)
+    private bool RevealsLeader(RaftResponse response)
     {
         if (response.Epoch > _state.Epoch) return true;
         if (response.LeaderId < 0 || response.LeaderId == _state.Options.Local.Id) return false;

@@ -42,7 +42,7 @@ public sealed record RaftOptions(ReplicaKey Local)
     public short KRaftVersionMax { get; init; } = 1;
 
     /// <summary>controller.quorum.auto.join.enable: a controller that does not vote asks the leader to change that (KIP-1186).</summary>
-    public bool JoinsByItself { get; init; }
+    public bool AutoJoins { get; init; }
 
     /// <summary>What a voters record should say of this node.</summary>
     public Voter AsVoter => new(Local, Endpoints, KRaftVersionMin, KRaftVersionMax);

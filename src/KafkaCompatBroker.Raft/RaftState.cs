@@ -56,12 +56,12 @@ internal sealed class RaftState
     /// A voter may become a candidate, and so may a replica whose removal is not known to be committed. That replica may be the only one
     /// with the removal record, and without it the others could not elect a leader (Raft, section 4.2.2). Its own vote does not count.
     /// </summary>
-    public bool MayStand => Log.VoterHistory.MayStillVote(Options.Local, Log.HighWatermark);
+    public bool CanBeCandidate => Log.VoterHistory.MayStillVote(Options.Local, Log.HighWatermark);
 
     public IEnumerable<int> OtherVoters => Log.Voters.Ids.Where(id => id != Options.Local.Id);
 
     /// <summary>The nodes that may know the leader.</summary>
-    public IEnumerable<int> NodesToAsk => OtherVoters.Concat(Options.BootstrapIds);
+    public IEnumerable<int> DiscoveryNodes => OtherVoters.Concat(Options.BootstrapIds);
 
     /// <summary>
     /// A random election timeout between the configured value and twice that, so that voters seldom start elections at the same time.
@@ -112,7 +112,7 @@ internal sealed class RaftState
 
     public void BecomeCandidate(long nowMs)
     {
-        if (!MayStand) throw new InvalidOperationException("Only a voter stands for election.");
+        if (!CanBeCandidate) throw new InvalidOperationException("Only a voter stands for election.");
         EnterEpoch(Epoch + 1);
         Voted = Options.Local;
         var candidate = new Candidate(this, nowMs);

@@ -6,11 +6,11 @@ namespace KafkaCompatBroker.Raft;
 /// <param name="Destination">The node believed to lead.</param>
 /// <param name="Replica">The new voter.</param>
 /// <param name="Endpoints">Where it listens.</param>
-/// <param name="AnswerWhenCommitted">
+/// <param name="AckWhenCommitted">
 /// Whether the response waits for the commit of the new set; otherwise only for its append (KIP-1186).
 /// </param>
 public sealed record AddVoterRequest(
-    long CorrelationId, int Source, int Destination, ReplicaKey Replica, IReadOnlyList<VoterEndpoint> Endpoints, bool AnswerWhenCommitted)
+    long CorrelationId, int Source, int Destination, ReplicaKey Replica, IReadOnlyList<VoterEndpoint> Endpoints, bool AckWhenCommitted)
     : RaftMessage(CorrelationId, Source, Destination);
 
 /// <summary>The response to <see cref="AddVoterRequest"/>. Epoch and leader are not sent on the wire.</summary>

@@ -19,7 +19,7 @@ public sealed record Voter(ReplicaKey Key, IReadOnlyList<VoterEndpoint> Endpoint
     public bool Supports(short kraftVersion) => KRaftVersionMin <= kraftVersion && kraftVersion <= KRaftVersionMax;
 
     /// <summary>Whether a record that says <paramref name="other"/> says the same; the order of endpoints means nothing.</summary>
-    public bool SaysTheSameAs(Voter other) =>
+    public bool IsEquivalentTo(Voter other) =>
         Key == other.Key && KRaftVersionMin == other.KRaftVersionMin && KRaftVersionMax == other.KRaftVersionMax
         && Endpoints.Count == other.Endpoints.Count && Endpoints.All(other.Endpoints.Contains);
 }

@@ -14,11 +14,11 @@ public sealed class NodeSecurity
     private const int NonceDigits = 48;
 
     private readonly TlsClient? _tls;
-    private readonly LogIn? _logIn;
+    private readonly SaslClientFactory? _createSaslClient;
 
-    private NodeSecurity(TlsClient? tls, LogIn? logIn) => (_tls, _logIn) = (tls, logIn);
+    private NodeSecurity(TlsClient? tls, SaslClientFactory? createSaslClient) => (_tls, _createSaslClient) = (tls, createSaslClient);
 
-    private delegate Task<ISaslClient> LogIn(string host, CancellationToken token);
+    private delegate Task<ISaslClient> SaslClientFactory(string host, CancellationToken token);
 
     /// <summary>Neither TLS nor SASL.</summary>
     public static NodeSecurity None { get; } = new(null, null);
@@ -31,52 +31,53 @@ public sealed class NodeSecurity
     /// <param name="protocol">PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.</param>
     /// <param name="mechanism">The SASL mechanism that nodes use on that listener.</param>
     /// <param name="time">Decides when a token must be refreshed.</param>
-    /// <param name="refused">Logs stores that are rejected and tokens that cannot be fetched.</param>
+    /// <param name="warn">Logs stores that are rejected and tokens that cannot be fetched.</param>
     /// <param name="mayBeAlone">
     /// There may be no other node to connect to, so missing credentials are only logged, and fail when they are needed.
     /// </param>
     /// <exception cref="BrokerConfigException">A store or the credentials are missing or cannot be read.</exception>
     public static NodeSecurity From(
-        ListenerProperties properties, string protocol, string mechanism, TimeProvider time, Action<string> refused,
+        ListenerProperties properties, string protocol, string mechanism, TimeProvider time, Action<string> warn,
         bool mayBeAlone = false)
     {
-        TlsClient? tls = protocol.EndsWith("SSL", StringComparison.Ordinal) ? new TlsClient(properties, refused) : null;
+        TlsClient? tls = protocol.EndsWith("SSL", StringComparison.Ordinal) ? new TlsClient(properties, warn) : null;
         if (!protocol.StartsWith("SASL_", StringComparison.Ordinal)) return new(tls, null);
-        Reconfigurable<LogIn> logIn = new(properties, ["sasl."], ReadLogIn, refused);
-        return new(tls, (host, token) => logIn.Current(host, token));
+        Reconfigurable<SaslClientFactory> createSaslClient = new(properties, ["sasl."], ReadSaslClientFactory, warn);
+        return new(tls, (host, token) => createSaslClient.Current(host, token));
 
-        LogIn ReadLogIn()
+        SaslClientFactory ReadSaslClientFactory()
         {
             try
             {
-                return LogInOf(properties, mechanism, time, refused);
+                return BuildSaslClientFactory(properties, mechanism, time, warn);
             }
             catch (BrokerConfigException cause) when (mayBeAlone)
             {
-                refused($"This node cannot authenticate to listener {properties.Listener} of other nodes. {cause.Message}");
+                warn($"This node cannot authenticate to listener {properties.Listener} of other nodes. {cause.Message}");
                 return (_, _) => throw new IOException(cause.Message);
             }
         }
     }
 
     /// <summary>For connections that a node makes on behalf of a user.</summary>
-    public static NodeSecurity ForUser(TlsClient? tls, Func<ISaslClient>? logIn) =>
-        new(tls, logIn is null ? null : (_, _) => Task.FromResult(logIn()));
+    public static NodeSecurity ForUser(TlsClient? tls, Func<ISaslClient>? createSaslClient) =>
+        new(tls, createSaslClient is null ? null : (_, _) => Task.FromResult(createSaslClient()));
 
     /// <summary>A random nonce for one SCRAM authentication.</summary>
     public static string NewNonce() => RandomNumberGenerator.GetHexString(NonceDigits);
 
     /// <summary>Begins SASL authentication with a host; null without SASL.</summary>
     /// <exception cref="IOException">No ticket or token can be obtained.</exception>
-    public async Task<ISaslClient?> BeginLogInAsync(string host, CancellationToken token) =>
-        _logIn is null ? null : await _logIn(host, token).ConfigureAwait(false);
+    public async Task<ISaslClient?> BeginAuthenticationAsync(string host, CancellationToken token) =>
+        _createSaslClient is null ? null : await _createSaslClient(host, token).ConfigureAwait(false);
 
     /// <summary>Performs the TLS handshake on a new connection, if TLS is configured.</summary>
     /// <exception cref="IOException">The handshake failed, or the peer's certificate is not trusted.</exception>
     public Task<Stream> SecureAsync(Stream connection, string host, CancellationToken token) =>
         _tls?.SecureAsync(connection, host, token) ?? Task.FromResult(connection);
 
-    private static LogIn LogInOf(ListenerProperties properties, string mechanism, TimeProvider time, Action<string> refused)
+    private static SaslClientFactory BuildSaslClientFactory(
+        ListenerProperties properties, string mechanism, TimeProvider time, Action<string> warn)
     {
         ScramHash? hash = ScramHash.Of(mechanism);
         if (hash is null && mechanism is not (SaslMechanisms.Plain or SaslMechanisms.OAuth or SaslMechanisms.Kerberos))
@@ -84,10 +85,10 @@ public sealed class NodeSecurity
         // In Java, the username and password of any login module work for every mechanism that needs them.
         JaasModule module = properties.JaasModule(mechanism, orWithOption: "username")
             ?? throw new BrokerConfigException(properties.MissingModule(mechanism));
-        if (mechanism == SaslMechanisms.Kerberos) return new KerberosUser(properties, module, time, refused).BeginAsync;
+        if (mechanism == SaslMechanisms.Kerberos) return new KerberosUser(properties, module, time, warn).BeginAsync;
         if (mechanism == SaslMechanisms.OAuth)
         {
-            TokenHolder holder = new(properties, module, time, refused);
+            TokenHolder holder = new(properties, module, time, warn);
             return (_, token) => holder.BeginAsync(token);
         }
 

@@ -84,7 +84,7 @@ public sealed class FutureLogs
         _current[source.TopicPartition] = promoted;
         _copies.TryRemove(source.TopicPartition, out _);
         _housekeeping.WriteCheckpoints(directory);
-        _deletions.DeleteForGood(source);
+        _deletions.DeleteDurably(source);
         return promoted;
     }
 

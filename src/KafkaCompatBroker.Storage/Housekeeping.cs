@@ -13,11 +13,11 @@ internal sealed class Housekeeping(
     LogStoreOptions options, IReadOnlyList<LogDirectory> directories, ConcurrentDictionary<TopicPartition, PartitionLog> logs,
     long startedMs)
 {
-    private const long RestAfterTroubleMs = 10 * 60_000;
+    private const long FailureBackoffMs = 10 * 60_000;
 
     // Unchanged logs are visited in rounds that get rarer as the number of logs grows. Deleting and closing their files and expiring their
     // producers is delayed accordingly.
-    private const int LooksPerSecondMax = 2_000;
+    private const int ChecksPerSecondMax = 2_000;
 
     private readonly Lock _lock = new();
     private readonly List<(long DueMs, LogDirectory Directory, string Path)> _deletions = [];
@@ -135,7 +135,7 @@ internal sealed class Housekeeping(
             if (logs.TryGetValue(name, out PartitionLog? log) && log.Environment == directory.Environment) changed.Add(log);
         }
 
-        bool isRound = nowMs - schedule.RoundMs >= directories.Sum(static each => each.LogCount) * 1000L / LooksPerSecondMax;
+        bool isRound = nowMs - schedule.RoundMs >= directories.Sum(static each => each.LogCount) * 1000L / ChecksPerSecondMax;
         if (isRound) schedule.RoundMs = nowMs;
         schedule.HasLooked |= isRound || changed.Count > 0;
         return isRound ? LogsOf(directory) : changed;
@@ -145,10 +145,10 @@ internal sealed class Housekeeping(
     private static void ForEachLog(
         Schedule schedule, IEnumerable<PartitionLog> due, string operation, long nowMs, Action<PartitionLog> work)
     {
-        Dictionary<PartitionLog, long> resting = schedule.Resting;
+        Dictionary<PartitionLog, long> backoffUntilMs = schedule.BackoffUntilMs;
         foreach (PartitionLog log in due)
         {
-            if (log.IsClosed || log.IsOffline || (resting.Count > 0 && resting.GetValueOrDefault(log) > nowMs))
+            if (log.IsClosed || log.IsOffline || (backoffUntilMs.Count > 0 && backoffUntilMs.GetValueOrDefault(log) > nowMs))
             {
                 continue;
             }
@@ -156,15 +156,15 @@ internal sealed class Housekeeping(
             Exception? trouble = log.Environment.Attempt(operation, log.DirectoryPath, log, work);
             if (trouble is not (null or ObjectDisposedException) && !FileErrors.IsFileFailure(trouble))
             {
-                resting[log] = nowMs + RestAfterTroubleMs;
+                backoffUntilMs[log] = nowMs + FailureBackoffMs;
             }
         }
 
-        foreach ((PartitionLog log, long untilMs) in resting)
+        foreach ((PartitionLog log, long untilMs) in backoffUntilMs)
         {
             if (untilMs <= nowMs)
             {
-                resting.Remove(log);
+                backoffUntilMs.Remove(log);
             }
         }
     }
@@ -226,7 +226,7 @@ internal sealed class Housekeeping(
 
         public bool HasLooked { get; set; } = true;
 
-        public Dictionary<PartitionLog, long> Resting { get; } = [];
+        public Dictionary<PartitionLog, long> BackoffUntilMs { get; } = [];
 
         // After the clock was set back, nothing would be due until it has caught up.
         public void FollowClock(long nowMs)

@@ -29,7 +29,7 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
     /// <summary>
     /// Durably deletes a log that has moved to another directory, so that a power loss cannot bring it back as a duplicate.
     /// </summary>
-    public void DeleteForGood(PartitionLog log)
+    public void DeleteDurably(PartitionLog log)
     {
         string path = log.DirectoryPath;
         Delete(log);

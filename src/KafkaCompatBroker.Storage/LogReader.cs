@@ -98,7 +98,7 @@ internal sealed class LogReader(SegmentList segments)
         if (!isFound)
         {
             // The segment may have been truncated or deleted since its end was read.
-            bool isCorrupt = walk.NextPosition < Math.Min(end.SizeBytes, segment.SizeBytes) && !segment.IsGone;
+            bool isCorrupt = walk.NextPosition < Math.Min(end.SizeBytes, segment.SizeBytes) && !segment.IsClosed;
             slice = isCorrupt ? LogSlice.Corrupt : LogSlice.Empty;
             return isCorrupt;
         }

@@ -169,7 +169,7 @@ internal sealed class LogRecovery
             Reindex(at, nextBaseOffset);
         }
 
-        segment.File.Rest();
+        segment.File.CloseDescriptor();
     }
 
     // Null when the file is damaged. A missing one says that nothing was aborted, unless the offset index is missing, too.
@@ -241,7 +241,7 @@ internal sealed class LogRecovery
             return false;
         }
 
-        segment.File.Rest();
+        segment.File.CloseDescriptor();
         return true;
     }
 

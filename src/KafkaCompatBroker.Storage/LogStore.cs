@@ -25,7 +25,7 @@ public sealed class LogStore : IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly ConcurrentDictionary<TopicPartition, PartitionLog> _logs = new();
-    private readonly List<PartitionLog> _rivals = [];
+    private readonly List<PartitionLog> _duplicates = [];
     private readonly Lock _creating = new();
     private readonly Housekeeping _housekeeping;
     private readonly LogDeletions _deletions;
@@ -80,7 +80,7 @@ public sealed class LogStore : IDisposable
         Func<string, IStorageLane>? makeLane = null)
     {
         OpenSegments open = OpenSegments.OfProcess();
-        makeFileStore ??= path => new MappedFileStore(path) { OpenSegments = open, IsDiskFull = options.IsDiskFull };
+        makeFileStore ??= path => new LocalFileStore(path) { OpenSegments = open, IsDiskFull = options.IsDiskFull };
         makeLane ??= path => new StorageLane(path, logger);
         var directories = new List<LogDirectory>();
         try
@@ -157,16 +157,16 @@ public sealed class LogStore : IDisposable
     /// <summary>Renames the logs that do not belong here any more, and leaves them.</summary>
     public void SetAside(Func<TopicPartition, Uuid, bool> isStray)
     {
-        foreach (PartitionLog log in _logs.Values.Concat(_rivals).Where(log => isStray(log.TopicPartition, log.TopicId)).ToArray())
+        foreach (PartitionLog log in _logs.Values.Concat(_duplicates).Where(log => isStray(log.TopicPartition, log.TopicId)).ToArray())
         {
             Futures.Drop(log.TopicPartition);
-            _ = _rivals.Remove(log) || _logs.TryRemove(log.TopicPartition, out _);
+            _ = _duplicates.Remove(log) || _logs.TryRemove(log.TopicPartition, out _);
             SetAside(log);
         }
 
-        PartitionLog[] rivals = [.. _rivals];
-        _rivals.Clear();
-        Array.ForEach(rivals, Settle);
+        PartitionLog[] duplicates = [.. _duplicates];
+        _duplicates.Clear();
+        Array.ForEach(duplicates, Settle);
     }
 
     /// <summary>
@@ -268,7 +268,7 @@ public sealed class LogStore : IDisposable
 
         ForEach(Directories, Math.Min(Directories.Count, _options.DirectoriesAtOnce), directory =>
         {
-            PartitionLog[] logs = [.. _logs.Values.Concat(_rivals).Where(log => log.LogDirectory == directory.Path)];
+            PartitionLog[] logs = [.. _logs.Values.Concat(_duplicates).Where(log => log.LogDirectory == directory.Path)];
             bool closed = CloseLogs(directory, logs, clean);
             if (clean)
             {
@@ -394,9 +394,9 @@ public sealed class LogStore : IDisposable
         };
 
         // A power loss erased the topic id before anything was flushed, so the records may belong to a deleted topic of the same name.
-        bool isOfNobody = topicId == Uuid.Zero && log.LogEndOffset > 0 && checkpoint is { CleanShutdown: false, RecoveryPoint: 0 }
+        bool hasLostTopicId = topicId == Uuid.Zero && log.LogEndOffset > 0 && checkpoint is { CleanShutdown: false, RecoveryPoint: 0 }
             && directory.Store.FileExists(Path.Combine(path, PartitionMetadata.FileName));
-        if (isOfNobody) SetAside(log);
+        if (hasLostTopicId) SetAside(log);
         else Settle(log);
     }
 
@@ -414,7 +414,7 @@ public sealed class LogStore : IDisposable
             PartitionLog other = _logs[log.TopicPartition];
             if (log.TopicId != other.TopicId && log.TopicId != Uuid.Zero && other.TopicId != Uuid.Zero)
             {
-                _rivals.Add(log);
+                _duplicates.Add(log);
                 return;
             }
 

@@ -298,7 +298,7 @@ public sealed class PartitionLog : IDisposable
             ReadOnlySpan<Segment> all = _log.Segments.All;
             for (int at = 0; at < all.Length && !_log.IsClosed; at++)
             {
-                all[at].RestIfIdle(nowMs, idleMs, isActive: at == all.Length - 1);
+                all[at].CloseIfIdle(nowMs, idleMs, isActive: at == all.Length - 1);
             }
         }
     }

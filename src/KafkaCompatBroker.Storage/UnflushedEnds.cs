@@ -32,17 +32,17 @@ internal sealed class UnflushedEnds(IFileStore store, string directory)
     }
 
     /// <summary>Removes those that are flushed or cut off; true when there were any, and the directory has to be synced.</summary>
-    public bool Remove(Predicate<long> isOver)
+    public bool Remove(Predicate<long> isObsolete)
     {
-        List<long> over;
+        List<long> obsolete;
         lock (_ends)
         {
-            over = _ends.FindAll(isOver);
-            _ends.RemoveAll(isOver);
+            obsolete = _ends.FindAll(isObsolete);
+            _ends.RemoveAll(isObsolete);
         }
 
-        over.ForEach(end => store.Delete(PathOf(end)));
-        return over.Count > 0;
+        obsolete.ForEach(end => store.Delete(PathOf(end)));
+        return obsolete.Count > 0;
     }
 
     private string PathOf(long end) => Path.Combine(directory, SegmentName.Of(end, Suffix));

@@ -18,11 +18,11 @@ internal sealed class ClientSecurity(NodeSecurity security) : IConnectionSecurit
             : throw new TimeoutException($"{host} did not finish the SSL handshake in {connection.ReadTimeout} ms.");
     }
 
-    public ISaslClient? BeginLogIn(string host)
+    public ISaslClient? BeginAuthentication(string host)
     {
         try
         {
-            return security.BeginLogInAsync(host, CancellationToken.None).GetAwaiter().GetResult();
+            return security.BeginAuthenticationAsync(host, CancellationToken.None).GetAwaiter().GetResult();
         }
         catch (IOException cause)
         {
@@ -46,7 +46,7 @@ internal sealed class ClientSecurity(NodeSecurity security) : IConnectionSecurit
 
         string mechanism = (properties.GetValueOrDefault("sasl.mechanism") ?? SaslMechanisms.Kerberos).Trim();
         Dictionary<string, string> own = new(properties);
-        if (MissingSecurity.Find(own) is { } missing) throw new ToolFailure(missing);
+        if (SecurityPluginClasses.Find(own) is { } missing) throw new ToolFailure(missing);
         foreach ((string name, string value) in context.SystemProperties) own[name] = value;
         return new ClientSecurity(NodeSecurity.From(
             ListenerProperties.OfClient(own), protocol, mechanism, context.Time, problem => context.Log("WARN", problem)));

@@ -43,7 +43,7 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
     /// <summary>Whether the broker is running: it has started, and has not stopped, been killed or failed.</summary>
     public bool IsRunning => _node.Server is { IsStopped: false, Failure.IsCompleted: false };
 
-    internal bool IsSound => IsRunning && !_faults.Any;
+    internal bool IsHealthy => IsRunning && !_faults.Any;
 
     private BrokerServer Server => _node.Server ?? throw new InvalidOperationException("The broker has not been started.");
 

@@ -59,7 +59,7 @@ public sealed class KafkaCluster : IAsyncDisposable, IDisposable
     /// <param name="cancellationToken">Cancels the wait; the topic may still be created.</param>
     /// <exception cref="KafkaBrokerException">The topic already exists, or cannot be created with these settings.</exception>
     public Task CreateTopicAsync(KafkaTopic topic, CancellationToken cancellationToken = default) =>
-        (Brokers.FirstOrDefault(static broker => broker.IsSound) ?? Brokers[0]).CreateTopicAsync(topic, cancellationToken);
+        (Brokers.FirstOrDefault(static broker => broker.IsHealthy) ?? Brokers[0]).CreateTopicAsync(topic, cancellationToken);
 
     /// <summary>Stops all brokers and deletes their data.</summary>
     public async ValueTask DisposeAsync() =>

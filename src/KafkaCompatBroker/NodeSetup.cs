@@ -38,13 +38,13 @@ internal static class NodeSetup
 
     private static Dictionary<string, string> Complete(KafkaBrokerOptions options, int nodes, Dictionary<string, string> properties)
     {
-        string copies = Math.Min(nodes, 3).ToString(CultureInfo.InvariantCulture);
+        string replicationFactor = Math.Min(nodes, 3).ToString(CultureInfo.InvariantCulture);
         string inSync = nodes > 2 ? "2" : "1";
-        properties["default.replication.factor"] = copies;
-        properties["offsets.topic.replication.factor"] = copies;
-        properties["transaction.state.log.replication.factor"] = copies;
+        properties["default.replication.factor"] = replicationFactor;
+        properties["offsets.topic.replication.factor"] = replicationFactor;
+        properties["transaction.state.log.replication.factor"] = replicationFactor;
         properties["transaction.state.log.min.isr"] = inSync;
-        properties["share.coordinator.state.topic.replication.factor"] = copies;
+        properties["share.coordinator.state.topic.replication.factor"] = replicationFactor;
         properties["share.coordinator.state.topic.min.isr"] = inSync;
         properties["group.initial.rebalance.delay.ms"] = "0";
         foreach ((string key, string value) in options.Properties)

@@ -112,7 +112,7 @@ public sealed class ClientMetricsTests
     {
         GetTelemetrySubscriptionsResponse terms =
             await client.CallAsync<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse>(new(), 0);
-        PushTelemetryResponse answer = await client.CallAsync<PushTelemetryRequest, PushTelemetryResponse>(
+        PushTelemetryResponse response = await client.CallAsync<PushTelemetryRequest, PushTelemetryResponse>(
             new()
             {
                 ClientInstanceId = terms.ClientInstanceId,
@@ -121,7 +121,7 @@ public sealed class ClientMetricsTests
                 Metrics = CompressionCodecs.For(CompressionType.Gzip).Compress(metrics),
             },
             0);
-        Assert.Equal(ErrorCode.None, answer.ErrorCode);
+        Assert.Equal(ErrorCode.None, response.ErrorCode);
     }
 
     /// <summary>Clients, dropped pushes, then what was pushed.</summary>

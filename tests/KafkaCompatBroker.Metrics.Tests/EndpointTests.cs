@@ -147,9 +147,9 @@ public sealed class EndpointTests : IAsyncLifetime
     {
         Assert.Equal("""{"status":"stoppable"}""", await _http.GetStringAsync("/health/stoppable?accept=unavoidable"));
         await _broker.CreateTopicAsync("orders", 2);
-        using HttpResponseMessage answer = await _http.GetAsync("/health/stoppable");
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
-        Assert.EndsWith(""","partitions":["orders-0","orders-1"]}""", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        using HttpResponseMessage response = await _http.GetAsync("/health/stoppable");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+        Assert.EndsWith(""","partitions":["orders-0","orders-1"]}""", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         Assert.Equal("""{"status":"stoppable"}""", await _http.GetStringAsync("/health/stoppable?accept=unavoidable"));
     }
 
@@ -173,8 +173,8 @@ public sealed class EndpointTests : IAsyncLifetime
     [InlineData("/elsewhere", 404)]
     public async Task Health_is_reported_under_the_usual_paths(string path, int status)
     {
-        using HttpResponseMessage answer = await _http.GetAsync(path);
-        Assert.Equal(status, (int)answer.StatusCode);
+        using HttpResponseMessage response = await _http.GetAsync(path);
+        Assert.Equal(status, (int)response.StatusCode);
     }
 
     [Theory]
@@ -189,8 +189,8 @@ public sealed class EndpointTests : IAsyncLifetime
         await socket.ConnectAsync(_broker.Server.HttpEndpoint!);
         NetworkStream stream = socket.GetStream();
         await stream.WriteAsync(Encoding.ASCII.GetBytes(request));
-        string answer = await new StreamReader(stream).ReadToEndAsync().WaitAsync(TimeSpan.FromSeconds(20));
-        Assert.StartsWith($"HTTP/1.1 {status} ", answer, StringComparison.Ordinal);
+        string response = await new StreamReader(stream).ReadToEndAsync().WaitAsync(TimeSpan.FromSeconds(20));
+        Assert.StartsWith($"HTTP/1.1 {status} ", response, StringComparison.Ordinal);
     }
 
     [Fact]

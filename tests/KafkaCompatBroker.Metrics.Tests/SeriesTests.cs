@@ -24,7 +24,7 @@ public sealed class SeriesTests
         Assert.Equal(1, confluent["kafka_server_raft_metrics_current_leader"]);
         Assert.Equal(0, confluent["""kafka_server_replicafetchermanager_maxlag{clientid="Replica"}"""]);
         Assert.DoesNotContain(Traffic + "messagesin_total", confluent.Keys);
-        Assert.DoesNotContain("persec", await node.AskAsync("/metrics"), StringComparison.Ordinal);
+        Assert.DoesNotContain("persec", await node.HttpRequestAsync("/metrics"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -160,8 +160,8 @@ public sealed class SeriesTests
         await node.AppendAsync("orders", Batches.Of("a", "b"));
 
         await node.UntilShownAsync(static series => Assert.Equal(1, series["""kafka_request_duration_seconds_count{request="Produce"}"""]));
-        Assert.Equal(2, (int)JsonNode.Parse(await node.AskAsync($"/jolokia/read/{MessagesIn}/Count"))!["value"]!);
-        JsonArray answers = JsonNode.Parse(await node.AskAsync("/jolokia/", $$"""
+        Assert.Equal(2, (int)JsonNode.Parse(await node.HttpRequestAsync($"/jolokia/read/{MessagesIn}/Count"))!["value"]!);
+        JsonArray responses = JsonNode.Parse(await node.HttpRequestAsync("/jolokia/", $$"""
             [{"type":"read","mbean":"{{MessagesIn}},topic=*","attribute":["Count"]},
              {"type":"read","mbean":"kafka.server:type=raft-metrics","attribute":["current-state","current-leader"]},
              {"type":"search","mbean":"kafka.*:name=Size,partition=2,*"},
@@ -170,15 +170,15 @@ public sealed class SeriesTests
              {"type":"read","mbean":"{{MessagesIn}}","attribute":"Missing"},
              {"type":"exec","mbean":"java.lang:type=Memory","operation":"gc"}]
             """))!.AsArray();
-        Assert.Equal([200, 200, 200, 200, 404, 404, 403], answers.Select(static answer => (int)answer!["status"]!));
+        Assert.Equal([200, 200, 200, 200, 404, 404, 403], responses.Select(static response => (int)response!["status"]!));
         Assert.Equal("""{"kafka.server:name=MessagesInPerSec,topic=orders,type=BrokerTopicMetrics":{"Count":2}}""", ValueOf(0));
         Assert.Equal("""{"current-state":"leader","current-leader":1.0}""", ValueOf(1));
         Assert.Equal("""["kafka.log:name=Size,partition=2,topic=orders,type=Log"]""", ValueOf(2));
         Assert.Matches("""999thPercentile":\d+\.\d+,"Count":1}""", ValueOf(3));
         foreach (string nonsense in (string[])["{", "[1]", """{"type":7}""", """{"type":"read","mbean":"no name"}"""])
-            Assert.Equal(400, (int)JsonNode.Parse(await node.AskAsync("/jolokia", nonsense))!["status"]!);
+            Assert.Equal(400, (int)JsonNode.Parse(await node.HttpRequestAsync("/jolokia", nonsense))!["status"]!);
 
-        string ValueOf(int index) => answers[index]!["value"]!.ToJsonString();
+        string ValueOf(int index) => responses[index]!["value"]!.ToJsonString();
     }
 
     [Fact]
@@ -215,7 +215,7 @@ public sealed class SeriesTests
         await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, WatchedNode.Properties());
         foreach (TestBroker node in quorum.Nodes)
         {
-            await UntilAsync(() => node.AskAsync("/health/stoppable"), static said => said == """{"status":"stoppable"}""");
+            await UntilAsync(() => node.HttpRequestAsync("/health/stoppable"), static said => said == """{"status":"stoppable"}""");
             Assert.Equal(0, (await node.ScrapeAsync())["""kafka_request_duration_seconds_count{request="FetchConsumer"}"""]);
         }
 
@@ -223,7 +223,7 @@ public sealed class SeriesTests
         foreach (TestBroker node in quorum.Nodes.Skip(1))
         {
             await UntilAsync(
-                () => node.AskAsync("/health/stoppable"),
+                () => node.HttpRequestAsync("/health/stoppable"),
                 static said => said.Contains("of 3 controllers 2 are needed, and 1 others", StringComparison.Ordinal));
         }
     }

@@ -18,11 +18,11 @@ public sealed class StrainTests
         await node.AppendAsync("orders", Batches.Of("a"));
         await UntilAsync(() => node.ScrapeAsync(), all => all[Flushes + "_count"] > before && all[Flushes + """{quantile="0.99"}"""] > 0);
 
-        JsonArray answers = JsonNode.Parse(await node.AskAsync("/jolokia", """
+        JsonArray responses = JsonNode.Parse(await node.HttpRequestAsync("/jolokia", """
             [{"type":"read","mbean":"kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs","attribute":["MeanRate"]},
              {"type":"read","mbean":"kafka.server:topic=*,name=BytesInPerSec,type=BrokerTopicMetrics,topic=*"}]
             """))!.AsArray();
-        Assert.Equal([200, 200], answers.Select(static answer => (int)answer!["status"]!));
+        Assert.Equal([200, 200], responses.Select(static response => (int)response!["status"]!));
     }
 
     [Fact]

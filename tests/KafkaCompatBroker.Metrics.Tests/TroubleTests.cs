@@ -50,11 +50,11 @@ public sealed class TroubleTests
                 ("http.listener", "127.0.0.1:0"), ("http.ssl.enable", "true"), ("ssl.keystore.password", TestCertificates.Password),
                 ("ssl.keystore.location", certificates.IssueStore("CN=broker"))),
             _log);
-        await Assert.ThrowsAsync<HttpRequestException>(() => node.AskAsync("/metrics"));
+        await Assert.ThrowsAsync<HttpRequestException>(() => node.HttpRequestAsync("/metrics"));
         Assert.Contains("Failed authentication with", await _log.FindAsync("(SSL handshake failed)"), StringComparison.Ordinal);
 
         using TestClient client = await node.ConnectAsync("CLIENTS");
-        await client.LogInAsync(new PlainClient("ann", "wrong"));
+        await client.AuthenticateAsync(new PlainClient("ann", "wrong"));
         Assert.Contains("Failed authentication with", await _log.FindAsync("on listener CLIENTS: "), StringComparison.Ordinal);
     }
 

@@ -132,10 +132,10 @@ public sealed class BackPressureTests
         });
         using RawClient client = server.Connect();
         client.SendFrame(1);
-        byte[] answer = client.ReadFrame();
-        Assert.Equal("head"u8.ToArray(), answer[..4]);
-        Assert.Equal("tail"u8.ToArray(), answer[^4..]);
-        Assert.Equal(3_000_008, answer.Length);
+        byte[] response = client.ReadFrame();
+        Assert.Equal("head"u8.ToArray(), response[..4]);
+        Assert.Equal("tail"u8.ToArray(), response[^4..]);
+        Assert.Equal(3_000_008, response.Length);
         await UntilAsync(() => lease.Disposed == 2, "both leases are released");
     }
 

@@ -57,7 +57,7 @@ public sealed class BlockedThreadTests
         // Responses leave in order, so one that is complete behind the first does not help.
         stuck.SendFrame(2);
         opened.Take().Complete(new ResponseFrame(new byte[] { 2 }));
-        Task closing = server.Network.CloseUnansweredAsync(TimeSpan.FromMilliseconds(100));
+        Task closing = server.Network.CloseBlockedAsync(TimeSpan.FromMilliseconds(100));
         later.SendFrame(3);
         ResponseSlot open = opened.Take();
         await closing;

@@ -17,7 +17,7 @@ public sealed class LoopbackCongestionTests
         using Socket socket = new(SocketType.Stream, ProtocolType.Tcp);
         string ofSystem = ControlOf(socket);
 
-        LoopbackCongestion.Simplify(socket, IPAddress.Parse(address));
+        LoopbackCongestion.UseReno(socket, IPAddress.Parse(address));
 
         Assert.Equal(isChanged ? "reno" : ofSystem, ControlOf(socket));
     }

@@ -57,10 +57,10 @@ public sealed class LeaderTests
     public void A_replica_whose_log_diverges_gets_the_diverging_epoch(long offset, int epoch, long endOffset, int endEpoch)
     {
         var node = Elect();
-        var answer = Assert.IsType<RaftFetchResponse>(Assert.Single(Step(node, Fetch(Second, new LogPosition(offset, epoch)))));
+        var response = Assert.IsType<RaftFetchResponse>(Assert.Single(Step(node, Fetch(Second, new LogPosition(offset, epoch)))));
         if (epoch == 0) (endOffset, endEpoch) = (0, 0);
-        Assert.Equal(new LogPosition(endOffset, endEpoch), answer.Diverging);
-        Assert.Null(answer.ReadFrom);
+        Assert.Equal(new LogPosition(endOffset, endEpoch), response.Diverging);
+        Assert.Null(response.ReadFrom);
     }
 
     [Fact]
@@ -69,8 +69,8 @@ public sealed class LeaderTests
         var node = Elect();
         Assert.Empty(Step(node, Fetch(Second, new LogPosition(3, 2)) with { HighWatermark = 3 }));
         node.Propose(1, new byte[1]);
-        var answer = Assert.IsType<RaftFetchResponse>(Assert.Single(Carry(node)));
-        Assert.Equal((3, 3), (answer.ReadFrom, answer.HighWatermark));
+        var response = Assert.IsType<RaftFetchResponse>(Assert.Single(Carry(node)));
+        Assert.Equal((3, 3), (response.ReadFrom, response.HighWatermark));
 
         Assert.Empty(Step(node, Fetch(Second, new LogPosition(4, 2)) with { HighWatermark = 4 }));
         node.Tick(10_000);
@@ -83,9 +83,9 @@ public sealed class LeaderTests
     public void A_fetch_of_another_epoch_is_refused(int epoch, RaftError error)
     {
         var node = Elect();
-        var answer = Assert.IsType<RaftFetchResponse>(
+        var response = Assert.IsType<RaftFetchResponse>(
             Assert.Single(Step(node, Fetch(Second, new LogPosition(2, 1)) with { Epoch = epoch })));
-        Assert.Equal((error, 2, 1), (answer.Error, answer.Epoch, answer.LeaderId));
+        Assert.Equal((error, 2, 1), (response.Error, response.Epoch, response.LeaderId));
     }
 
     [Fact]
@@ -121,9 +121,9 @@ public sealed class LeaderTests
         ];
         foreach (var message in forged)
         {
-            var answers = Step(node, message);
+            var responses = Step(node, message);
             if (message is not RaftResponse)
-                Assert.NotEqual(RaftError.None, Assert.IsAssignableFrom<RaftResponse>(Assert.Single(answers)).Error);
+                Assert.NotEqual(RaftError.None, Assert.IsAssignableFrom<RaftResponse>(Assert.Single(responses)).Error);
             Assert.Equal((RoleKind.Leader, 2), (node.Role, node.Epoch));
         }
     }

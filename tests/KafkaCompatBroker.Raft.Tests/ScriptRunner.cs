@@ -43,12 +43,12 @@ internal sealed class ScriptRunner(string name)
             case "joins-by-itself": Quorum.Nodes[Id(words[1])].JoinsByItself = true; break;
             case "moves": Quorum.Nodes[Id(words[1])].Port++; break;
             case "add-voter":
-                Quorum.Ask(
+                Quorum.SendRequest(
                 Id(words[1]),
                 correlationId =>
-                new AddVoterRequest(correlationId, -1, Id(words[1]), Key(words[2]), Endpoints(words[2]), AnswerWhenCommitted: true)); break;
+                new AddVoterRequest(correlationId, -1, Id(words[1]), Key(words[2]), Endpoints(words[2]), AckWhenCommitted: true)); break;
             case "remove-voter":
-                Quorum.Ask(
+                Quorum.SendRequest(
                 Id(words[1]), correlationId => new RemoveVoterRequest(correlationId, -1, Id(words[1]), Key(words[2]))); break;
             case "upgrade":
                 Expect(
@@ -97,7 +97,8 @@ internal sealed class ScriptRunner(string name)
                 $"{Quorum.Nodes[Id(words[1])].Disk.QuorumState?.LeaderEpoch} "
                 + $"{Quorum.Nodes[Id(words[1])].Disk.QuorumState?.LeaderId}"); break;
             case "voters": Expect(string.Join(' ', words[2..]), string.Join(' ', Node(words[1]).Voters.Ids)); break;
-            case "answers": Expect(string.Join(' ', words[1..]), string.Join(' ', Quorum.Answers.Select(answer => answer.Error))); break;
+            case "answers": Expect(
+                string.Join(' ', words[1..]), string.Join(' ', Quorum.Responses.Select(response => response.Error))); break;
             case "log-start": Expect(Id(words[2]), Quorum.Nodes[Id(words[1])].Disk.StartOffset); break;
             case "port":
                 Expect(

@@ -42,7 +42,7 @@ internal sealed class SimulatedNode(int id, VoterSet staticVoters, int seed, IRe
         {
             Endpoints = IsController
             ? [new VoterEndpoint("CONTROLLER", "localhost", Port)] : [],
-            JoinsByItself = JoinsByItself,
+            AutoJoins = JoinsByItself,
             BootstrapIds = bootstrapIds
         };
         Node = new RaftNode(options, Disk.Load(), Disk.QuorumState, staticVoters, new Random(seed + (Id * 1000) + _starts++), nowMs);

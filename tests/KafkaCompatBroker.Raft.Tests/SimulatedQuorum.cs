@@ -14,7 +14,7 @@ internal sealed class SimulatedQuorum
     private readonly HashSet<int> _voters;
     private readonly Dictionary<int, (RaftNode? Node, long HighWatermark)> _checked = [];
     private readonly Dictionary<LogPosition, VoterSet?> _snapshots = [];
-    private readonly List<RaftResponse> _answers = [];
+    private readonly List<RaftResponse> _responses = [];
     private long _order;
     private long _lastAsked;
 
@@ -40,13 +40,13 @@ internal sealed class SimulatedQuorum
         foreach (var id in voters) _nodes[id].Disk.BootstrapVoters = [(-1, recorded)];
     }
 
-    /// <summary>Responses to <see cref="Ask"/>, oldest first.</summary>
-    public IReadOnlyList<RaftResponse> Answers => _answers;
+    /// <summary>Responses to <see cref="SendRequest"/>, oldest first.</summary>
+    public IReadOnlyList<RaftResponse> Responses => _responses;
 
     /// <summary>A client's request to a node.</summary>
     /// <param name="id">The node.</param>
     /// <param name="request">Makes the request with its correlation id.</param>
-    public void Ask(int id, Func<long, RaftMessage> request)
+    public void SendRequest(int id, Func<long, RaftMessage> request)
     {
         _nodes[id].Node!.Step(request(++_lastAsked), NowMs);
         Drive(id);
@@ -135,9 +135,9 @@ internal sealed class SimulatedQuorum
 
     private void Deliver(RaftMessage message)
     {
-        if (message is RaftResponse answer && message.Destination < 0)
+        if (message is RaftResponse response && message.Destination < 0)
         {
-            _answers.Add(answer);
+            _responses.Add(response);
             return;
         }
         if (message is KRaftVersionRequest ask)

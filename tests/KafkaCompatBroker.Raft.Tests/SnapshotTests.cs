@@ -14,7 +14,7 @@ public sealed class SnapshotTests
     public void A_follower_below_the_log_of_its_leader_pulls_the_snapshot_and_starts_its_log_over()
     {
         var node = Follow(new LogPosition(10, 2));
-        Fetched(node, answer => answer with { Snapshot = Snapshot });
+        Fetched(node, response => response with { Snapshot = Snapshot });
         var ask = Sent<RaftFetchSnapshotRequest>();
         Assert.Equal((Snapshot, 0L), (ask.Snapshot, ask.Position));
 
@@ -46,7 +46,7 @@ public sealed class SnapshotTests
         RaftError error, long position, int length, long size)
     {
         var node = Follow(new LogPosition(10, 2));
-        Fetched(node, answer => answer with { Snapshot = Snapshot });
+        Fetched(node, response => response with { Snapshot = Snapshot });
         Step(node, Piece(Sent<RaftFetchSnapshotRequest>(), position, length, size) with { Error = error });
         Assert.DoesNotContain(_carried, ready => ready.SnapshotChunks.Count > 0);
         if (error != RaftError.SnapshotNotFound) Tick(node, 50);
@@ -57,11 +57,11 @@ public sealed class SnapshotTests
     public void A_damaged_snapshot_is_pulled_again_from_its_beginning()
     {
         var node = Follow(new LogPosition(10, 2));
-        Fetched(node, answer => answer with { Snapshot = Snapshot });
+        Fetched(node, response => response with { Snapshot = Snapshot });
         Step(node, Piece(Sent<RaftFetchSnapshotRequest>(), 0, 100, 100));
         node.SnapshotRefused(0);
         Tick(node, 50);
-        Step(node, Answer(Sent<RaftFetchRequest>()) with { Snapshot = Snapshot });
+        Step(node, ResponseTo(Sent<RaftFetchRequest>()) with { Snapshot = Snapshot });
         Assert.Equal((0L, 10L), (Sent<RaftFetchSnapshotRequest>().Position, node.EndOffset));
     }
 
@@ -72,8 +72,8 @@ public sealed class SnapshotTests
     public void A_snapshot_that_would_remove_records_is_not_requested(long offset, int epoch)
     {
         var node = Follow(new LogPosition(10, 2));
-        Fetched(node, answer => answer with { HighWatermark = 10 });
-        Step(node, Answer(Sent<RaftFetchRequest>()) with { Snapshot = new LogPosition(offset, epoch) });
+        Fetched(node, response => response with { HighWatermark = 10 });
+        Step(node, ResponseTo(Sent<RaftFetchRequest>()) with { Snapshot = new LogPosition(offset, epoch) });
         Tick(node, 50);
         Sent<RaftFetchRequest>();
     }
@@ -123,10 +123,10 @@ public sealed class SnapshotTests
     private void Fetched(RaftNode node, Func<RaftFetchResponse, RaftFetchResponse> change)
     {
         Tick(node, 0);
-        Step(node, change(Answer(Sent<RaftFetchRequest>())));
+        Step(node, change(ResponseTo(Sent<RaftFetchRequest>())));
     }
 
-    private static RaftFetchResponse Answer(RaftFetchRequest fetch) => new(fetch.CorrelationId, 2, 1, RaftError.None, 5, 2);
+    private static RaftFetchResponse ResponseTo(RaftFetchRequest fetch) => new(fetch.CorrelationId, 2, 1, RaftError.None, 5, 2);
 
     private static RaftFetchSnapshotResponse Piece(RaftFetchSnapshotRequest ask, long position, int length, long size) =>
         new(ask.CorrelationId, 2, 1, RaftError.None, 5, 2)

@@ -46,13 +46,13 @@ public sealed class VoterChangeTests
         var node = Lead(isRecorded: true);
         Assert.Equal(
             RaftError.InvalidRequest,
-            Ask<AddVoterResponse>(node, new AddVoterRequest(1, -1, 1, new ReplicaKey(4, DirectoryId.Zero), Endpoints, true)).Error);
+            Call<AddVoterResponse>(node, new AddVoterRequest(1, -1, 1, new ReplicaKey(4, DirectoryId.Zero), Endpoints, true)).Error);
         Assert.Equal(
             RaftError.InvalidRequest,
-            Ask<AddVoterResponse>(node, new AddVoterRequest(1, -1, 1, KeyOf(4), [new VoterEndpoint("OTHER", "h", 1)], true)).Error);
+            Call<AddVoterResponse>(node, new AddVoterRequest(1, -1, 1, KeyOf(4), [new VoterEndpoint("OTHER", "h", 1)], true)).Error);
         Assert.Equal(
             RaftError.InvalidRequest,
-            Ask<RemoveVoterResponse>(node, new RemoveVoterRequest(1, -1, 1, new ReplicaKey(3, DirectoryId.Zero))).Error);
+            Call<RemoveVoterResponse>(node, new RemoveVoterRequest(1, -1, 1, new ReplicaKey(3, DirectoryId.Zero))).Error);
         Assert.Equal(RaftError.InvalidRequest, Update(node, VoterOf(3) with { KRaftVersionMin = 1, KRaftVersionMax = 0 }).Error);
         Assert.Equal(RaftError.InvalidRequest, Update(node, VoterOf(3) with { KRaftVersionMax = 0 }).Error);
         Assert.Equal(RaftError.InvalidRequest, Update(node, VoterOf(3) with { Endpoints = [] }).Error);
@@ -67,7 +67,7 @@ public sealed class VoterChangeTests
     {
         var node = Lead(isRecorded: true);
         Step(node, new AddVoterRequest(1, -1, 1, KeyOf(4), Endpoints, true));
-        Assert.Equal(expected, Ask<AddVoterResponse>(node, Versions(Sent<KRaftVersionRequest>(), error, min, max)).Error);
+        Assert.Equal(expected, Call<AddVoterResponse>(node, Versions(Sent<KRaftVersionRequest>(), error, min, max)).Error);
         Assert.Equal(3, node.Voters.Count);
     }
 
@@ -76,8 +76,8 @@ public sealed class VoterChangeTests
     {
         var node = Lead(isRecorded: true);
         Fetch(node, 4, node.EndOffset);
-        Step(node, new AddVoterRequest(1, 4, 1, KeyOf(4), Endpoints, AnswerWhenCommitted: false));
-        Assert.Equal(RaftError.None, Ask<AddVoterResponse>(node, Versions(Sent<KRaftVersionRequest>())).Error);
+        Step(node, new AddVoterRequest(1, 4, 1, KeyOf(4), Endpoints, AckWhenCommitted: false));
+        Assert.Equal(RaftError.None, Call<AddVoterResponse>(node, Versions(Sent<KRaftVersionRequest>())).Error);
         Assert.Equal(4, Assert.IsType<VotersChange>(_written[^1].Control).Voters.Count);
         // Still one at a time.
         Assert.Equal(RaftError.RequestTimedOut, Remove(node, 3).Error);
@@ -181,13 +181,13 @@ public sealed class VoterChangeTests
     private static Voter VoterOf(int id) => new(KeyOf(id), Endpoints, 0, 1);
 
     private AddVoterResponse Add(RaftNode node, int id) =>
-        Ask<AddVoterResponse>(node, new AddVoterRequest(1, -1, 1, KeyOf(id), Endpoints, true));
+        Call<AddVoterResponse>(node, new AddVoterRequest(1, -1, 1, KeyOf(id), Endpoints, true));
 
     private RemoveVoterResponse Remove(RaftNode node, int id) =>
-        Ask<RemoveVoterResponse>(node, new RemoveVoterRequest(1, -1, 1, KeyOf(id)));
+        Call<RemoveVoterResponse>(node, new RemoveVoterRequest(1, -1, 1, KeyOf(id)));
 
     private UpdateVoterResponse Update(RaftNode node, Voter voter) =>
-        Ask<UpdateVoterResponse>(node, new UpdateVoterRequest(1, voter.Key.Id, 1, node.Epoch, voter));
+        Call<UpdateVoterResponse>(node, new UpdateVoterRequest(1, voter.Key.Id, 1, node.Epoch, voter));
 
     private static KRaftVersionResponse Versions(KRaftVersionRequest ask, RaftError error = RaftError.None, short min = 0, short max = 1) =>
         new(ask.CorrelationId, ask.Destination, 1, error, min, max);
@@ -197,7 +197,7 @@ public sealed class VoterChangeTests
 
     private void Fetch(RaftNode node, int id, long offset) => Step(node, Fetched(id, node, offset));
 
-    private T Ask<T>(RaftNode node, RaftMessage message) where T : RaftResponse
+    private T Call<T>(RaftNode node, RaftMessage message) where T : RaftResponse
     {
         Step(node, message);
         return Sent<T>();

@@ -12,37 +12,37 @@ public sealed class VoterTests
     public void A_vote_is_granted_once_per_epoch_and_sent_after_it_is_persisted()
     {
         var node = Start(new QuorumStateRecord(1, -1, null));
-        node.Step(Ask(2, 5), 0);
+        node.Step(NewVoteRequest(2, 5), 0);
         var ready = node.TakeReady();
         Assert.Equal((5, -1, 2), (ready.QuorumState!.LeaderEpoch, ready.QuorumState.LeaderId, ready.QuorumState.Voted!.Value.Id));
         Assert.True(Assert.IsType<RaftVoteResponse>(Assert.Single(ready.Messages)).Granted);
         node.Advance(ready, 0);
 
-        Assert.False(Vote(node, Ask(3, 5)));
-        Assert.True(Vote(node, Ask(2, 5)));
+        Assert.False(Vote(node, NewVoteRequest(3, 5)));
+        Assert.True(Vote(node, NewVoteRequest(2, 5)));
     }
 
     [Fact]
     public void A_vote_is_remembered_through_a_restart()
     {
         var node = Start(new QuorumStateRecord(5, -1, new ReplicaKey(2, new DirectoryId(7, 2))));
-        Assert.False(Vote(node, Ask(3, 5)));
-        Assert.True(Vote(node, Ask(2, 5)));
+        Assert.False(Vote(node, NewVoteRequest(3, 5)));
+        Assert.True(Vote(node, NewVoteRequest(2, 5)));
         // The same id on another disk is another replica (KIP-853).
-        Assert.False(Vote(node, Ask(2, 5) with { Candidate = new ReplicaKey(2, new DirectoryId(9, 9)) }));
+        Assert.False(Vote(node, NewVoteRequest(2, 5) with { Candidate = new ReplicaKey(2, new DirectoryId(9, 9)) }));
     }
 
     [Fact]
     public void A_vote_is_remembered_through_a_failed_pre_vote()
     {
         var node = Start(new QuorumStateRecord(1, -1, null));
-        Assert.True(Vote(node, Ask(2, 5)));
+        Assert.True(Vote(node, NewVoteRequest(2, 5)));
         node.Tick(5_000);
         Assert.Equal(RoleKind.Prospective, node.Role);
-        Assert.False(Vote(node, Ask(3, 5), 5_000));
+        Assert.False(Vote(node, NewVoteRequest(3, 5), 5_000));
         node.Tick(50_000);
         Assert.Equal((RoleKind.Unattached, 5), (node.Role, node.Epoch));
-        Assert.False(Vote(node, Ask(3, 5), 50_000));
+        Assert.False(Vote(node, NewVoteRequest(3, 5), 50_000));
     }
 
     [Fact]
@@ -53,8 +53,8 @@ public sealed class VoterTests
         foreach (var request in Carry(node).OfType<RaftVoteRequest>().Where(request => request.PreVote))
             node.Step(new RaftVoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, 1, -1, true), 5_000);
         Assert.Equal((RoleKind.Candidate, 2), (node.Role, node.Epoch));
-        Assert.False(Vote(node, Ask(3, 2), 5_000));
-        Assert.True(Vote(node, Ask(3, 3), 5_000));
+        Assert.False(Vote(node, NewVoteRequest(3, 2), 5_000));
+        Assert.True(Vote(node, NewVoteRequest(3, 3), 5_000));
     }
 
     [Fact]
@@ -96,11 +96,11 @@ public sealed class VoterTests
     public void A_voter_that_knows_the_leader_of_an_epoch_grants_no_vote_in_it_even_after_losing_the_leader()
     {
         var node = Start(new QuorumStateRecord(5, 2, null));
-        Assert.False(Vote(node, Ask(3, 5)));
+        Assert.False(Vote(node, NewVoteRequest(3, 5)));
         node.Tick(10_000);
         Assert.Equal(RoleKind.Prospective, node.Role);
-        Assert.False(Vote(node, Ask(3, 5), 10_000));
-        Assert.True(Vote(node, Ask(3, 6), 10_000));
+        Assert.False(Vote(node, NewVoteRequest(3, 5), 10_000));
+        Assert.True(Vote(node, NewVoteRequest(3, 6), 10_000));
     }
 
     [Theory]
@@ -111,7 +111,7 @@ public sealed class VoterTests
     public void A_vote_needs_a_log_that_is_complete(long offset, int epoch, bool granted)
     {
         var node = Start(new QuorumStateRecord(1, -1, null));
-        Assert.Equal(granted, Vote(node, Ask(2, 5) with { LastLog = new LogPosition(offset, epoch) }));
+        Assert.Equal(granted, Vote(node, NewVoteRequest(2, 5) with { LastLog = new LogPosition(offset, epoch) }));
         Assert.Equal(5, node.Epoch);
     }
 
@@ -120,21 +120,21 @@ public sealed class VoterTests
     {
         var node = Start(new QuorumStateRecord(5, -1, null));
         Carry(node);
-        Assert.True(Vote(node, Ask(2, 5) with { PreVote = true }));
-        Assert.True(Vote(node, Ask(3, 5) with { PreVote = true }));
+        Assert.True(Vote(node, NewVoteRequest(2, 5) with { PreVote = true }));
+        Assert.True(Vote(node, NewVoteRequest(3, 5) with { PreVote = true }));
         Assert.Equal(5, node.Epoch);
-        Assert.True(Vote(node, Ask(3, 5)));
+        Assert.True(Vote(node, NewVoteRequest(3, 5)));
     }
 
     [Fact]
     public void A_follower_that_hears_its_leader_refuses_a_pre_vote()
     {
         var node = Start(new QuorumStateRecord(5, 2, null));
-        Assert.True(Vote(node, Ask(3, 5) with { PreVote = true }));
+        Assert.True(Vote(node, NewVoteRequest(3, 5) with { PreVote = true }));
 
         node = Start(new QuorumStateRecord(5, 2, null));
-        Answer(node, fetch => fetch);
-        Assert.False(Vote(node, Ask(3, 5) with { PreVote = true }));
+        Respond(node, fetch => fetch);
+        Assert.False(Vote(node, NewVoteRequest(3, 5) with { PreVote = true }));
         Assert.Equal(2, node.LeaderId);
     }
 
@@ -155,7 +155,7 @@ public sealed class VoterTests
     {
         var node = Start(null, new RaftLogState(0, 5, [new EpochStart(1, 0), new EpochStart(7, 3)], null, null, []));
         Assert.Equal(7, node.Epoch);
-        Assert.False(Vote(node, Ask(2, 6) with { LastLog = new LogPosition(9, 5) }));
+        Assert.False(Vote(node, NewVoteRequest(2, 6) with { LastLog = new LogPosition(9, 5) }));
     }
 
     [Fact]
@@ -165,10 +165,10 @@ public sealed class VoterTests
         foreach (var entry in new RaftEntry[] { new(3, 1, 5, default), new(1, 1, 5, default), new(2, 1, 6, default),
             new(2, 0, 5, default) })
         {
-            Answer(node, fetch => fetch with { HighWatermark = 9, Entries = [entry] });
+            Respond(node, fetch => fetch with { HighWatermark = 9, Entries = [entry] });
             Assert.Equal(2, node.EndOffset);
         }
-        Answer(node, fetch => fetch with { HighWatermark = 3, Entries = [new RaftEntry(2, 2, 5, new byte[1])] });
+        Respond(node, fetch => fetch with { HighWatermark = 3, Entries = [new RaftEntry(2, 2, 5, new byte[1])] });
         Assert.Equal((4, 3), (node.EndOffset, node.HighWatermark));
     }
 
@@ -177,11 +177,11 @@ public sealed class VoterTests
     {
         var node = Start(
             new QuorumStateRecord(5, 2, null), new RaftLogState(0, 6, [new EpochStart(1, 0), new EpochStart(3, 2)], null, null, []));
-        Answer(node, fetch => fetch with { Diverging = new LogPosition(4, 2) });
+        Respond(node, fetch => fetch with { Diverging = new LogPosition(4, 2) });
         Assert.Equal(2, node.EndOffset);
         node = Start(
             new QuorumStateRecord(5, 2, null), new RaftLogState(0, 6, [new EpochStart(1, 0), new EpochStart(3, 2)], null, null, []));
-        Answer(node, fetch => fetch with { Diverging = new LogPosition(4, 3) });
+        Respond(node, fetch => fetch with { Diverging = new LogPosition(4, 3) });
         Assert.Equal(4, node.EndOffset);
     }
 
@@ -189,13 +189,13 @@ public sealed class VoterTests
     public void Committed_records_are_never_truncated()
     {
         var node = Start(new QuorumStateRecord(5, 2, null));
-        Answer(node, fetch => fetch with { HighWatermark = 2 });
-        Answer(node, fetch => fetch with { Diverging = new LogPosition(1, 1) });
+        Respond(node, fetch => fetch with { HighWatermark = 2 });
+        Respond(node, fetch => fetch with { Diverging = new LogPosition(1, 1) });
         Assert.Equal((2, 2), (node.EndOffset, node.HighWatermark));
     }
 
     /// <summary>Responds to the follower's next fetch. Another fetch follows each response, at once or after a backoff.</summary>
-    private static void Answer(RaftNode node, Func<RaftFetchResponse, RaftFetchResponse> change)
+    private static void Respond(RaftNode node, Func<RaftFetchResponse, RaftFetchResponse> change)
     {
         for (var nowMs = 0; nowMs < 1_900; nowMs += 50)
         {
@@ -213,7 +213,7 @@ public sealed class VoterTests
         new(new RaftOptions(Local), disk
             ?? new RaftLogState(0, Log.Offset, [new EpochStart(Log.Epoch, 0)], null, null, []), saved, Voters, new Random(1), 0);
 
-    private static RaftVoteRequest Ask(int candidate, int epoch) =>
+    private static RaftVoteRequest NewVoteRequest(int candidate, int epoch) =>
         new(1, candidate, 1, epoch, new ReplicaKey(candidate, new DirectoryId(7, (ulong)candidate)), null, Log, false);
 
     private static bool Vote(RaftNode node, RaftVoteRequest request, long nowMs = 0)

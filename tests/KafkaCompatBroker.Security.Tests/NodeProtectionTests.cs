@@ -27,7 +27,7 @@ public sealed class NodeProtectionTests
         SteppedTime time = new();
         NodeProtection protection = new(config, static () => MetadataImage.Empty, time, warnings.Add);
         protection.Of(config.Listeners[0]);
-        protection.AtControllers();
+        protection.ForControllerConnections();
 
         using IDisposable watch = protection.WatchCertificates();
         Assert.Contains("CONTROLLER has no trust store", Assert.Single(warnings), StringComparison.Ordinal);

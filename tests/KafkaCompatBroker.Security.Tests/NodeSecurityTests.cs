@@ -15,7 +15,7 @@ public sealed class NodeSecurityTests
             new("NODES", new ConfigResolver(ofFile), () => DynamicBrokerConfigs.None with { OfBroker = dynamic });
         NodeSecurity security = NodeSecurity.From(properties, "SASL_PLAINTEXT", "PLAIN", TimeProvider.System, Assert.Fail);
         dynamic[Property] = "a.B required username=node password=new;";
-        ISaslClient? client = await security.BeginLogInAsync("localhost", CancellationToken.None);
+        ISaslClient? client = await security.BeginAuthenticationAsync("localhost", CancellationToken.None);
         Assert.Equal(new PlainClient("node", "new").First(), client!.First());
     }
 

@@ -82,7 +82,7 @@ public sealed class ParserFuzzTests
         Fuzz.Bytes([Encoding.UTF8.GetBytes($"n,a=ann,\u0001auth=Bearer {JwtKeysTests.SignedByRsa()}\u0001x=y\u0001\u0001")], message =>
         {
             OAuthExchange exchange = new(new(null, [], 0, "sub") { IsForSigned = true }, keys.FindSignatureProblem, static () => 1);
-            return IsOnly("ann", exchange.Take(message));
+            return IsOnly("ann", exchange.Evaluate(message));
         });
     }
 
@@ -90,7 +90,7 @@ public sealed class ParserFuzzTests
     public void Plain_messages()
     {
         PlainUsers users = new(new Dictionary<string, string> { ["user_ann"] = "secret" });
-        Fuzz.Bytes(["ann\0ann\0secret"u8.ToArray()], message => IsOnly("ann", new PlainExchange(users).Take(message)));
+        Fuzz.Bytes(["ann\0ann\0secret"u8.ToArray()], message => IsOnly("ann", new PlainExchange(users).Evaluate(message)));
     }
 
     [Fact]
@@ -98,13 +98,13 @@ public sealed class ParserFuzzTests
     {
         ScramCredential stored = ScramCredential.Of(ScramHash.Sha256, "pencil", [1], 1, new SaslIdentity("a,n"));
         ScramClient client = new(ScramHash.Sha256, "a,n", "pencil", "client");
-        byte[] last = client.Next(Begin().Take(client.First()).Answer)!;
-        Fuzz.Bytes([client.First()], first => Begin().Take(first).Refusal is null);
+        byte[] last = client.Next(Begin().Evaluate(client.First()).Response)!;
+        Fuzz.Bytes([client.First()], first => Begin().Evaluate(first).ErrorMessage is null);
         Fuzz.Bytes([last], message =>
         {
             ScramExchange exchange = Begin();
-            exchange.Take(client.First());
-            return IsOnly("a,n", exchange.Take(message));
+            exchange.Evaluate(client.First());
+            return IsOnly("a,n", exchange.Evaluate(message));
         });
 
         ScramExchange Begin() => new(ScramHash.Sha256, (_, _) => stored, "server");
@@ -121,6 +121,6 @@ public sealed class ParserFuzzTests
 
     private static bool Authenticates(byte[] header, byte[] claims) =>
         new OAuthExchange(new("i", ["kafka"], 0, "sub") { Scopes = ["s"] }, static _ => null, static () => 1)
-            .Take(new OAuthClient($"{Base64Url.EncodeToString(header)}.{Base64Url.EncodeToString(claims)}.", []).First())
+            .Evaluate(new OAuthClient($"{Base64Url.EncodeToString(header)}.{Base64Url.EncodeToString(claims)}.", []).First())
             .Identity is not null;
 }

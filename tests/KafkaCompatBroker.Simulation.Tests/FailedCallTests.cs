@@ -45,7 +45,7 @@ public sealed class FailedCallTests
         replica.Disk.IsFull = true;
 
         Assert.False(replica.Copy(12, highWatermark: 12, leaderStart: 9));
-        replica.KeepHouse();
+        replica.RunPeriodicTasks();
 
         Assert.Equal((9, 10), (replica.Log.LogStartOffset, replica.Log.LogEndOffset));
         Assert.True(replica.Log.SizeBytes < sizeBytes);

@@ -19,7 +19,7 @@ public sealed class GroupMutantTests(ITestOutputHelper output)
         new("shows_offsets_of_open_transactions", "Groups/Offsets/OffsetQueries.cs",
             "bool hasPending = requireStable && offsets.HasPending(groupId);", "bool hasPending = false;"),
         new("commits_transactions_at_once", "Groups/Offsets/OffsetCommands.cs",
-            "step.BelongTo(request.ProducerId, request.ProducerEpoch);", ""),
+            "step.MarkTransactional(request.ProducerId, request.ProducerEpoch);", ""),
         new("takes_commits_of_older_generations", "Groups/Classic/ClassicGroup.cs",
             "if (generationOrEpoch != Generation) return ErrorCode.IllegalGeneration;", ""),
         new("hands_assignments_to_older_generations", "Groups/Classic/ClassicSync.cs",
@@ -43,7 +43,8 @@ public sealed class GroupMutantTests(ITestOutputHelper output)
         new("prunes_the_snapshot_that_is_needed", "SharedPartitions/ShareStateShard.cs", "new PruneShareState(FirstNeededOffset)",
             "new PruneShareState(FirstNeededOffset + 1)"),
         new("gives_tasks_that_others_own", "Groups/Streams/TaskReconciliation.cs", "group.IsFree(task, member.MemberId) && ", ""),
-        new("tells_tasks_only_once", "Groups/Streams/StreamsAnswer.cs", " || group.Talk.Reminds(after, owned, nowMs)", ""),
+        new("tells_tasks_only_once", "Groups/Streams/StreamsResponseBuilder.cs",
+        " || group.SoftState.ShouldResendAssignment(after, owned, nowMs)", ""),
     ]);
 
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];

@@ -28,8 +28,8 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         new("drops_a_laggard_before_the_controller", InSync, "if (_assignment.Isr.Contains(replica))",
             "if (_proposal is null && _assignment.Isr.Contains(replica))"),
         new("waits_for_laggards_for_ever", InSync, "members.Length < _assignment.Isr.Count", "false"),
-        new("keeps_a_refused_fetch_session", "Partitions/OutgoingFetches.cs", "_session.Refused(response.ErrorCode);", ""),
-        new("keeps_the_high_watermark_to_itself", "Partitions/FetchSession.cs", "answer.HighWatermark != _answeredHighWatermark", "false"),
+        new("keeps_a_refused_fetch_session", "Partitions/OutgoingFetches.cs", "_session.HandleError(response.ErrorCode);", ""),
+        new("keeps_the_high_watermark_to_itself", "Partitions/FetchSession.cs", "response.HighWatermark != _sentHighWatermark", "false"),
     ]);
 
     private static readonly Mutant[] OfControllerAndCoordinators = Mutant.In("Coordination",
@@ -40,7 +40,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         new("prefers_the_last_leader_to_eligible_replicas", Transition, " && elr.Length == 0", ""),
         new("elects_whoever_is_up", Transition, "if (Election == ElectionKind.Unclean)", "if (true)"),
         new("takes_proposals_of_old_epochs", "Controller/AlterPartitionCommand.cs",
-            "wish.PartitionEpoch < partition.PartitionEpoch", "false"),
+            "proposal.PartitionEpoch < partition.PartitionEpoch", "false"),
         new("leaves_decided_transactions_unfinished", "Transactions/TransactionShard.cs",
             "foreach (TransactionState state in _states.Values)", "foreach (var state in _states.Values.Where(one => !one.IsPrepared))"),
     ]);
@@ -59,12 +59,12 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
 
     private static readonly Mutant[] OfBroker = Mutant.In("Broker",
     [
-        new("truncates_to_the_high_watermark", "Partitions/Partition.cs", "if (isNewEpoch && _leader.IsLeader)",
-            "if (isNewEpoch && !_leader.IsLeader) { Log.TruncateTo(_leader.HighWatermark, nowMs); "
-            + "_leader.Truncated(Log.LogStartOffset, Log.LogEndOffset); } else if (isNewEpoch)"),
+        new("truncates_to_the_high_watermark", "Partitions/Partition.cs", "if (isNewEpoch && _replica.IsLeader)",
+            "if (isNewEpoch && !_replica.IsLeader) { Log.TruncateTo(_replica.HighWatermark, nowMs); "
+            + "_replica.Truncated(Log.LogStartOffset, Log.LogEndOffset); } else if (isNewEpoch)"),
         new("acknowledges_when_it_is_deposed", "Partitions/Partition.cs", "ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower",
             "ErrorCode.KafkaStorageError : ErrorCode.None"),
-        new("ignores_the_epoch_of_a_copy", "Partitions/PartitionReader.cs", "asked.LastFetchedEpoch >= 0 &&", "false &&"),
+        new("ignores_the_epoch_of_a_copy", "Partitions/PartitionReader.cs", "requested.LastFetchedEpoch >= 0 &&", "false &&"),
         new("refuses_a_retry_behind_five_batches", "Handlers/Data/LateRetry.cs", "found is { } written",
             "found is { } written && leaderEpoch < 0"),
         new("acknowledges_a_late_retry_without_a_search", "Handlers/Data/LateRetry.cs", "log.Producers.FindInLog(batch)",
@@ -91,7 +91,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         [
             new("does_not_repeat_a_sync_that_found_no_room", "Partitions/PartitionWriter.cs",
                 "if (!RequireSyncIfDue() && !Replica.AwaitsSync) return;", "if (_syncs is not null || !RequireSyncIfDue()) return;"),
-            new("fetches_before_its_sync", "Partitions/Partition.cs", " && !_leader.AwaitsSync", ""),
+            new("fetches_before_its_sync", "Partitions/Partition.cs", " && !_replica.AwaitsSync", ""),
             new("keeps_fetching_nothing_after_its_return", "Partitions/Directories/ReplicaWithdrawals.cs",
                 "partition.IsWithdrawn = false;", ""),
             new("counts_a_refused_batch_as_appended", "Partitions/PartitionWriter.cs", "long logEndOffset = state.Log.LogEndOffset;",

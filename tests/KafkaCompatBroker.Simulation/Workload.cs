@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Simulation;
 /// </summary>
 internal sealed class Workload(History history, SimulatedRandom random)
 {
-    private long _lastAsked;
+    private long _lastCorrelationId;
     private long _progressFrom = long.MaxValue;
 
     public void Propose()
@@ -34,14 +34,14 @@ internal sealed class Workload(History history, SimulatedRandom random)
         }
     }
 
-    public void Answered(RaftResponse answer)
+    public void Answered(RaftResponse response)
     {
-        if (answer.Error != RaftError.None)
+        if (response.Error != RaftError.None)
         {
-            if (answer.Error == RaftError.RequestTimedOut) history.Coverage.Reach(Point.VoterChangeBlocked);
+            if (response.Error == RaftError.RequestTimedOut) history.Coverage.Reach(Point.VoterChangeBlocked);
             return;
         }
-        history.Coverage.Reach(answer is AddVoterResponse ? Point.VoterAdded : Point.VoterRemoved);
+        history.Coverage.Reach(response is AddVoterResponse ? Point.VoterAdded : Point.VoterRemoved);
     }
 
     /// <summary>From now on something new must be committed everywhere.</summary>
@@ -73,17 +73,18 @@ internal sealed class Workload(History history, SimulatedRandom random)
                 node.Port++;
                 break;
             case 3 or 4 when Removable(leader, node) is { } key:
-                history.Network.Ask(leader, new RemoveVoterRequest(++_lastAsked, -1, leader.Id, key));
+                history.Network.SendFromClient(leader, new RemoveVoterRequest(++_lastCorrelationId, -1, leader.Id, key));
                 break;
             case 5:
                 // A directory that the operator mistyped.
-                history.Network.Ask(
+                history.Network.SendFromClient(
                     leader, new AddVoterRequest(
-                        ++_lastAsked, -1, leader.Id, node.Key with { DirectoryId = new DirectoryId(99, 99) }, node.Endpoints, true));
+                        ++_lastCorrelationId, -1, leader.Id, node.Key with { DirectoryId = new DirectoryId(99, 99) }, node.Endpoints,
+                        true));
                 break;
             default:
-                history.Network.Ask(
-                    leader, new AddVoterRequest(++_lastAsked, -1, leader.Id, node.Key, node.Endpoints, random.Next(2) == 0));
+                history.Network.SendFromClient(
+                    leader, new AddVoterRequest(++_lastCorrelationId, -1, leader.Id, node.Key, node.Endpoints, random.Next(2) == 0));
                 break;
         }
     }

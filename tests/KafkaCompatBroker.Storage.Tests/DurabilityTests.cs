@@ -30,7 +30,7 @@ public class DurabilityTests
         using var home = new TestDirectory();
         var lane = new ManualLane();
         LogConfig config = TestLog.Config() with { SegmentBytes = 300 };
-        using PartitionLog log = Open(home.Path, lane, config, new MappedFileStore(home.Path));
+        using PartitionLog log = Open(home.Path, lane, config, new LocalFileStore(home.Path));
         for (int at = 0; at < 12; at++)
         {
             log.Append(Batches.Of($"value-{at}"), new AppendContext(0, Policies.AppendOrigin.Client, TestLog.NowMs));
@@ -102,7 +102,7 @@ public class DurabilityTests
 
     private static long RecoveryPointOnDisk(TestLog test)
         => OffsetCheckpoint.Read(
-            new MappedFileStore(test.Path), OffsetCheckpoint.RecoveryPointFile)![(TestLog.Partition.Topic, TestLog.Partition.Partition)];
+            new LocalFileStore(test.Path), OffsetCheckpoint.RecoveryPointFile)![(TestLog.Partition.Topic, TestLog.Partition.Partition)];
 
     private static PartitionLog Open(string root, IStorageLane lane, LogConfig config, IFileStore store)
     {

@@ -99,8 +99,8 @@ public class GoldenDirectoryTests
         {
             long time = ask.GetProperty("ask").GetInt64();
             TimestampedOffset found = (time == -3 ? log.MaxTimestamp() : log.FindByTimestamp(time)) ?? new TimestampedOffset(-1, -1, -1);
-            var answer = new TimestampedOffset(Number(ask, "timestamp"), Number(ask, "offset"), (int)Number(ask, "leaderEpoch"));
-            Assert.Equal((log.TopicPartition, time, answer), (log.TopicPartition, time, found));
+            var response = new TimestampedOffset(Number(ask, "timestamp"), Number(ask, "offset"), (int)Number(ask, "leaderEpoch"));
+            Assert.Equal((log.TopicPartition, time, response), (log.TopicPartition, time, found));
         }
 
         foreach (JsonElement epoch in expected.GetProperty("epochs").EnumerateArray())

@@ -254,7 +254,7 @@ public class LogStoreTests
     public void Meta_properties_round_trip_and_nonsense_is_named()
     {
         using var home = new TestDirectory();
-        var store = new MappedFileStore(home.Path);
+        var store = new LocalFileStore(home.Path);
         Assert.Null(MetaProperties.Read(store));
         var meta = new MetaProperties("qO9vsQKmeikZtSxBHtoZqQ", 4, Uuid.Parse("JRswrvvkE2FRomyWUWpHow"));
         meta.Write(store, DateTimeOffset.UnixEpoch);
@@ -277,6 +277,6 @@ public class LogStoreTests
     {
         using var home = new TestDirectory();
         File.WriteAllText(Path.Combine(home.Path, OffsetCheckpoint.RecoveryPointFile), content);
-        Assert.Null(OffsetCheckpoint.Read(new MappedFileStore(home.Path), OffsetCheckpoint.RecoveryPointFile));
+        Assert.Null(OffsetCheckpoint.Read(new LocalFileStore(home.Path), OffsetCheckpoint.RecoveryPointFile));
     }
 }

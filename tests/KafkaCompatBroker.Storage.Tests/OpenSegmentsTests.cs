@@ -102,7 +102,7 @@ public class OpenSegmentsTests
     {
         LogStore store = LogStore.Open(
             new LogStoreOptions { Directories = [home.Path] }, TimeProvider.System, NullLogger.Instance,
-            path => new MappedFileStore(path) { OpenSegments = open });
+            path => new LocalFileStore(path) { OpenSegments = open });
         store.Load(_ => TestLog.Config());
         return store;
     }

@@ -94,7 +94,7 @@ public class RunRecordTests
         FaultyFileStore? disk = null;
         var options = new LogStoreOptions { Directories = [home.Path, other.Path] };
         using (LogStore store = LogStore.Open(options, TimeProvider.System, NullLogger.Instance, path =>
-            path == home.Path ? disk = new FaultyFileStore(path) : new MappedFileStore(path)))
+            path == home.Path ? disk = new FaultyFileStore(path) : new LocalFileStore(path)))
         {
             store.Load(_ => Config);
             store.BeginRun(Epoch);

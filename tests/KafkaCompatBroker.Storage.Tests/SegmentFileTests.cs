@@ -52,7 +52,7 @@ public class SegmentFileTests
         segment.StartEmpty();
         byte[] batch = Batches.Of("value");
         segment.Append(batch);
-        segment.RestIfIdle(TestLog.NowMs, idleMs: 0, isActive: false);
+        segment.CloseIfIdle(TestLog.NowMs, idleMs: 0, isActive: false);
         byte[] read = new byte[batch.Length];
         var reader = new Thread(() => Assert.Equal(batch.Length, segment.ReadInto(0, read)));
         disk.AfterRename = path =>

@@ -10,7 +10,7 @@ public static class Eventually
 {
     private const int PauseMsMax = 50;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     public static Task UntilAsync(Func<bool> holds, [CallerArgumentExpression(nameof(holds))] string what = "") =>
         UntilAsync(holds, () => what);
@@ -43,15 +43,15 @@ public static class Eventually
 
     /// <summary>Polls repeatedly and returns the first result that satisfies the condition.</summary>
     /// <exception cref="TimeoutException">No result satisfied the condition; the message describes the last one.</exception>
-    public static async Task<T> UntilAsync<T>(Func<Task<T>> ask, Func<T, bool> isRight, Func<T, string>? describe = null)
+    public static async Task<T> UntilAsync<T>(Func<Task<T>> poll, Func<T, bool> isExpected, Func<T, string>? describe = null)
     {
         long started = Stopwatch.GetTimestamp();
         for (int pauseMs = 2; ; pauseMs = Math.Min(2 * pauseMs, PauseMsMax))
         {
-            T seen = await ask();
-            if (isRight(seen)) return seen;
-            if (Stopwatch.GetElapsedTime(started) > Patience)
-                throw new TimeoutException($"Gave up after {Patience.TotalSeconds} s: {describe?.Invoke(seen) ?? seen?.ToString()}");
+            T seen = await poll();
+            if (isExpected(seen)) return seen;
+            if (Stopwatch.GetElapsedTime(started) > WaitTimeout)
+                throw new TimeoutException($"Gave up after {WaitTimeout.TotalSeconds} s: {describe?.Invoke(seen) ?? seen?.ToString()}");
             await Task.Delay(pauseMs);
         }
     }

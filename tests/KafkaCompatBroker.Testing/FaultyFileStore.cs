@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Testing;
 /// <summary>The local file system with a disk that is full or broken when the test says so.</summary>
 public sealed class FaultyFileStore(string root) : IFileStore
 {
-    private readonly MappedFileStore _inner = new(root);
+    private readonly LocalFileStore _inner = new(root);
 
     /// <summary>Every allocation and every write of a side file fails for lack of space.</summary>
     public bool IsFull { get; set; }
@@ -209,7 +209,7 @@ public sealed class FaultyFileStore(string root) : IFileStore
 
         public void Truncate(int length) => inner.Truncate(length);
 
-        public void Rest() => inner.Rest();
+        public void CloseDescriptor() => inner.CloseDescriptor();
 
         public void Move(string path, Action rename) => inner.Move(path, rename);
 

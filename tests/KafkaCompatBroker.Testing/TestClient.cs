@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Testing;
 public sealed class TestClient : IDisposable
 {
     private const int LengthBytes = 4;
-    private static readonly TimeSpan AnswerTimeMax = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(20);
 
     private readonly TcpClient _socket;
     private readonly Stream _stream;
@@ -78,7 +78,7 @@ public sealed class TestClient : IDisposable
     public async Task<TResponse> ReceiveAsync<TResponse>(ApiKey api, short version)
         where TResponse : IMessage<TResponse>
     {
-        byte[] frame = await ReceiveFrameAsync().WaitAsync(AnswerTimeMax);
+        byte[] frame = await ReceiveFrameAsync().WaitAsync(ResponseTimeout);
         return Decode<TResponse>(frame, api, version);
     }
 
@@ -88,7 +88,7 @@ public sealed class TestClient : IDisposable
         byte[] one = new byte[1];
         try
         {
-            return await _stream.ReadAsync(one).AsTask().WaitAsync(AnswerTimeMax) == 0;
+            return await _stream.ReadAsync(one).AsTask().WaitAsync(ResponseTimeout) == 0;
         }
         catch (IOException)
         {

@@ -31,7 +31,8 @@ public sealed class TerminalTests(ToolCluster cluster)
     public async Task Only_a_terminal_gets_progress_and_aligned_fields(bool isTerminal)
     {
         string topic = await cluster.NewTopicAsync(replicas: string.Join(',', Enumerable.Repeat(1, 11)));
-        CommandResult sent = await ToolRun.ToEndAsync(cluster.Line($"console-producer --topic {topic}"), "a\nb\n", isTerminal, new Hurry());
+        CommandResult sent = await ToolRun.ToEndAsync(
+            cluster.Line($"console-producer --topic {topic}"), "a\nb\n", isTerminal, new FastClock());
         Assert.Equal(isTerminal ? "\r\e[K0 lines read\r\e[K2 lines read\r\e[K" : "", sent.Errors);
         CommandResult described = await ToolRun.ToEndAsync(cluster.Line($"topics --describe --topic {topic}"), "", isTerminal);
         Assert.Contains(isTerminal ? "\tPartition: 9 \t" : "\tPartition: 9\t", described.Output);
@@ -49,7 +50,7 @@ public sealed class TerminalTests(ToolCluster cluster)
     }
 
     /// <summary>A fast clock, on which any work appears to take long.</summary>
-    private sealed class Hurry : TimeProvider
+    private sealed class FastClock : TimeProvider
     {
         private int _seconds;
 

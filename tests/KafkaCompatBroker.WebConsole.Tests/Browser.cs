@@ -53,8 +53,8 @@ internal sealed class Browser(TestBroker broker, SocketsHttpHandler? handler = n
 
     public async Task<(int Status, string Body)> PostAsync(string name, string body)
     {
-        using HttpResponseMessage answer = await Http.PostAsync(name, new StringContent(body));
-        return ((int)answer.StatusCode, await answer.Content.ReadAsStringAsync());
+        using HttpResponseMessage response = await Http.PostAsync(name, new StringContent(body));
+        return ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
     }
 
     public void Dispose() => Http.Dispose();

@@ -157,8 +157,8 @@ public sealed class ConsoleAccessTests
         await using TestBroker broker =
             await SecuredBroker.StartAsync(("authorizer.class.name", authorizer), ("allow.everyone.if.no.acl.found", "true"));
         using TestClient ann = await broker.ConnectAsync("CLIENTS");
-        Assert.Equal(ErrorCode.None, (await ann.LogInAsync(new PlainClient("ann", "secret"))).ErrorCode);
-        await ann.SendAsync(Introduction.Of(new(Principal.UserType, "root"), IPAddress.Loopback), 0);
+        Assert.Equal(ErrorCode.None, (await ann.AuthenticateAsync(new PlainClient("ann", "secret"))).ErrorCode);
+        await ann.SendAsync(ConnectionHandover.Of(new(Principal.UserType, "root"), IPAddress.Loopback), 0);
         Assert.True(await ann.IsClosedByBrokerAsync());
     }
 
@@ -172,8 +172,8 @@ public sealed class ConsoleAccessTests
         await broker.AddUserAsync(ScramHash.Sha256, "carol", "two");
         Assert.Equal(401, await browser.StatusAsync("topics"));
 
-        using var answer = await browser.Http.PostAsync("login", new StringContent("""{"user":"carol","password":"two"}"""));
-        string cookie = Assert.Single(answer.Headers.GetValues("Set-Cookie"));
+        using var response = await browser.Http.PostAsync("login", new StringContent("""{"user":"carol","password":"two"}"""));
+        string cookie = Assert.Single(response.Headers.GetValues("Set-Cookie"));
         Assert.EndsWith("HttpOnly; SameSite=Strict", cookie, StringComparison.Ordinal);
         copy.Http.DefaultRequestHeaders.Add("Cookie", cookie.Split(';')[0]);
         Assert.Equal(200, await copy.StatusAsync("topics"));

@@ -18,27 +18,27 @@ public sealed class ActiveController(
     ControllerShell? local, ControllerChannel lifecycle, ControllerChannel requests, TimeSpan heartbeatTimeout, TimeSpan requestTimeout)
         : IActiveController
 {
-    public async Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)
+    public async Task<TResponse> SendAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
     {
-        (ControllerChannel channel, TimeSpan timeout) = call.TooLate is null ? (lifecycle, heartbeatTimeout) : (requests, requestTimeout);
+        (ControllerChannel channel, TimeSpan timeout) = call.OnTimeout is null ? (lifecycle, heartbeatTimeout) : (requests, requestTimeout);
         try
         {
             if (call.Client is { } client)
             {
                 using WireBuffer body = new();
                 request.Write(body, client.ApiVersion);
-                return (TResponse)await channel.PassOnAsync<TResponse>(
-                    client, body.ToArray(), local is null ? null : async () => await call.Here(local), timeout).ConfigureAwait(false);
+                return (TResponse)await channel.ForwardAsync<TResponse>(
+                    client, body.ToArray(), local is null ? null : async () => await call.Local(local), timeout).ConfigureAwait(false);
             }
 
-            return await channel.CallAsync(() => request, local is null ? null : () => call.Here(local), call.ErrorOf, timeout, token)
+            return await channel.CallAsync(() => request, local is null ? null : () => call.Local(local), call.ErrorOf, timeout, token)
                 .ConfigureAwait(false);
         }
-        catch (TimeoutException) when (call.TooLate is not null)
+        catch (TimeoutException) when (call.OnTimeout is not null)
         {
-            return call.TooLate();
+            return call.OnTimeout();
         }
     }
 
@@ -49,5 +49,5 @@ public sealed class ActiveController(
     /// <exception cref="TimeoutException">There is no leader, or it could not be reached.</exception>
     public Task<DescribeQuorumResponse> DescribeQuorumAsync() => requests.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
         static () => new DescribeQuorumRequest { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] },
-        null, static answer => answer.ErrorCode, heartbeatTimeout, CancellationToken.None);
+        null, static response => response.ErrorCode, heartbeatTimeout, CancellationToken.None);
 }

@@ -20,8 +20,8 @@ public sealed class BrokerWatch(
     int nodeId, ControllerShell controller, MetadataPublisher publisher, QuorumEndpoints endpoints, TimeProvider time, ILogger logger)
 {
     // An exiting process closes its sockets one by one, so probing goes on for about a second.
-    private const int KnocksMax = 9;
-    private const int FirstKnocksMax = 3;
+    private const int ProbesMax = 9;
+    private const int FirstProbesMax = 3;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(4);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
 
@@ -33,7 +33,8 @@ public sealed class BrokerWatch(
     public void Start()
     {
         _isWatching = true;
-        publisher.Follow(image => MeetVoters(image, image.Brokers.Keys), (_, after, changes) => MeetVoters(after, changes.ChangedBrokers));
+        publisher.Follow(
+            image => WatchVoters(image, image.Brokers.Keys), (_, after, changes) => WatchVoters(after, changes.ChangedBrokers));
         _ = FollowLeadershipAsync();
     }
 
@@ -43,11 +44,11 @@ public sealed class BrokerWatch(
     /// <param name="brokerId">The broker that sent it.</param>
     /// <param name="from">The address it came from.</param>
     /// <param name="closed">Cancelled when its connection ends.</param>
-    public void Heard(int brokerId, IPAddress from, CancellationToken closed)
+    public void OnHeartbeat(int brokerId, IPAddress from, CancellationToken closed)
     {
         if (!_isWatching || publisher.Image.Brokers.GetValueOrDefault(brokerId) is not { IsFenced: false } broker) return;
 
-        Watched watched = Meet(broker, (from.IsIPv4MappedToIPv6 ? from.MapToIPv4() : from).ToString());
+        Watched watched = Watch(broker, (from.IsIPv4MappedToIPv6 ? from.MapToIPv4() : from).ToString());
         lock (_lock)
         {
             if (watched.Closed == closed) return;
@@ -58,7 +59,7 @@ public sealed class BrokerWatch(
     }
 
     // Watches voters without waiting for a heartbeat: a broker that dies with the active controller never sends one to the next.
-    private void MeetVoters(MetadataImage image, IEnumerable<int> brokers)
+    private void WatchVoters(MetadataImage image, IEnumerable<int> brokers)
     {
         foreach (int id in brokers)
         {
@@ -68,12 +69,12 @@ public sealed class BrokerWatch(
             }
             else if (id != nodeId && endpoints.Find(id) is { } voter)
             {
-                Meet(broker, voter.Host);
+                Watch(broker, voter.Host);
             }
         }
     }
 
-    private Watched Meet(BrokerImage broker, string host)
+    private Watched Watch(BrokerImage broker, string host)
     {
         lock (_lock)
         {
@@ -87,11 +88,11 @@ public sealed class BrokerWatch(
     // on this node.
     private static async Task<List<IPEndPoint>> FindOpenAsync(BrokerImage broker, string host)
     {
-        IPEndPoint[] own = await Knocking.PortsAsync(host, 0).ConfigureAwait(false);
+        IPEndPoint[] own = await TcpProbe.ResolveAsync(host, 0).ConfigureAwait(false);
         List<IPEndPoint> open = [];
         foreach (NodeEndpoint listener in DirectListeners.Of(broker))
         {
-            foreach (IPEndPoint port in await Knocking.PortsAsync(listener.Host, listener.Port).ConfigureAwait(false))
+            foreach (IPEndPoint port in await TcpProbe.ResolveAsync(listener.Host, listener.Port).ConfigureAwait(false))
             {
                 bool isOwn = own.Any(one => IsSameHost(one.Address, port.Address));
                 if (isOwn && await IsOpenAsync(port).ConfigureAwait(false)) open.Add(port);
@@ -104,10 +105,10 @@ public sealed class BrokerWatch(
     // Retries, so that one lost packet does not leave the broker unwatched until it restarts.
     private static async Task<bool> IsOpenAsync(IPEndPoint port)
     {
-        KnockAnswer answer = KnockAnswer.Silent;
-        for (int knock = 0; knock < FirstKnocksMax && answer == KnockAnswer.Silent; knock++)
-            answer = await Knocking.AtAsync(port).ConfigureAwait(false);
-        return answer == KnockAnswer.Open;
+        ProbeResult response = ProbeResult.Silent;
+        for (int attempt = 0; attempt < FirstProbesMax && response == ProbeResult.Silent; attempt++)
+            response = await TcpProbe.ProbeAsync(port).ConfigureAwait(false);
+        return response == ProbeResult.Open;
     }
 
     private static bool IsSameHost(IPAddress one, IPAddress other) =>
@@ -118,9 +119,9 @@ public sealed class BrokerWatch(
         while (_isWatching)
         {
             Task change = endpoints.LeaderChange;
-            Watched[] unheard;
-            lock (_lock) unheard = endpoints.LeaderId == nodeId ? [.. _watched.Values] : [];
-            foreach (Watched watched in unheard) _ = SuspectAsync(watched);
+            Watched[] suspects;
+            lock (_lock) suspects = endpoints.LeaderId == nodeId ? [.. _watched.Values] : [];
+            foreach (Watched watched in suspects) _ = SuspectAsync(watched);
             await change.ConfigureAwait(false);
         }
     }
@@ -134,9 +135,9 @@ public sealed class BrokerWatch(
             await Task.Delay(FirstPause, time).ConfigureAwait(false);
 
         RetryPause pause = new(FirstPause, LongestPause);
-        for (int knock = 0; knock < KnocksMax && IsSuspect(watched); knock++)
+        for (int attempt = 0; attempt < ProbesMax && IsSuspect(watched); attempt++)
         {
-            if (controller.IsActive && await Knocking.AllRefuseAsync(ports).ConfigureAwait(false)) await FenceAsync(watched);
+            if (controller.IsActive && await TcpProbe.AllRefuseAsync(ports).ConfigureAwait(false)) await FenceAsync(watched);
             await Task.Delay(pause.Next(), time).ConfigureAwait(false);
         }
     }
@@ -154,14 +155,14 @@ public sealed class BrokerWatch(
             EarlyFencingOutcome outcome = await controller.ExecuteAsync(
                 (active, nowMs) => IsSuspect(watched)
                     ? active.FenceEarly(watched.Broker.Id, watched.Broker.Epoch, nowMs)
-                    : Decision<EarlyFencingOutcome>.Answer(EarlyFencingOutcome.None),
+                    : Decision<EarlyFencingOutcome>.WithoutRecords(EarlyFencingOutcome.None),
                 CancellationToken.None).ConfigureAwait(false);
             if (outcome == EarlyFencingOutcome.Fenced) BrokerLog.BrokerGone(logger, watched.Broker.Id);
             if (outcome == EarlyFencingOutcome.PartitionsMoved) EarlyFencingLog.PartitionsMoved(logger, watched.Broker.Id);
         }
         catch (NotLeaderException cause)
         {
-            BrokerLog.ChoreFailed(logger, cause.Message);
+            BrokerLog.ControllerTaskFailed(logger, cause.Message);
         }
     }
 

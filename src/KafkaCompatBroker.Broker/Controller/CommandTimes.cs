@@ -13,10 +13,10 @@ internal sealed class CommandTimes
     /// <summary>
     /// Records a command that has just been decided. The arguments are the <see cref="Stopwatch"/> ticks at which it arrived and started.
     /// </summary>
-    public void Decided(long cameTicks, long turnTicks)
+    public void Decided(long arrivedTicks, long turnTicks)
     {
         long span = RecentDurations.CurrentSpan;
-        Waiting.Add(span, Stopwatch.GetElapsedTime(cameTicks, turnTicks));
+        Waiting.Add(span, Stopwatch.GetElapsedTime(arrivedTicks, turnTicks));
         Deciding.Add(span, Stopwatch.GetElapsedTime(turnTicks));
     }
 }

@@ -4,13 +4,13 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>Describes how one request of a node is sent to the active controller.</summary>
-/// <param name="Here">Handles the request in this process.</param>
+/// <param name="Local">Handles the request in this process.</param>
 /// <param name="ErrorOf">Extracts from a remote response the error code that may be NOT_CONTROLLER.</param>
-/// <param name="TooLate">
+/// <param name="OnTimeout">
 /// Builds the response for a timeout. Null for lifecycle requests, which use their own connection and throw <see cref="TimeoutException"/>.
 /// </param>
 public readonly record struct ControllerCall<TResponse>(
-    Func<ControllerShell, Task<TResponse>> Here, Func<TResponse, ErrorCode> ErrorOf, Func<TResponse>? TooLate = null)
+    Func<ControllerShell, Task<TResponse>> Local, Func<TResponse, ErrorCode> ErrorOf, Func<TResponse>? OnTimeout = null)
 {
     /// <summary>
     /// The client on whose behalf the request is sent. The request then travels in an Envelope and is authorized for the client's
@@ -27,57 +27,57 @@ public static class ControllerCalls
     // The broker epoch is the offset of the next record, which is known because commands run one at a time.
     public static Task<BrokerRegistrationResponse> RegisterAsync(
         this IActiveController controller, BrokerRegistrationRequest request, CancellationToken token) =>
-        controller.AskAsync(request, new ControllerCall<BrokerRegistrationResponse>(
+        controller.SendAsync(request, new ControllerCall<BrokerRegistrationResponse>(
             shell => shell.ExecuteAsync((active, nowMs) => active.RegisterBroker(request, active.Image.Offset + 1, nowMs), token),
-            static answer => answer.ErrorCode), token);
+            static response => response.ErrorCode), token);
 
     public static Task<ControllerRegistrationResponse> RegisterControllerAsync(
         this IActiveController controller, ControllerRegistrationRequest request, CancellationToken token) =>
-        controller.AskAsync(request, new ControllerCall<ControllerRegistrationResponse>(
+        controller.SendAsync(request, new ControllerCall<ControllerRegistrationResponse>(
             shell => shell.ExecuteAsync((active, _) => active.RegisterController(request), token),
-            static answer => answer.ErrorCode), token);
+            static response => response.ErrorCode), token);
 
     public static Task<BrokerHeartbeatResponse> HeartbeatAsync(
         this IActiveController controller, BrokerHeartbeatRequest request, CancellationToken token) =>
-        controller.AskAsync(request, new ControllerCall<BrokerHeartbeatResponse>(
+        controller.SendAsync(request, new ControllerCall<BrokerHeartbeatResponse>(
             shell =>
             {
-                shell.Hear(request.BrokerId, request.BrokerEpoch);
+                shell.RenewSession(request.BrokerId, request.BrokerEpoch);
                 return shell.ExecuteAsync((active, nowMs) => active.BrokerHeartbeat(request, nowMs), token);
             },
-            static answer => answer.ErrorCode), token);
+            static response => response.ErrorCode), token);
 
     public static Task<AssignReplicasToDirsResponse> AssignReplicasToDirsAsync(
         this IActiveController controller, AssignReplicasToDirsRequest request, CancellationToken token) =>
-        controller.AskAsync(request, new ControllerCall<AssignReplicasToDirsResponse>(
+        controller.SendAsync(request, new ControllerCall<AssignReplicasToDirsResponse>(
             shell => shell.ExecuteAsync((active, _) => active.AssignReplicasToDirs(request), token),
-            static answer => answer.ErrorCode,
+            static response => response.ErrorCode,
             static () => new() { ErrorCode = TimedOut }), token);
 
     public static Task<AllocateProducerIdsResponse> AllocateProducerIdsAsync(
         this IActiveController controller, AllocateProducerIdsRequest request, CancellationToken token) =>
-        controller.AskAsync(request, new ControllerCall<AllocateProducerIdsResponse>(
+        controller.SendAsync(request, new ControllerCall<AllocateProducerIdsResponse>(
             shell => shell.ExecuteAsync((active, _) => active.AllocateProducerIds(request), token),
-            static answer => answer.ErrorCode,
+            static response => response.ErrorCode,
             static () => new() { ErrorCode = TimedOut }), token);
 
     public static Task<AlterPartitionResponse> AlterPartitionAsync(
         this IActiveController controller, AlterPartitionRequest request, CancellationToken token) =>
-        controller.AskAsync(request, new ControllerCall<AlterPartitionResponse>(
+        controller.SendAsync(request, new ControllerCall<AlterPartitionResponse>(
             shell => shell.ExecuteAsync((active, _) => active.AlterPartition(request), token),
-            static answer => answer.ErrorCode,
+            static response => response.ErrorCode,
             static () => new() { ErrorCode = TimedOut }), token);
 
     public static Task<CreateTopicsResponse> CreateTopicsAsync(
         this IActiveController controller, CreateTopicsRequest request, CancellationToken token) =>
-        controller.AskAsync(request, new ControllerCall<CreateTopicsResponse>(
+        controller.SendAsync(request, new ControllerCall<CreateTopicsResponse>(
             shell => shell.ExecuteAsync((active, _) => active.CreateTopics(request), token),
-            static answer => answer.Topics.FirstOrDefault()?.ErrorCode ?? ErrorCode.None,
+            static response => response.Topics.FirstOrDefault()?.ErrorCode ?? ErrorCode.None,
             () => WholeRequestErrors.To(request, TimedOut, TimedOut.Message())), token);
 
     public static Task<AlterConfigsResponse> AlterConfigsAsync(
         this IActiveController controller, AlterConfigsRequest request, RequestContext client, CancellationToken token) =>
-        controller.AskAsync(request, new ControllerCall<AlterConfigsResponse>(
+        controller.SendAsync(request, new ControllerCall<AlterConfigsResponse>(
             shell => shell.ExecuteAsync((active, _) => active.AlterConfigs(request), token),
             static response => response.Responses.FirstOrDefault()?.ErrorCode ?? ErrorCode.None,
             () => WholeRequestErrors.To(request, TimedOut, TimedOut.Message()))
@@ -87,9 +87,9 @@ public static class ControllerCalls
 
     public static Task<IncrementalAlterConfigsResponse> IncrementalAlterConfigsAsync(
         this IActiveController controller, IncrementalAlterConfigsRequest request, RequestContext client, CancellationToken token) =>
-        controller.AskAsync(request, new ControllerCall<IncrementalAlterConfigsResponse>(
+        controller.SendAsync(request, new ControllerCall<IncrementalAlterConfigsResponse>(
             shell => shell.ExecuteAsync((active, _) => active.IncrementalAlterConfigs(request), token),
-            static answer => answer.Responses.FirstOrDefault()?.ErrorCode ?? ErrorCode.None,
+            static response => response.Responses.FirstOrDefault()?.ErrorCode ?? ErrorCode.None,
             () => WholeRequestErrors.To(request, TimedOut, TimedOut.Message()))
         {
             Client = client,

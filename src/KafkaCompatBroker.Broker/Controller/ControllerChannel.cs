@@ -15,7 +15,7 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(20);
 
     // How long a controller that has lost leadership may still take to respond.
-    private static readonly TimeSpan LastWords = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan DeposedGracePeriod = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
     private NodeConnection? _connection;
@@ -46,9 +46,9 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
                     return await here().WaitAsync(token).ConfigureAwait(false);
                 if (Connection() is { } connection)
                 {
-                    Task<TResponse> asking = connection.CallAsync<TRequest, TResponse>(request(), left);
-                    TResponse answer = await UnlessDeposedAsync(asking, connection.Address, change, token).ConfigureAwait(false);
-                    if (errorOf(answer) != ErrorCode.NotController) return answer;
+                    Task<TResponse> call = connection.CallAsync<TRequest, TResponse>(request(), left);
+                    TResponse response = await UnlessDeposedAsync(call, connection.Address, change, token).ConfigureAwait(false);
+                    if (errorOf(response) != ErrorCode.NotController) return response;
                 }
             }
             catch (Exception cause) when (cause is IOException or WireFormatException or NotLeaderException)
@@ -69,21 +69,21 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
     }
 
     private async Task<bool> IsDownAsync(int id) => id != nodeId && endpoints.Find(id) is { } voter
-        && await Knocking.AllRefuseAsync(await Knocking.PortsAsync(voter.Host, voter.Port).ConfigureAwait(false)).ConfigureAwait(false);
+        && await TcpProbe.AllRefuseAsync(await TcpProbe.ResolveAsync(voter.Host, voter.Port).ConfigureAwait(false)).ConfigureAwait(false);
 
     // Waits for the response until another node is known to lead: a partitioned controller would otherwise block the caller for the whole
     // timeout. While no leader is known the wait goes on, because the controller may have executed the request and would reject a retry.
-    private async Task<T> UnlessDeposedAsync<T>(Task<T> answer, DnsEndPoint asked, Task change, CancellationToken token)
+    private async Task<T> UnlessDeposedAsync<T>(Task<T> response, DnsEndPoint target, Task change, CancellationToken token)
     {
-        while (await Task.WhenAny(answer, change).WaitAsync(token).ConfigureAwait(false) != answer)
+        while (await Task.WhenAny(response, change).WaitAsync(token).ConfigureAwait(false) != response)
         {
             change = endpoints.LeaderChange;
-            if (endpoints.LeaderId >= 0 && !asked.Equals(endpoints.Leader)) break;
+            if (endpoints.LeaderId >= 0 && !target.Equals(endpoints.Leader)) break;
         }
 
-        if (!answer.IsCompleted) await Task.WhenAny(answer, Task.Delay(LastWords, time, token)).ConfigureAwait(false);
-        return answer.IsCompleted
-            ? await answer.ConfigureAwait(false) : throw new IOException("The controller lost leadership before it responded.");
+        if (!response.IsCompleted) await Task.WhenAny(response, Task.Delay(DeposedGracePeriod, time, token)).ConfigureAwait(false);
+        return response.IsCompleted
+            ? await response.ConfigureAwait(false) : throw new IOException("The controller lost leadership before it responded.");
     }
 
     public void Dispose()

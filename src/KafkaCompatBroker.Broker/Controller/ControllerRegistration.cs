@@ -63,11 +63,11 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
     {
         try
         {
-            ControllerRegistrationResponse answer = await controller.RegisterControllerAsync(request, token).ConfigureAwait(false);
-            if (answer.ErrorCode == ErrorCode.None) return null;
+            ControllerRegistrationResponse response = await controller.RegisterControllerAsync(request, token).ConfigureAwait(false);
+            if (response.ErrorCode == ErrorCode.None) return null;
             // Metadata versions before 3.7 have no controller registrations; a retry succeeds after an upgrade.
-            if (answer.ErrorCode == ErrorCode.UnsupportedVersion) return UpgradePause;
-            BrokerLog.ControllerRegistrationFailed(logger, cluster.NodeId, answer.ErrorCode.ToString());
+            if (response.ErrorCode == ErrorCode.UnsupportedVersion) return UpgradePause;
+            BrokerLog.ControllerRegistrationFailed(logger, cluster.NodeId, response.ErrorCode.ToString());
         }
         catch (TimeoutException cause)
         {

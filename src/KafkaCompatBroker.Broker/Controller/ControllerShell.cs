@@ -41,7 +41,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     public async Task<TResponse> ExecuteAsync<TResponse>(
         Func<MetadataController, long, Decision<TResponse>> command, CancellationToken token)
     {
-        long cameTicks = Stopwatch.GetTimestamp();
+        long arrivedTicks = Stopwatch.GetTimestamp();
         Decision<TResponse> decision;
         await _turn.WaitAsync(token).ConfigureAwait(false);
         try
@@ -53,7 +53,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
                 if (epoch == NotActive) throw new NotLeaderException("This node is not the active controller.");
                 long turnTicks = Stopwatch.GetTimestamp();
                 decision = command(controller, _clock.NowMs);
-                Times.Decided(cameTicks, turnTicks);
+                Times.Decided(arrivedTicks, turnTicks);
             }
 
             int count = Math.Max(decision.Records.Count, decision.RecordsChecked);
@@ -77,9 +77,9 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     }
 
     /// <summary>Renews a broker's session at once, even if its heartbeat is queued behind other writes. Thread-safe.</summary>
-    public void Hear(int brokerId, long brokerEpoch)
+    public void RenewSession(int brokerId, long brokerEpoch)
     {
-        lock (_gate) controller.Hear(brokerId, brokerEpoch, _clock.NowMs);
+        lock (_gate) controller.RenewSession(brokerId, brokerEpoch, _clock.NowMs);
     }
 
     /// <summary>
@@ -123,7 +123,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     /// <summary>Gives the committed image to the controller, then to the publisher. The quorum calls this in log order.</summary>
     public void Publish(MetadataImage image, MetadataChanges changes)
     {
-        lock (_gate) controller.Show(image, changes);
+        lock (_gate) controller.SetImage(image, changes);
         publisher.Publish(image, changes);
     }
 

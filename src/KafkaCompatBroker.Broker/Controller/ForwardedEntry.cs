@@ -16,7 +16,7 @@ internal sealed class ForwardedEntry<TResponse>(ApiKey key, ControllerChannel co
     public Func<RequestContext, TResponse?>? Refuse { get; init; }
 
     public override void Start(RequestExchange exchange, ReadOnlyMemory<byte> body) =>
-        AnswerLater(exchange, CallAsync(exchange.Context, body));
+        RespondLater(exchange, CallAsync(exchange.Context, body));
 
     public override ValueTask<IMessage?> CallAsync(RequestContext context, ReadOnlyMemory<byte> body) =>
         Refuse?.Invoke(context) is { } refusal ? new(refusal) : new(ForwardAsync(context, body));
@@ -25,7 +25,7 @@ internal sealed class ForwardedEntry<TResponse>(ApiKey key, ControllerChannel co
     {
         try
         {
-            return await controller.PassOnAsync<TResponse>(context, body, here is null ? null : HereAsync, timeout).ConfigureAwait(false);
+            return await controller.ForwardAsync<TResponse>(context, body, here is null ? null : HereAsync, timeout).ConfigureAwait(false);
         }
         catch (TimeoutException cause)
         {

@@ -27,22 +27,22 @@ public static class Forwarding
     /// </summary>
     /// <exception cref="TimeoutException">No controller responded in time.</exception>
     /// <exception cref="CloseConnectionException">The controller rejected the Envelope.</exception>
-    internal static async Task<IMessage> PassOnAsync<TResponse>(
+    internal static async Task<IMessage> ForwardAsync<TResponse>(
         this ControllerChannel controller, RequestContext client, ReadOnlyMemory<byte> body, Func<Task<IMessage?>>? here, TimeSpan timeout)
         where TResponse : IMessage<TResponse>
     {
-        IMessage? answeredHere = null;
+        IMessage? localResponse = null;
         EnvelopeResponse answer = await controller.CallAsync<EnvelopeRequest, EnvelopeResponse>(
             () => ForwardedRequest.Seal(client, body), here is null ? null : HereAsync, static envelope => envelope.ErrorCode, timeout,
             client.Session.Closed).ConfigureAwait(false);
-        if (answeredHere is not null) return answeredHere;
+        if (localResponse is not null) return localResponse;
         if (answer.ErrorCode != ErrorCode.None || answer.ResponseData is not { } response)
             throw new CloseConnectionException($"the controller responded with {answer.ErrorCode}");
         return ForwardedRequest.Decode<TResponse>(response, client);
 
         async Task<EnvelopeResponse> HereAsync()
         {
-            answeredHere = await here!().ConfigureAwait(false);
+            localResponse = await here!().ConfigureAwait(false);
             return new EnvelopeResponse();
         }
     }

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Broker.Controller;
 /// </summary>
 public interface IActiveController
 {
-    Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)
+    Task<TResponse> SendAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>;
 }

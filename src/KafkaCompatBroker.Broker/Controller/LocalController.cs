@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Broker.Controller;
 /// </summary>
 public sealed class LocalController(ControllerShell controller) : IActiveController
 {
-    public Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)
+    public Task<TResponse> SendAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)
         where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse> => call.Here(controller);
+        where TResponse : IMessage<TResponse> => call.Local(controller);
 }

@@ -25,7 +25,7 @@ public sealed class TopicCreation(
     private const int RefusalsMax = 1_000;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Task> _underWay = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Task> _inFlight = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _refusals = new(StringComparer.Ordinal);
     private readonly RepeatedFailures _failures = new(time);
 
@@ -55,19 +55,19 @@ public sealed class TopicCreation(
     {
         lock (_gate)
         {
-            CreateTopicsRequest.CreatableTopic[] idle = [.. topics.Where(topic => !_underWay.ContainsKey(topic.Name))];
+            CreateTopicsRequest.CreatableTopic[] idle = [.. topics.Where(topic => !_inFlight.ContainsKey(topic.Name))];
             if (idle.Length > 0)
             {
                 Task creation = RequestAsync(idle, client);
-                foreach (CreateTopicsRequest.CreatableTopic topic in idle) _underWay[topic.Name] = creation;
+                foreach (CreateTopicsRequest.CreatableTopic topic in idle) _inFlight[topic.Name] = creation;
             }
 
-            return [.. topics.Select(topic => _underWay[topic.Name]).Distinct()];
+            return [.. topics.Select(topic => _inFlight[topic.Name]).Distinct()];
         }
     }
 
     /// <summary>The error of the last attempt to create a topic; null if none is recorded.</summary>
-    public string? RefusalOf(string topic)
+    public string? LastErrorOf(string topic)
     {
         lock (_gate) return _refusals.GetValueOrDefault(topic);
     }
@@ -79,10 +79,10 @@ public sealed class TopicCreation(
         try
         {
             var request = new CreateTopicsRequest { Topics = topics };
-            IMessage? answer = client is { Quota: not null } or { Authorizer.IsOn: true } && handlers is not null
+            IMessage? response = client is { Quota: not null } or { Authorizer.IsOn: true } && handlers is not null
                 ? await handlers.CallForAsync(client, request).ConfigureAwait(false)
                 : await controller.CreateTopicsAsync(request, CancellationToken.None).ConfigureAwait(false);
-            foreach (CreateTopicsResponse.CreatableTopicResult topic in (answer as CreateTopicsResponse)?.Topics ?? [])
+            foreach (CreateTopicsResponse.CreatableTopicResult topic in (response as CreateTopicsResponse)?.Topics ?? [])
             {
                 bool isThere = topic.ErrorCode is ErrorCode.None or ErrorCode.TopicAlreadyExists;
                 if (!isThere) Report(topic.Name, $"{topic.ErrorCode} {topic.ErrorMessage}");
@@ -97,7 +97,7 @@ public sealed class TopicCreation(
         finally
         {
             lock (_gate)
-                foreach (CreateTopicsRequest.CreatableTopic topic in topics) _underWay.Remove(topic.Name);
+                foreach (CreateTopicsRequest.CreatableTopic topic in topics) _inFlight.Remove(topic.Name);
         }
     }
 
@@ -113,7 +113,7 @@ public sealed class TopicCreation(
 
     private void Report(string topic, string reason)
     {
-        if (_failures.IsNews(topic, reason)) BrokerLog.TopicCreationFailed(logger, topic, reason);
+        if (_failures.ShouldLog(topic, reason)) BrokerLog.TopicCreationFailed(logger, topic, reason);
     }
 
     private bool IsSetHere(string property) => cluster.Configs.StaticConfigs.ContainsKey(property);

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Broker.Coordinators;
 /// Steps that wait, in offset order, until the high watermark reaches the log end offset at the time they ran. A request that times out
 /// gets an error. The step's effects stay queued, since its records may still be committed. Used inside the shard's mailbox only.
 /// </summary>
-internal sealed class CommitQueue(Action<ShardStep> carryOut)
+internal sealed class CommitQueue(Action<ShardStep> runEffects)
 {
     // Timed-out steps are older than the others, so their offsets are lower.
     private readonly Queue<Entry> _overdue = new();
@@ -33,10 +33,10 @@ internal sealed class CommitQueue(Action<ShardStep> carryOut)
     /// <summary>Runs a step's effects and sends its responses. A request that already got an error gets no second response.</summary>
     public void Release(ShardStep step)
     {
-        carryOut(step);
+        runEffects(step);
         // Indexed, to avoid allocating an enumerator for each heartbeat.
-        for (int index = 0; index < step.Answered.Count; index++)
-            ((IWaitingReply)step.Answered[index]).Send();
+        for (int index = 0; index < step.Replies.Count; index++)
+            ((IWaitingReply)step.Replies[index]).Send();
     }
 
     /// <summary>Fails the requests that have timed out. Their records stay in the log and may still be committed.</summary>
@@ -62,7 +62,7 @@ internal sealed class CommitQueue(Action<ShardStep> carryOut)
     /// <summary>Replaces every response of a step with an error.</summary>
     public static void Fail(ShardStep step, ErrorCode error)
     {
-        foreach (Reply reply in step.Answered)
+        foreach (Reply reply in step.Replies)
             ((IWaitingReply)reply).Fail(error);
     }
 

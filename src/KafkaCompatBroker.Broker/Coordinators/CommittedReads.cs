@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Broker.Coordinators;
 /// Serves reads while the followers lag, from a separate shard that has replayed the log up to the high watermark. That shard is built on
 /// demand and kept until the high watermark moves. Thread-safe.
 /// </summary>
-internal sealed class CommittedReads<TShard>(ShardSite<TShard> site, Partition partition, int index, int leaderEpoch)
+internal sealed class CommittedReads<TShard>(ShardContext<TShard> context, Partition partition, int index, int leaderEpoch)
     where TShard : class, ICoordinatorShard
 {
     private readonly Lock _lock = new();
@@ -16,14 +16,14 @@ internal sealed class CommittedReads<TShard>(ShardSite<TShard> site, Partition p
     private TShard? _shard;
 
     /// <summary>Runs a query on the thread pool, not on the caller's thread, because it may have to read the log.</summary>
-    public Task<ShardAnswer<TResponse>> AskAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> question, MetadataImage image)
+    public Task<ShardResult<TResponse>> ReadAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> query, MetadataImage image)
         where TResponse : class => Task.Run(() =>
     {
         lock (_lock)
         {
             WaitingReply<TResponse> reply = new();
-            question(UpToDate(image), NewStep(), reply);
-            return new ShardAnswer<TResponse>(default, reply.Response);
+            query(UpToDate(image), NewStep(), reply);
+            return new ShardResult<TResponse>(default, reply.Response);
         }
     });
 
@@ -33,12 +33,12 @@ internal sealed class CommittedReads<TShard>(ShardSite<TShard> site, Partition p
         if (_shard is not null && _highWatermark == highWatermark)
             return _shard;
 
-        TShard shard = site.Create(index, leaderEpoch);
-        new ShardLoader(partition.Log, site.Options.Log, shard, site.Options.LoadBufferBytes).Load(static () => false, highWatermark);
+        TShard shard = context.Create(index, leaderEpoch);
+        new ShardLoader(partition.Log, context.Options.Log, shard, context.Options.LoadBufferBytes).Load(static () => false, highWatermark);
         shard.Loaded(NewStep(), image);
         (_shard, _highWatermark) = (shard, highWatermark);
         return shard;
     }
 
-    private ShardStep NewStep() => new(site.Timers.NowMs, site.Time.GetUtcNow().ToUnixTimeMilliseconds());
+    private ShardStep NewStep() => new(context.Timers.NowMs, context.Time.GetUtcNow().ToUnixTimeMilliseconds());
 }

@@ -21,7 +21,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
     private readonly CoordinatorOptions _options;
     private readonly PartitionHost _partitions;
     private readonly SemaphoreSlim _loads;
-    private readonly ShardSite<TShard> _site;
+    private readonly ShardContext<TShard> _context;
     private volatile Assigned _assigned = new(Uuid.Zero, []);
 
     public CoordinatorRuntime(
@@ -31,7 +31,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
         _options = options;
         _partitions = partitions;
         _loads = new SemaphoreSlim(options.LoadsAtOnce);
-        _site = new ShardSite<TShard>(options, create, timers, time, _loads, logger);
+        _context = new ShardContext<TShard>(options, create, timers, time, _loads, logger);
     }
 
     /// <summary>Name of the internal topic.</summary>
@@ -45,39 +45,39 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
     }
 
     /// <summary>Runs a command on the shard that owns a key. Completes when the command's records are committed.</summary>
-    public ValueTask<ShardAnswer<TResponse>> AskAsync<TResponse>(string key, Action<TShard, ShardStep, Reply<TResponse>> command)
+    public ValueTask<ShardResult<TResponse>> ExecuteAsync<TResponse>(string key, Action<TShard, ShardStep, Reply<TResponse>> command)
         where TResponse : class
     {
         ImmutableArray<ShardHost<TShard>> hosts = _assigned.Hosts;
         return hosts.IsEmpty
-            ? new(new ShardAnswer<TResponse>(ErrorCode.NotCoordinator, null))
-            : hosts[JavaHash.CoordinatorPartition(key, hosts.Length)].AskAsync(command);
+            ? new(new ShardResult<TResponse>(ErrorCode.NotCoordinator, null))
+            : hosts[JavaHash.CoordinatorPartition(key, hosts.Length)].ExecuteAsync(command);
     }
 
     /// <summary>Runs a command on the shard of one partition.</summary>
-    public ValueTask<ShardAnswer<TResponse>> AskAsync<TResponse>(int partition, Action<TShard, ShardStep, Reply<TResponse>> command)
+    public ValueTask<ShardResult<TResponse>> ExecuteAsync<TResponse>(int partition, Action<TShard, ShardStep, Reply<TResponse>> command)
         where TResponse : class
     {
         ImmutableArray<ShardHost<TShard>> hosts = _assigned.Hosts;
         return (uint)partition >= (uint)hosts.Length
-            ? new(new ShardAnswer<TResponse>(ErrorCode.NotCoordinator, null))
-            : hosts[partition].AskAsync(command);
+            ? new(new ShardResult<TResponse>(ErrorCode.NotCoordinator, null))
+            : hosts[partition].ExecuteAsync(command);
     }
 
     /// <summary>Runs a read-only query on the shard that owns a key. The result reflects committed state.</summary>
-    public Task<ShardAnswer<TResponse>> ReadAsync<TResponse>(string key, Action<TShard, ShardStep, Reply<TResponse>> question)
+    public Task<ShardResult<TResponse>> ReadAsync<TResponse>(string key, Action<TShard, ShardStep, Reply<TResponse>> query)
         where TResponse : class
     {
         ImmutableArray<ShardHost<TShard>> hosts = _assigned.Hosts;
         return hosts.IsEmpty
-            ? Task.FromResult(new ShardAnswer<TResponse>(ErrorCode.NotCoordinator, null))
-            : hosts[JavaHash.CoordinatorPartition(key, hosts.Length)].ReadAsync(question);
+            ? Task.FromResult(new ShardResult<TResponse>(ErrorCode.NotCoordinator, null))
+            : hosts[JavaHash.CoordinatorPartition(key, hosts.Length)].ReadAsync(query);
     }
 
     /// <summary>Runs a read-only query on every shard that this broker leads. The results reflect committed state.</summary>
-    public Task<ShardAnswer<TResponse>[]> ReadAllAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> question)
+    public Task<ShardResult<TResponse>[]> ReadAllAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> query)
         where TResponse : class =>
-        Task.WhenAll(_assigned.Hosts.Where(host => host.IsLed).Select(host => host.ReadAsync(question)));
+        Task.WhenAll(_assigned.Hosts.Where(host => host.IsLed).Select(host => host.ReadAsync(query)));
     /// <summary>
     /// Appends a transaction marker to one partition and applies it to the shard. Completes when the marker is committed.
     /// </summary>
@@ -112,7 +112,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
             Stop();
         if (after.Topic(_options.Topic) is { } topic && changes.ChangedTopics.Contains(topic.Id))
             Assign(after);
-        if (!Concerns(changes))
+        if (!AffectsShards(changes))
             return;
 
         foreach (ShardHost<TShard> host in _assigned.Hosts)
@@ -122,7 +122,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
         }
     }
 
-    private static bool Concerns(MetadataChanges changes) =>
+    private static bool AffectsShards(MetadataChanges changes) =>
         changes.ChangedTopics.Count > 0
         || changes.DeletedTopics.Count > 0
         || changes.ChangedConfigs.Count > 0
@@ -137,7 +137,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
         ImmutableArray<ShardHost<TShard>> known = _assigned.TopicId == topic.Id ? _assigned.Hosts : [];
         ImmutableArray<ShardHost<TShard>> hosts =
             [.. known, .. Enumerable.Range(known.Length, topic.Partitions.Length - known.Length)
-                .Select(index => new ShardHost<TShard>(_site, index))];
+                .Select(index => new ShardHost<TShard>(_context, index))];
         for (int index = 0; index < hosts.Length; index++)
         {
             PartitionImage partition = topic.Partitions[index];

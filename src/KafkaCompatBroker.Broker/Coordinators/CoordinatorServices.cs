@@ -7,16 +7,16 @@ namespace KafkaCompatBroker.Broker.Coordinators;
 /// <summary>
 /// Base class of a coordinator that sends requests to other brokers. Owns its shards and its connections, and stops them together.
 /// </summary>
-/// <param name="site">The dependencies that this broker's coordinators share.</param>
+/// <param name="context">The dependencies that this broker's coordinators share.</param>
 /// <param name="peerListener">The inter-broker listener.</param>
-public abstract class CoordinatorServices<TShard>(CoordinatorSite site, PeerListener peerListener)
+public abstract class CoordinatorServices<TShard>(CoordinatorContext context, PeerListener peerListener)
     where TShard : class, ICoordinatorShard
 {
     private readonly List<PeerConnections> _peers = [];
     private CoordinatorRuntime<TShard>? _runtime;
 
     /// <summary>The timeout of requests to other brokers.</summary>
-    protected TimeSpan RequestTimeout => TimeSpan.FromMilliseconds(site.Cluster.BrokerValues().Int("request.timeout.ms"));
+    protected TimeSpan RequestTimeout => TimeSpan.FromMilliseconds(context.Cluster.BrokerValues().Int("request.timeout.ms"));
 
     /// <summary>Starts the coordinator. Call it after the partition host has subscribed to the publisher.</summary>
     public void Follow(MetadataPublisher publisher) => _runtime?.Follow(publisher);
@@ -24,22 +24,22 @@ public abstract class CoordinatorServices<TShard>(CoordinatorSite site, PeerList
     /// <summary>Fails all waiting requests, so that clients look for the next coordinator.</summary>
     public void Stop()
     {
-        GiveUp();
+        StopRetries();
         _runtime?.Stop();
         foreach (PeerConnections peers in _peers) peers.Dispose();
     }
 
     /// <summary>Stops all retry loops.</summary>
-    protected abstract void GiveUp();
+    protected abstract void StopRetries();
 
     /// <summary>Creates the runtime of the shards. Call it once.</summary>
     protected CoordinatorRuntime<TShard> Run(CoordinatorOptions options, ShardFactory<TShard> create) =>
-        _runtime = new(options, create, site.Partitions, site.Timers, site.Time, site.Logger);
+        _runtime = new(options, create, context.Partitions, context.Timers, context.Time, context.Logger);
 
     /// <summary>Connections for one purpose, so that its requests do not queue behind those of another.</summary>
     protected PeerConnections Connect(string purpose)
     {
-        _peers.Add(new(peerListener, $"broker-{site.Cluster.NodeId}-{purpose}", () => site.Cluster.Image));
+        _peers.Add(new(peerListener, $"broker-{context.Cluster.NodeId}-{purpose}", () => context.Cluster.Image));
         return _peers[^1];
     }
 }

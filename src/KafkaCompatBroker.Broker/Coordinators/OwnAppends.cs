@@ -13,10 +13,10 @@ internal static class OwnAppends
         Partition partition, AppendOutcome outcome, PartitionView after, TimerQueue timers, int timeoutMs)
     {
         if (outcome.Error != ErrorCode.None || after.HighWatermark > outcome.LastOffset) return outcome.Error;
-        ProduceResponse.PartitionProduceResponse answer = new();
+        ProduceResponse.PartitionProduceResponse response = new();
         WaitingProduce pending = new(timers);
-        pending.Add(partition, after.LeaderEpoch, outcome.LastOffset + 1, answer);
+        pending.Add(partition, after.LeaderEpoch, outcome.LastOffset + 1, response);
         await pending.WaitAsync(timeoutMs).ConfigureAwait(false);
-        return answer.ErrorCode;
+        return response.ErrorCode;
     }
 }

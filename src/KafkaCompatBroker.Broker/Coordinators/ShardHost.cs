@@ -19,13 +19,13 @@ internal sealed class ShardHost<TShard> : TimerEntry
     private const long ReloadDelayMs = 1_000;
 
     // Healthy replicas commit within this time.
-    private static readonly TimeSpan ReadPatience = TimeSpan.FromMilliseconds(250);
-    private readonly ShardSite<TShard> _site;
+    private static readonly TimeSpan ReadCommitTimeout = TimeSpan.FromMilliseconds(250);
+    private readonly ShardContext<TShard> _context;
     private readonly int _index;
     private readonly ShardMailbox _mailbox;
     private Partition? _partition;
     private int _leaderEpoch = -1;
-    private ErrorCode _refusal = ErrorCode.NotCoordinator;
+    private ErrorCode _unavailableError = ErrorCode.NotCoordinator;
     private ShardTerm<TShard>? _term;
     private volatile MetadataImage _image = MetadataImage.Empty;
     private volatile CommittedReads<TShard>? _reads;
@@ -35,9 +35,9 @@ internal sealed class ShardHost<TShard> : TimerEntry
     private volatile bool _isLed;
     private volatile Partition? _replica;
 
-    public ShardHost(ShardSite<TShard> site, int index)
+    public ShardHost(ShardContext<TShard> context, int index)
     {
-        _site = site;
+        _context = context;
         _index = index;
         _mailbox = new ShardMailbox(Settle, Failed, () => _replica?.Log.Disk);
     }
@@ -49,30 +49,30 @@ internal sealed class ShardHost<TShard> : TimerEntry
     private bool HasHandedOver => _replica is { } replica && (replica.IsWithdrawn || replica.Log.Disk.IsSlow) && !replica.IsServingLeader;
 
     /// <summary>Runs a command on the shard.</summary>
-    public ValueTask<ShardAnswer<TResponse>> AskAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> command)
+    public ValueTask<ShardResult<TResponse>> ExecuteAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> command)
         where TResponse : class
     {
-        if (HasHandedOver) return new(new ShardAnswer<TResponse>(ErrorCode.NotCoordinator, null));
-        Command<TResponse> asked = new(this, command);
-        _mailbox.Post(asked, mayRunHere: true);
-        return asked.Answer;
+        if (HasHandedOver) return new(new ShardResult<TResponse>(ErrorCode.NotCoordinator, null));
+        Command<TResponse> pending = new(this, command);
+        _mailbox.Post(pending, mayRunHere: true);
+        return pending.Completion;
     }
 
     /// <summary>
     /// Runs a read-only query. If the shard has uncommitted state and the followers lag, the result comes from the last committed state.
     /// </summary>
-    public async Task<ShardAnswer<TResponse>> ReadAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> question)
+    public async Task<ShardResult<TResponse>> ReadAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> query)
         where TResponse : class
     {
-        ValueTask<ShardAnswer<TResponse>> asked = AskAsync(question);
-        if (asked.IsCompleted)
-            return await asked.ConfigureAwait(false);
+        ValueTask<ShardResult<TResponse>> pending = ExecuteAsync(query);
+        if (pending.IsCompleted)
+            return await pending.ConfigureAwait(false);
 
-        Task<ShardAnswer<TResponse>> answer = asked.AsTask();
-        Task first = await Task.WhenAny(answer, Task.Delay(ReadPatience, _site.Time)).ConfigureAwait(false);
-        return first != answer && _reads is { } reads
-            ? await reads.AskAsync(question, _image).ConfigureAwait(false)
-            : await answer.ConfigureAwait(false);
+        Task<ShardResult<TResponse>> response = pending.AsTask();
+        Task first = await Task.WhenAny(response, Task.Delay(ReadCommitTimeout, _context.Time)).ConfigureAwait(false);
+        return first != response && _reads is { } reads
+            ? await reads.ReadAsync(query, _image).ConfigureAwait(false)
+            : await response.ConfigureAwait(false);
     }
 
     /// <summary>Writes a transaction marker, if this broker leads the partition and the shard is loaded.</summary>
@@ -85,9 +85,9 @@ internal sealed class ShardHost<TShard> : TimerEntry
             if (_term is { } term)
                 term.WriteMarker(marker, reply);
             else
-                reply.Fail(_refusal);
+                reply.Fail(_unavailableError);
         });
-        return (await reply.Answer.ConfigureAwait(false)).Error;
+        return (await reply.Completion.ConfigureAwait(false)).Error;
     }
 
     /// <summary>
@@ -100,8 +100,8 @@ internal sealed class ShardHost<TShard> : TimerEntry
 
         // The log is complete for the new epoch only after an append of the previous epoch has finished.
         Task assigned = partition.Assigned;
-        if (assigned.IsCompleted) PostAside(Begin);
-        else _ = assigned.ContinueWith(_ => PostAside(Begin), TaskScheduler.Default);
+        if (assigned.IsCompleted) PostToPool(Begin);
+        else _ = assigned.ContinueWith(_ => PostToPool(Begin), TaskScheduler.Default);
 
         void Begin()
         {
@@ -111,7 +111,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
 
             _leaderEpoch = leaderEpoch;
             // A broker that remains the leader still has the same log.
-            if (_site.Options.OutlivesEpochs && _partition == partition && (_term is not null || _loading is not null))
+            if (_context.Options.OutlivesEpochs && _partition == partition && (_term is not null || _loading is not null))
             {
                 _term?.TakeEpoch(leaderEpoch);
                 return;
@@ -127,7 +127,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
     public void Resign(int leaderEpoch)
     {
         _isLed = false;
-        PostAside(() => Unload(leaderEpoch));
+        PostToPool(() => Unload(leaderEpoch));
     }
 
     /// <summary>Called when the partition is deleted or the broker shuts down.</summary>
@@ -137,22 +137,22 @@ internal sealed class ShardHost<TShard> : TimerEntry
         Post(() => Unload(int.MaxValue));
     }
 
-    public void MetadataChanged(MetadataImage image, MetadataChanges changes) => PostAside(() =>
+    public void MetadataChanged(MetadataImage image, MetadataChanges changes) => PostToPool(() =>
     {
         _image = image;
         _term?.MetadataChanged(image, changes);
     });
 
-    protected internal override void OnDue() => PostAside(Tick);
+    protected internal override void OnDue() => PostToPool(Tick);
 
     private void Post(Action work) => _mailbox.Post(new ShardAction(work), mayRunHere: true);
 
-    private void PostAside(Action work) => _mailbox.Post(new ShardAction(work), mayRunHere: false);
+    private void PostToPool(Action work) => _mailbox.Post(new ShardAction(work), mayRunHere: false);
 
     private void Settle()
     {
         // If a step set a deadline that is already due, handle it before the next request.
-        if (_term is { IsAheadOfLog: false } term && term.DeadlineMs <= _site.Timers.NowMs)
+        if (_term is { IsAheadOfLog: false } term && term.DeadlineMs <= _context.Timers.NowMs)
             term.Tick();
         if (_term is { IsAheadOfLog: true })
             Drop();
@@ -162,9 +162,9 @@ internal sealed class ShardHost<TShard> : TimerEntry
 
     private void Tick()
     {
-        _site.Timers.Cancel(this);
+        _context.Timers.Cancel(this);
         _armedMs = long.MaxValue;
-        if (_reloadAtMs <= _site.Timers.NowMs)
+        if (_reloadAtMs <= _context.Timers.NowMs)
         {
             EndTerm();
             Load();
@@ -181,15 +181,15 @@ internal sealed class ShardHost<TShard> : TimerEntry
         if (dueMs >= _armedMs)
             return;
 
-        _site.Timers.Cancel(this);
-        _site.Timers.Add(this, Math.Max(dueMs - _site.Timers.NowMs, 1));
+        _context.Timers.Cancel(this);
+        _context.Timers.Add(this, Math.Max(dueMs - _context.Timers.NowMs, 1));
         _armedMs = dueMs;
     }
 
     private void Load()
     {
         _reloadAtMs = long.MaxValue;
-        _refusal = ErrorCode.CoordinatorLoadInProgress;
+        _unavailableError = ErrorCode.CoordinatorLoadInProgress;
         object loading = new();
         _loading = loading;
         Partition partition = _partition!;
@@ -205,19 +205,19 @@ internal sealed class ShardHost<TShard> : TimerEntry
     /// <summary>Loads the log into a new shard; null if the load was cancelled.</summary>
     private async Task<TShard?> LoadAsync(Partition partition, int leaderEpoch, object loading)
     {
-        await _site.Loads.WaitAsync().ConfigureAwait(false);
+        await _context.Loads.WaitAsync().ConfigureAwait(false);
         try
         {
-            long startedMs = _site.Timers.NowMs;
-            TShard shard = _site.Create(_index, leaderEpoch);
-            ShardLoader loader = new(partition.Log, _site.Options.Log, shard, _site.Options.LoadBufferBytes);
+            long startedMs = _context.Timers.NowMs;
+            TShard shard = _context.Create(_index, leaderEpoch);
+            ShardLoader loader = new(partition.Log, _context.Options.Log, shard, _context.Options.LoadBufferBytes);
             if (!loader.Load(() => _loading != loading))
                 return null;
 
             if (loader.SizeBytes > 0)
             {
                 BrokerLog.CoordinatorLoaded(
-                    _site.Logger, partition.Name, leaderEpoch, loader.RecordCount, loader.SizeBytes, _site.Timers.NowMs - startedMs,
+                    _context.Logger, partition.Name, leaderEpoch, loader.RecordCount, loader.SizeBytes, _context.Timers.NowMs - startedMs,
                     loader.UnknownCount);
             }
 
@@ -225,7 +225,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
         }
         finally
         {
-            _site.Loads.Release();
+            _context.Loads.Release();
         }
     }
 
@@ -238,17 +238,17 @@ internal sealed class ShardHost<TShard> : TimerEntry
         if (loaded.Exception?.InnerException is InvalidDataException)
         {
             // The repair logs the damage. Clients keep getting COORDINATOR_LOAD_IN_PROGRESS until it is done.
-            _reloadAtMs = _site.Timers.NowMs + ReloadDelayMs;
+            _reloadAtMs = _context.Timers.NowMs + ReloadDelayMs;
         }
         else if (loaded.Exception is { } failure)
         {
-            BrokerLog.CoordinatorLoadFailed(_site.Logger, failure.InnerException ?? failure, partition.Name);
-            _refusal = ErrorCode.NotCoordinator;
+            BrokerLog.CoordinatorLoadFailed(_context.Logger, failure.InnerException ?? failure, partition.Name);
+            _unavailableError = ErrorCode.NotCoordinator;
         }
         else if (loaded.Result is { } shard)
         {
-            _term = new ShardTerm<TShard>(_site, _mailbox, partition, _leaderEpoch, shard);
-            _reads = new CommittedReads<TShard>(_site, partition, _index, _leaderEpoch);
+            _term = new ShardTerm<TShard>(_context, _mailbox, partition, _leaderEpoch, shard);
+            _reads = new CommittedReads<TShard>(_context, partition, _index, _leaderEpoch);
             _term.Begin(_image);
         }
     }
@@ -256,8 +256,8 @@ internal sealed class ShardHost<TShard> : TimerEntry
     private void Unload(int leaderEpoch)
     {
         _leaderEpoch = Math.Max(_leaderEpoch, leaderEpoch);
-        _refusal = ErrorCode.NotCoordinator;
-        _site.Timers.Cancel(this);
+        _unavailableError = ErrorCode.NotCoordinator;
+        _context.Timers.Cancel(this);
         _armedMs = long.MaxValue;
         EndTerm();
     }
@@ -277,14 +277,14 @@ internal sealed class ShardHost<TShard> : TimerEntry
         if (_term is { IsDeciding: true } term)
         {
             // The failed step has changed neither the log nor the state that is replayed from it.
-            BrokerLog.CoordinatorStepFailed(_site.Logger, cause, _site.Options.Topic, _index);
+            BrokerLog.CoordinatorStepFailed(_context.Logger, cause, _context.Options.Topic, _index);
             term.FailStep();
             Arm();
             return;
         }
 
         // The state may be partly changed, so reload it from the log.
-        BrokerLog.CoordinatorFailed(_site.Logger, cause, _site.Options.Topic, _index);
+        BrokerLog.CoordinatorFailed(_context.Logger, cause, _context.Options.Topic, _index);
         Drop();
     }
 
@@ -296,8 +296,8 @@ internal sealed class ShardHost<TShard> : TimerEntry
         term?.Abandon();
         if (_isLed && _loading is null)
         {
-            _refusal = ErrorCode.CoordinatorLoadInProgress;
-            _reloadAtMs = _site.Timers.NowMs + ReloadDelayMs;
+            _unavailableError = ErrorCode.CoordinatorLoadInProgress;
+            _reloadAtMs = _context.Timers.NowMs + ReloadDelayMs;
         }
 
         Arm();
@@ -312,7 +312,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
             if (host._term is { } term)
                 term.Execute(command, this);
             else
-                Fail(host._refusal);
+                Fail(host._unavailableError);
         }
     }
 }

@@ -21,17 +21,17 @@ internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordi
     /// <summary>The number of records of unknown types.</summary>
     public long UnknownCount { get; private set; }
 
-    /// <summary>Loads all records up to an offset; false if <paramref name="isUnwanted"/> cancelled the load.</summary>
+    /// <summary>Loads all records up to an offset; false if <paramref name="isCancelled"/> cancelled the load.</summary>
     /// <exception cref="RecordFormatException">A batch cannot be parsed.</exception>
     /// <exception cref="InvalidDataException">The log is corrupt and waits for a repair.</exception>
     /// <exception cref="IOException">The log's files cannot be opened.</exception>
     /// <exception cref="WireFormatException">A record is corrupt, or has a version that only a newer broker knows.</exception>
-    public bool Load(Func<bool> isUnwanted, long endOffset = long.MaxValue)
+    public bool Load(Func<bool> isCancelled, long endOffset = long.MaxValue)
     {
         long offset = log.LogStartOffset;
         while (offset < Math.Min(endOffset, log.LogEndOffset))
         {
-            if (isUnwanted())
+            if (isCancelled())
                 return false;
 
             LogSlice slice = log.Read(offset, bufferBytes, endOffset, atLeastOneBatch: true);

@@ -14,9 +14,9 @@ namespace KafkaCompatBroker.Broker.Coordinators;
 /// <param name="disk">The disk of the shard's log; null while there is none.</param>
 internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<DiskActivity?> disk) : IThreadPoolWorkItem
 {
-    private const int WorksAtOnceMax = 64;
+    private const int ItemsAtOnceMax = 64;
 
-    private readonly ConcurrentQueue<IShardWork> _works = new();
+    private readonly ConcurrentQueue<IShardWork> _items = new();
     private int _count;
 
     /// <summary>Whether more work is queued behind the running item. Read it from inside that item.</summary>
@@ -39,7 +39,7 @@ internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<Di
             return;
         }
 
-        _works.Enqueue(work);
+        _items.Enqueue(work);
         if (Interlocked.Increment(ref _count) != 1)
             return;
 
@@ -53,7 +53,7 @@ internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<Di
 
     private void Drain(bool isDiskThread)
     {
-        for (int count = 0; count < WorksAtOnceMax; count++)
+        for (int count = 0; count < ItemsAtOnceMax; count++)
         {
             if (!isDiskThread && SlowDisk is { } slow)
             {
@@ -61,7 +61,7 @@ internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<Di
                 return;
             }
 
-            if (!_works.TryDequeue(out IShardWork? work))
+            if (!_items.TryDequeue(out IShardWork? work))
                 throw new InvalidOperationException("The mailbox counts more work items than it holds.");
 
             Run(work);

@@ -16,45 +16,45 @@ internal sealed class ShardTerm<TShard>
     where TShard : class, ICoordinatorShard
 {
     // After a failed append the shard backs off, and it does not log every failure.
-    private const int RestMs = 500;
+    private const int BackoffMs = 500;
     private const int LogPauseMs = 10_000;
     private const int TicksAtOnceMax = 1_000;
 
-    private readonly ShardSite<TShard> _site;
+    private readonly ShardContext<TShard> _context;
     private readonly ShardMailbox _mailbox;
     private readonly Partition _partition;
     private readonly TShard _shard;
     private readonly ShardWriter _writer;
     private readonly CommitQueue _commits;
     private readonly TermCommitWait _wait;
-    private readonly HashSet<IWaitingReply> _kept = [];
+    private readonly HashSet<IWaitingReply> _deferredReplies = [];
     private readonly ShardAction _flushing;
     private OpenBatch? _batch;
     private bool _isFlushPosted;
     private MetadataImage _image;
     private ShardStep? _current;
-    private IWaitingReply? _asking;
+    private IWaitingReply? _currentReply;
     private readonly Queue<MetadataChanges> _refusedChanges = new();
-    private long _restsUntilMs;
+    private long _backoffUntilMs;
     private long _silentUntilMs;
     private bool _isBetweenEpochs;
     private bool _isParked;
     private bool _isClosed;
 
-    /// <param name="site">The dependencies that all shards share.</param>
+    /// <param name="context">The dependencies that all shards share.</param>
     /// <param name="mailbox">The mailbox in which this object is used.</param>
     /// <param name="partition">The shard's log.</param>
     /// <param name="leaderEpoch">The epoch in which this broker leads it.</param>
     /// <param name="shard">The shard with the whole log applied.</param>
-    public ShardTerm(ShardSite<TShard> site, ShardMailbox mailbox, Partition partition, int leaderEpoch, TShard shard)
+    public ShardTerm(ShardContext<TShard> context, ShardMailbox mailbox, Partition partition, int leaderEpoch, TShard shard)
     {
-        _site = site;
+        _context = context;
         _mailbox = mailbox;
         _partition = partition;
         _shard = shard;
         _image = MetadataImage.Empty;
-        _writer = new ShardWriter(site.Options, partition, leaderEpoch, shard);
-        _commits = new CommitQueue(CarryOut);
+        _writer = new ShardWriter(context.Options, partition, leaderEpoch, shard);
+        _commits = new CommitQueue(RunEffects);
         _wait = new TermCommitWait(mailbox, new ShardAction(CommitsMoved)) { LeaderEpoch = leaderEpoch };
         _flushing = new ShardAction(FlushPosted);
     }
@@ -65,7 +65,7 @@ internal sealed class ShardTerm<TShard>
         get
         {
             long batchMs = _isBetweenEpochs ? long.MaxValue : _batch?.DueMs ?? long.MaxValue;
-            long shardMs = _refusedChanges.Count > 0 ? _restsUntilMs : Math.Max(_shard.DeadlineMs, _restsUntilMs);
+            long shardMs = _refusedChanges.Count > 0 ? _backoffUntilMs : Math.Max(_shard.DeadlineMs, _backoffUntilMs);
             return Math.Min(Math.Min(_commits.DeadlineMs, batchMs), shardMs);
         }
     }
@@ -79,9 +79,9 @@ internal sealed class ShardTerm<TShard>
     public void Begin(MetadataImage image)
     {
         _image = image;
-        ShardStep step = Start(asking: null);
+        ShardStep step = Start(currentReply: null);
         _shard.Loaded(step, image);
-        Carry(step, maySplit: true);
+        WriteStep(step, maySplit: true);
     }
 
     public void Execute<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> command, WaitingReply<TResponse> reply)
@@ -91,14 +91,14 @@ internal sealed class ShardTerm<TShard>
         IsDeciding = true;
         command(_shard, step, reply);
         if (reply.Response is null)
-            _kept.Add(reply);
-        Carry(step, maySplit: false);
+            _deferredReplies.Add(reply);
+        WriteStep(step, maySplit: false);
     }
 
     public void WriteMarker(in TransactionMarker marker, WaitingReply<MarkerWritten> reply)
     {
         ShardStep step = Start(reply);
-        step.Answer(reply, MarkerWritten.Instance);
+        step.Respond(reply, MarkerWritten.Instance);
         ErrorCode error = Flush();
         End(step, error == ErrorCode.None ? _writer.WriteMarker(marker, step.WallClockMs) : error);
     }
@@ -110,7 +110,7 @@ internal sealed class ShardTerm<TShard>
             return;
 
         _image = image;
-        Take(changes);
+        ApplyMetadataChanges(changes);
     }
 
     /// <summary>
@@ -130,32 +130,32 @@ internal sealed class ShardTerm<TShard>
     public void FailStep()
     {
         ShardStep broken = _current!;
-        IWaitingReply? asking = _asking;
-        (_current, _asking, IsDeciding) = (null, null, false);
-        _kept.ExceptWith(broken.Answered.Cast<IWaitingReply>());
+        IWaitingReply? currentReply = _currentReply;
+        (_current, _currentReply, IsDeciding) = (null, null, false);
+        _deferredReplies.ExceptWith(broken.Replies.Cast<IWaitingReply>());
         CommitQueue.Fail(broken, ErrorCode.UnknownServerError);
-        if (asking is null)
-            Rest(broken);
+        if (currentReply is null)
+            BackOff(broken);
         else
-            asking.Fail(ErrorCode.UnknownServerError);
+            currentReply.Fail(ErrorCode.UnknownServerError);
     }
     /// <summary>Handles the deadlines that have expired.</summary>
     public void Tick()
     {
-        long nowMs = _site.Timers.NowMs;
+        long nowMs = _context.Timers.NowMs;
         _commits.Expire(nowMs);
         if (!_isBetweenEpochs && _batch?.DueMs <= nowMs && Flush() != ErrorCode.None)
             return;
 
-        while (_restsUntilMs <= nowMs && _refusedChanges.TryDequeue(out MetadataChanges? changes))
-            Take(changes);
-        for (int count = 0; count < TicksAtOnceMax && _restsUntilMs <= nowMs && _shard.DeadlineMs <= nowMs; count++)
+        while (_backoffUntilMs <= nowMs && _refusedChanges.TryDequeue(out MetadataChanges? changes))
+            ApplyMetadataChanges(changes);
+        for (int count = 0; count < TicksAtOnceMax && _backoffUntilMs <= nowMs && _shard.DeadlineMs <= nowMs; count++)
         {
-            ShardStep step = Start(asking: null);
+            ShardStep step = Start(currentReply: null);
             IsDeciding = true;
             _shard.Tick(step);
-            if (Carry(step, maySplit: true) != ErrorCode.None)
-                Rest(step);
+            if (WriteStep(step, maySplit: true) != ErrorCode.None)
+                BackOff(step);
         }
     }
     /// <summary>Unloads the shard and completes all waiting requests.</summary>
@@ -165,7 +165,7 @@ internal sealed class ShardTerm<TShard>
         try
         {
             _shard.Unload(step);
-            foreach (Reply reply in step.Answered)
+            foreach (Reply reply in step.Replies)
                 ((IWaitingReply)reply).Send();
         }
         finally
@@ -180,41 +180,41 @@ internal sealed class ShardTerm<TShard>
         _isClosed = true;
         if (_current is { } broken)
             CommitQueue.Fail(broken, ErrorCode.UnknownServerError);
-        _asking?.Fail(ErrorCode.UnknownServerError);
+        _currentReply?.Fail(ErrorCode.UnknownServerError);
         _partition.Unpark(_wait);
         FailBatch(ErrorCode.NotCoordinator);
         _commits.FailAll(ErrorCode.NotCoordinator);
-        foreach (IWaitingReply reply in _kept)
+        foreach (IWaitingReply reply in _deferredReplies)
             reply.Fail(ErrorCode.NotCoordinator);
-        _kept.Clear();
+        _deferredReplies.Clear();
     }
 
-    private void Take(MetadataChanges changes)
+    private void ApplyMetadataChanges(MetadataChanges changes)
     {
-        ShardStep step = Start(asking: null);
+        ShardStep step = Start(currentReply: null);
         _shard.MetadataChanged(step, _image, changes);
-        if (Carry(step, maySplit: true) == ErrorCode.None)
+        if (WriteStep(step, maySplit: true) == ErrorCode.None)
             return;
 
         _refusedChanges.Enqueue(changes);
-        _restsUntilMs = step.NowMs + RestMs;
+        _backoffUntilMs = step.NowMs + BackoffMs;
     }
 
     // The tick failed, so it is retried after a backoff.
-    private void Rest(ShardStep refused)
+    private void BackOff(ShardStep refused)
     {
-        _restsUntilMs = refused.NowMs + RestMs;
-        _shard.TickRefused(_restsUntilMs);
+        _backoffUntilMs = refused.NowMs + BackoffMs;
+        _shard.TickRefused(_backoffUntilMs);
     }
-    private ShardStep Start(IWaitingReply? asking)
+    private ShardStep Start(IWaitingReply? currentReply)
     {
-        _asking = asking;
+        _currentReply = currentReply;
         return _current = NewStep();
     }
 
-    private ShardStep NewStep() => new(_site.Timers.NowMs, _site.Time.GetUtcNow().ToUnixTimeMilliseconds());
+    private ShardStep NewStep() => new(_context.Timers.NowMs, _context.Time.GetUtcNow().ToUnixTimeMilliseconds());
 
-    private ErrorCode Carry(ShardStep step, bool maySplit)
+    private ErrorCode WriteStep(ShardStep step, bool maySplit)
     {
         IsDeciding = false;
         if (step.Records.Count == 0 || TryGather(step))
@@ -223,15 +223,15 @@ internal sealed class ShardTerm<TShard>
         ErrorCode error = Flush();
         if (error == ErrorCode.None)
             error = _writer.Write(step, maySplit);
-        return End(step, error != ErrorCode.None && IsEpochToCome(error) && TryHold(step) ? ErrorCode.None : error);
+        return End(step, error != ErrorCode.None && AwaitsNewEpoch(error) && TryHold(step) ? ErrorCode.None : error);
     }
 
     // Whether the append failed because the partition already has a new epoch. The shard learns next whether this broker leads in it.
-    private bool IsEpochToCome(ErrorCode refusal)
+    private bool AwaitsNewEpoch(ErrorCode error)
     {
-        bool isOver = _site.Options.OutlivesEpochs && refusal == ErrorCode.NotLeaderOrFollower && !IsAheadOfLog;
-        _isBetweenEpochs |= isOver;
-        return isOver;
+        bool hasEpochEnded = _context.Options.OutlivesEpochs && error == ErrorCode.NotLeaderOrFollower && !IsAheadOfLog;
+        _isBetweenEpochs |= hasEpochEnded;
+        return hasEpochEnded;
     }
 
     private bool TryHold(ShardStep step) =>
@@ -251,7 +251,7 @@ internal sealed class ShardTerm<TShard>
         if (!_writer.TryGather(batch, step))
             return false;
         _batch = batch;
-        if (_site.Options.AppendLingerMs < 0 && !_isFlushPosted)
+        if (_context.Options.AppendLingerMs < 0 && !_isFlushPosted)
         {
             // Flush after the work that is already queued: that work shares the batch, and later work does not delay it.
             _isFlushPosted = true;
@@ -261,11 +261,11 @@ internal sealed class ShardTerm<TShard>
         return true;
     }
 
-    private long BatchDueMs(ShardStep first) => _site.Options.AppendLingerMs < 0
-        ? long.MaxValue : first.NowMs + _site.Options.AppendLingerMs;
+    private long BatchDueMs(ShardStep first) => _context.Options.AppendLingerMs < 0
+        ? long.MaxValue : first.NowMs + _context.Options.AppendLingerMs;
 
     private bool Lingers =>
-        _site.Options.AppendLingerMs > 0 || (_site.Options.AppendLingerMs < 0 && (_batch is not null || _mailbox.HasMore));
+        _context.Options.AppendLingerMs > 0 || (_context.Options.AppendLingerMs < 0 && (_batch is not null || _mailbox.HasMore));
 
     private void FlushPosted()
     {
@@ -280,18 +280,18 @@ internal sealed class ShardTerm<TShard>
             return IsAheadOfLog ? ErrorCode.NotLeaderOrFollower : ErrorCode.None;
 
         ErrorCode error = _writer.Append(batch);
-        if (error != ErrorCode.None && IsEpochToCome(error))
+        if (error != ErrorCode.None && AwaitsNewEpoch(error))
             return error;
         if (error != ErrorCode.None)
         {
             IsAheadOfLog = true;
-            SayRefused(error);
+            LogAppendFailure(error);
             FailBatch(CoordinatorErrors.Of(error));
             return error;
         }
 
         _batch = null;
-        int timeoutMs = _site.Options.CommitTimeoutMs();
+        int timeoutMs = _context.Options.CommitTimeoutMs();
         foreach (ShardStep step in batch.Steps)
             _commits.Add(step, _writer.EndOffset, step.NowMs + timeoutMs);
         _commits.Committed(_writer.HighWatermark);
@@ -310,23 +310,23 @@ internal sealed class ShardTerm<TShard>
     private ErrorCode End(ShardStep step, ErrorCode error)
     {
         _current = null;
-        _asking = null;
-        if (_kept.Count > 0)
+        _currentReply = null;
+        if (_deferredReplies.Count > 0)
         {
-            foreach (Reply reply in step.Answered)
-                _kept.Remove((IWaitingReply)reply);
+            foreach (Reply reply in step.Replies)
+                _deferredReplies.Remove((IWaitingReply)reply);
         }
 
         if (error != ErrorCode.None)
         {
-            SayRefused(error);
+            LogAppendFailure(error);
             CommitQueue.Fail(step, CoordinatorErrors.Of(error));
         }
         else if (_batch is null && _commits.IsEmpty && _writer.IsCommitted)
         {
             _commits.Release(step);
         }
-        else if (step.Answered.Count == 0 && step.Effects.Count == 0)
+        else if (step.Replies.Count == 0 && step.Effects.Count == 0)
         {
             return error;
         }
@@ -336,19 +336,19 @@ internal sealed class ShardTerm<TShard>
         }
         else
         {
-            _commits.Add(step, _writer.EndOffset, step.NowMs + _site.Options.CommitTimeoutMs());
+            _commits.Add(step, _writer.EndOffset, step.NowMs + _context.Options.CommitTimeoutMs());
             Park();
         }
 
         return error;
     }
 
-    private void SayRefused(ErrorCode error)
+    private void LogAppendFailure(ErrorCode error)
     {
-        if (_site.Timers.NowMs < _silentUntilMs)
+        if (_context.Timers.NowMs < _silentUntilMs)
             return;
-        _silentUntilMs = _site.Timers.NowMs + LogPauseMs;
-        BrokerLog.CoordinatorWriteRefused(_site.Logger, _partition.Name, error);
+        _silentUntilMs = _context.Timers.NowMs + LogPauseMs;
+        BrokerLog.CoordinatorWriteRefused(_context.Logger, _partition.Name, error);
     }
 
     /// <summary>Called when the high watermark has moved or this broker is no longer the leader.</summary>
@@ -365,16 +365,16 @@ internal sealed class ShardTerm<TShard>
     private void TakeCommits()
     {
         if (_wait.Result is ErrorCode.None or ErrorCode.NotEnoughReplicasAfterAppend)
-            _commits.Committed(_writer.LookAtHighWatermark());
-        else if (!IsEpochToCome(_wait.Result))
+            _commits.Committed(_writer.RefreshHighWatermark());
+        else if (!AwaitsNewEpoch(_wait.Result))
             _commits.FailAll(CoordinatorErrors.Of(_wait.Result));
     }
 
-    private void CarryOut(ShardStep step)
+    private void RunEffects(ShardStep step)
     {
         // Indexed, to avoid allocating an enumerator for each heartbeat.
         for (int index = 0; index < step.Effects.Count; index++)
-            _site.Options.Effects(_partition.Name.Partition, _writer.LeaderEpoch, step.Effects[index]);
+            _context.Options.Effects(_partition.Name.Partition, _writer.LeaderEpoch, step.Effects[index]);
     }
 
     private void Park()

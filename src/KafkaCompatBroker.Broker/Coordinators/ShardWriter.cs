@@ -30,10 +30,10 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
     public long HighWatermark { get; private set; } = partition.HighWatermark;
 
     /// <summary>Whether everything that was appended is committed.</summary>
-    public bool IsCommitted => EndOffset <= HighWatermark || EndOffset <= LookAtHighWatermark();
+    public bool IsCommitted => EndOffset <= HighWatermark || EndOffset <= RefreshHighWatermark();
 
     /// <summary>Reads the partition's current high watermark and caches it.</summary>
-    public long LookAtHighWatermark() => HighWatermark = partition.HighWatermark;
+    public long RefreshHighWatermark() => HighWatermark = partition.HighWatermark;
 
     /// <summary>Appends the records of a step as one batch, then applies them. No batch may be open.</summary>
     /// <param name="step">The step.</param>

@@ -18,29 +18,29 @@ internal interface IWaitingReply
 /// The pending reply to one shard command; used once. The request handler resumes where the response is sent, inside the mailbox. Work that
 /// it posts from there runs later, so a command never runs inside another command of the same shard.
 /// </summary>
-internal class WaitingReply<TResponse> : Reply<TResponse>, IWaitingReply, IValueTaskSource<ShardAnswer<TResponse>>
+internal class WaitingReply<TResponse> : Reply<TResponse>, IWaitingReply, IValueTaskSource<ShardResult<TResponse>>
     where TResponse : class
 {
-    private ManualResetValueTaskSourceCore<ShardAnswer<TResponse>> _answer;
+    private ManualResetValueTaskSourceCore<ShardResult<TResponse>> _completion;
     private int _isSent;
 
     /// <summary>Awaited at most once.</summary>
-    public ValueTask<ShardAnswer<TResponse>> Answer => new(this, _answer.Version);
+    public ValueTask<ShardResult<TResponse>> Completion => new(this, _completion.Version);
 
     public void Send() => Complete(new(ErrorCode.None, Response));
 
     public void Fail(ErrorCode error) => Complete(new(error, null));
 
-    public ShardAnswer<TResponse> GetResult(short token) => _answer.GetResult(token);
+    public ShardResult<TResponse> GetResult(short token) => _completion.GetResult(token);
 
-    public ValueTaskSourceStatus GetStatus(short token) => _answer.GetStatus(token);
+    public ValueTaskSourceStatus GetStatus(short token) => _completion.GetStatus(token);
 
     public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
-        _answer.OnCompleted(continuation, state, token, flags);
+        _completion.OnCompleted(continuation, state, token, flags);
 
-    private void Complete(ShardAnswer<TResponse> answer)
+    private void Complete(ShardResult<TResponse> response)
     {
         if (Interlocked.Exchange(ref _isSent, 1) == 0)
-            _answer.SetResult(answer);
+            _completion.SetResult(response);
     }
 }

@@ -36,7 +36,8 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
     public Task Failover => _failover;
 
     /// <summary>Called when the connection to a broker that leads partitions breaks.</summary>
-    public void LostTouchWith(int brokerId, TimeProvider time) => _failover = UntilFencedAsync(brokerId, Task.Delay(FailoverTime, time));
+    public void OnLeaderDisconnected(int brokerId, TimeProvider time) =>
+        _failover = UntilFencedAsync(brokerId, Task.Delay(FailoverTime, time));
 
     /// <summary>Changes what handlers see until the next image is published: for a node whose metadata log cannot be written.</summary>
     public void Correct(Func<MetadataImage, MetadataImage> change)

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Broker.Image;
 public sealed class RecentlyFenced(TimeProvider time)
 {
     // How long Apache Kafka keeps listing a killed broker with the default session timeout.
-    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(9);
+    private static readonly TimeSpan Retention = TimeSpan.FromSeconds(9);
 
     private readonly ConcurrentDictionary<int, long> _fencedAt = [];
 
@@ -17,7 +17,7 @@ public sealed class RecentlyFenced(TimeProvider time)
     /// </summary>
     public void Follow(MetadataPublisher publisher) => publisher.Follow(Begin, Note);
 
-    public bool Contains(int brokerId) => _fencedAt.TryGetValue(brokerId, out long at) && time.GetElapsedTime(at) < Moment;
+    public bool Contains(int brokerId) => _fencedAt.TryGetValue(brokerId, out long at) && time.GetElapsedTime(at) < Retention;
 
     private void Begin(MetadataImage image)
     {

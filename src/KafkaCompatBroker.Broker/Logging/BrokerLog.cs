@@ -62,7 +62,7 @@ internal static partial class BrokerLog
     public static partial void HeartbeatFailed(ILogger logger, int nodeId, string reason);
 
     [LoggerMessage(108, LogLevel.Warning, "A background task of the controller failed: {Reason}")]
-    public static partial void ChoreFailed(ILogger logger, string reason);
+    public static partial void ControllerTaskFailed(ILogger logger, string reason);
 
     [LoggerMessage(109, LogLevel.Information, "[QuorumController id={NodeId}] Becoming the active controller at epoch {Epoch}")]
     public static partial void ControllerActive(ILogger logger, int nodeId, int epoch);
@@ -99,7 +99,7 @@ internal static partial class BrokerLog
     public static partial void LeaderUnreachable(ILogger logger, int leaderId, string reason);
 
     [LoggerMessage(213, LogLevel.Information, "{Partition} was truncated to offset {Offset} to match its leader, broker {LeaderId}")]
-    public static partial void CopyCut(ILogger logger, TopicPartition partition, long offset, int leaderId);
+    public static partial void ReplicaTruncated(ILogger logger, TopicPartition partition, long offset, int leaderId);
 
     [LoggerMessage(214, LogLevel.Information, "{Partition} cannot follow broker {LeaderId} now: {Error}")]
     public static partial void FollowRefused(ILogger logger, TopicPartition partition, int leaderId, ErrorCode error);

@@ -11,32 +11,32 @@ internal sealed class EventBudget(TimeProvider time)
     private const int LinesMax = 10_000;
     private const int LinesPerSecond = 10;
 
-    private readonly ConcurrentDictionary<int, Purse> _purses = new();
+    private readonly ConcurrentDictionary<int, EventBucket> _buckets = new();
 
     /// <summary>Whether a line may be written.</summary>
     /// <param name="eventId">The line's event id.</param>
     /// <param name="leftOut">How many lines of the event were suppressed since the last one written.</param>
     public bool TryTake(int eventId, out long leftOut)
     {
-        Purse purse = _purses.GetOrAdd(eventId, static (_, now) => new Purse { FilledTicks = now }, time.GetTimestamp());
-        lock (purse)
+        EventBucket bucket = _buckets.GetOrAdd(eventId, static (_, now) => new EventBucket { FilledTicks = now }, time.GetTimestamp());
+        lock (bucket)
         {
-            double earned = time.GetElapsedTime(purse.FilledTicks).TotalSeconds * LinesPerSecond;
+            double earned = time.GetElapsedTime(bucket.FilledTicks).TotalSeconds * LinesPerSecond;
             if (earned >= 1)
             {
-                purse.Spent = Math.Max(0, purse.Spent - (long)Math.Min(earned, LinesMax));
-                purse.FilledTicks = time.GetTimestamp();
+                bucket.Spent = Math.Max(0, bucket.Spent - (long)Math.Min(earned, LinesMax));
+                bucket.FilledTicks = time.GetTimestamp();
             }
 
-            bool mayWrite = purse.Spent < LinesMax;
-            leftOut = mayWrite ? purse.LeftOut : 0;
-            purse.Spent += mayWrite ? 1 : 0;
-            purse.LeftOut = mayWrite ? 0 : purse.LeftOut + 1;
+            bool mayWrite = bucket.Spent < LinesMax;
+            leftOut = mayWrite ? bucket.LeftOut : 0;
+            bucket.Spent += mayWrite ? 1 : 0;
+            bucket.LeftOut = mayWrite ? 0 : bucket.LeftOut + 1;
             return mayWrite;
         }
     }
 
-    private sealed class Purse
+    private sealed class EventBucket
     {
         public long FilledTicks { get; set; }
 

@@ -13,7 +13,7 @@ public sealed class RepeatedFailures(TimeProvider time)
     private readonly Dictionary<string, (string Reason, long LoggedTicks)> _last = new(StringComparer.Ordinal);
 
     /// <summary>Whether this failure is to be logged now.</summary>
-    public bool IsNews(string subject, string reason)
+    public bool ShouldLog(string subject, string reason)
     {
         long nowTicks = time.GetTimestamp();
         lock (_gate)

@@ -59,7 +59,7 @@ public sealed class BrokerLifecycle(
 
             if (time.GetElapsedTime(startedTicks) >= timeout)
                 throw new BrokerStartException($"The cluster does not register broker {cluster.NodeId}: {refusal}");
-            if (refusals.IsNews("registration", refusal))
+            if (refusals.ShouldLog("registration", refusal))
                 BrokerLog.RegistrationDelayed(logger, cluster.NodeId, refusal);
             await Task.Delay(RetryPause, time, token).ConfigureAwait(false);
         }
@@ -102,9 +102,9 @@ public sealed class BrokerLifecycle(
         {
             try
             {
-                BrokerHeartbeatResponse answer = await BeatAsync(wantsShutDown: false, token).ConfigureAwait(false);
-                if (answer is { ErrorCode: ErrorCode.None, IsFenced: false }) return;
-                if (answer.ErrorCode == ErrorCode.StaleBrokerEpoch)
+                BrokerHeartbeatResponse response = await SendHeartbeatAsync(wantsShutDown: false, token).ConfigureAwait(false);
+                if (response is { ErrorCode: ErrorCode.None, IsFenced: false }) return;
+                if (response.ErrorCode == ErrorCode.StaleBrokerEpoch)
                     throw new BrokerStartException($"Another incarnation of broker {cluster.NodeId} has replaced this registration.");
             }
             catch (TimeoutException cause)
@@ -158,7 +158,7 @@ public sealed class BrokerLifecycle(
     {
         try
         {
-            while (await BeatAsync(wantsShutDown: true, token).ConfigureAwait(false) is { ShouldShutDown: false } response)
+            while (await SendHeartbeatAsync(wantsShutDown: true, token).ConfigureAwait(false) is { ShouldShutDown: false } response)
             {
                 if (response.ErrorCode != ErrorCode.None)
                 {
@@ -189,8 +189,8 @@ public sealed class BrokerLifecycle(
             try
             {
                 await PauseAsync(interval, token).ConfigureAwait(false);
-                if (MustTellDirectories()) await controller.RegisterAsync(_registration!, token).ConfigureAwait(false);
-                BrokerHeartbeatResponse response = await BeatAsync(wantsShutDown: false, token).ConfigureAwait(false);
+                if (MustRegisterDirectories()) await controller.RegisterAsync(_registration!, token).ConfigureAwait(false);
+                BrokerHeartbeatResponse response = await SendHeartbeatAsync(wantsShutDown: false, token).ConfigureAwait(false);
                 if (response.ErrorCode != ErrorCode.None) BrokerLog.HeartbeatFailed(logger, cluster.NodeId, response.ErrorCode.ToString());
             }
             catch (TimeoutException cause)
@@ -205,7 +205,7 @@ public sealed class BrokerLifecycle(
     }
 
     // Whether the metadata version supports log directories now (KIP-858) but did not at registration. Checked before each heartbeat.
-    private bool MustTellDirectories() => _registration is { LogDirs.Length: > 0 }
+    private bool MustRegisterDirectories() => _registration is { LogDirs.Length: > 0 }
         && RecordVersions.KeepsDirectories(cluster.Image.MetadataVersion)
         && cluster.Image.Brokers.GetValueOrDefault(cluster.NodeId) is { LogDirs.IsEmpty: true };
 
@@ -229,10 +229,10 @@ public sealed class BrokerLifecycle(
         token.ThrowIfCancellationRequested();
     }
 
-    private async Task<BrokerHeartbeatResponse> BeatAsync(bool wantsShutDown, CancellationToken token)
+    private async Task<BrokerHeartbeatResponse> SendHeartbeatAsync(bool wantsShutDown, CancellationToken token)
     {
         IReadOnlyList<Uuid> failed = directories.Failures?.Ids ?? [];
-        bool isTold = false;
+        bool isReported = false;
         try
         {
             BrokerHeartbeatResponse response = await controller.HeartbeatAsync(
@@ -246,12 +246,12 @@ public sealed class BrokerLifecycle(
                     CordonedLogDirs = NewCordons(),
                 },
                 token).ConfigureAwait(false);
-            isTold = response.ErrorCode == ErrorCode.None;
+            isReported = response.ErrorCode == ErrorCode.None;
             return response;
         }
         finally
         {
-            directories.Failures?.Told(isTold ? failed : null);
+            directories.Failures?.MarkReported(isReported ? failed : null);
         }
     }
 }

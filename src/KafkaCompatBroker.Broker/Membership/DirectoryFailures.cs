@@ -16,8 +16,8 @@ public sealed class DirectoryFailures
     private readonly TimeProvider _time;
     private readonly Action<Exception> _giveUp;
     private readonly Lock _lock = new();
-    private readonly HashSet<Uuid> _told = [];
-    private long? _untoldSince;
+    private readonly HashSet<Uuid> _reported = [];
+    private long? _unreportedSince;
     private TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <param name="logs">The directories.</param>
@@ -47,18 +47,18 @@ public sealed class DirectoryFailures
             .Select(static directory => directory.Id)];
 
     /// <summary>Records the failed directories that the controller has acknowledged; null if the heartbeat failed.</summary>
-    public void Told(IReadOnlyList<Uuid>? ids)
+    public void MarkReported(IReadOnlyList<Uuid>? ids)
     {
         lock (_lock)
         {
-            if (ids is not null) _told.UnionWith(ids);
-            if (Ids.All(_told.Contains))
+            if (ids is not null) _reported.UnionWith(ids);
+            if (Ids.All(_reported.Contains))
             {
-                _untoldSince = null;
+                _unreportedSince = null;
             }
-            else if (_untoldSince is not { } since)
+            else if (_unreportedSince is not { } since)
             {
-                _untoldSince = _time.GetTimestamp();
+                _unreportedSince = _time.GetTimestamp();
             }
             else if (_time.GetElapsedTime(since) >= _timeout)
             {
@@ -73,7 +73,7 @@ public sealed class DirectoryFailures
         TaskCompletionSource failed;
         lock (_lock)
         {
-            _untoldSince ??= _time.GetTimestamp();
+            _unreportedSince ??= _time.GetTimestamp();
             (failed, _failed) = (_failed, new(TaskCreationOptions.RunContinuationsAsynchronously));
         }
 

@@ -61,7 +61,7 @@ internal sealed class TieredLogs
     {
         try
         {
-            return OffsetCheckpoint.Read(new MappedFileStore(directory), OffsetCheckpoint.LogStartFile);
+            return OffsetCheckpoint.Read(new LocalFileStore(directory), OffsetCheckpoint.LogStartFile);
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {

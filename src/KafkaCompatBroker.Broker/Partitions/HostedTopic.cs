@@ -10,8 +10,8 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// <param name="Id">Topic id.</param>
 /// <param name="Partitions">Replicas by partition index; null where this broker has none.</param>
 /// <param name="Counts">The topic's metrics, carried over when the record is replaced.</param>
-/// <param name="IsWhole">False if a replica that is assigned to this broker could not be opened.</param>
-internal sealed record HostedTopic(string Name, Uuid Id, Partition?[] Partitions, TopicCounts Counts, bool IsWhole)
+/// <param name="HasAllReplicas">False if a replica that is assigned to this broker could not be opened.</param>
+internal sealed record HostedTopic(string Name, Uuid Id, Partition?[] Partitions, TopicCounts Counts, bool HasAllReplicas)
 {
     public Partition? Find(int index) => (uint)index < (uint)Partitions.Length ? Partitions[index] : null;
 }

@@ -126,12 +126,12 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             Topics = [.. batch.GroupBy(static one => one.Key.TopicId).Select(topic => new AlterPartitionRequest.TopicData
             {
                 TopicId = topic.Key,
-                Partitions = [.. topic.Select(one => Wish(one.Key.Partition, one.Value.Proposal, brokerId, epoch))],
+                Partitions = [.. topic.Select(one => ToPartitionData(one.Key.Partition, one.Value.Proposal, brokerId, epoch))],
             })],
         };
     }
 
-    internal static AlterPartitionRequest.PartitionData Wish(int index, IsrProposal proposal, int brokerId, long epoch) => new()
+    internal static AlterPartitionRequest.PartitionData ToPartitionData(int index, IsrProposal proposal, int brokerId, long epoch) => new()
     {
         PartitionIndex = index,
         LeaderEpoch = proposal.LeaderEpoch,
@@ -143,7 +143,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
         })],
     };
 
-    private void TellChange(Partition partition, IReadOnlyList<int> before, AlterPartitionResponse.PartitionData now)
+    private void RecordIsrChange(Partition partition, IReadOnlyList<int> before, AlterPartitionResponse.PartitionData now)
     {
         bool areFewer = now.Isr.Length < before.Count;
         partition.Counts.InSyncChanged(areFewer);
@@ -164,14 +164,14 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
                 TopicIdPartition id = new(topic.TopicId, answer.PartitionIndex);
                 if (!batch.TryGetValue(id, out (Partition Partition, IsrProposal Proposal) proposed))
                     continue;
-                if (proposed.Partition.ProposalAnswered(proposed.Proposal, answer, time.GetUtcNow().ToUnixTimeMilliseconds()))
+                if (proposed.Partition.HandleProposalResponse(proposed.Proposal, answer, time.GetUtcNow().ToUnixTimeMilliseconds()))
                 {
                     again = answer.ErrorCode;
                     continue;
                 }
 
                 if (answer.ErrorCode == ErrorCode.None)
-                    TellChange(proposed.Partition, proposed.Proposal.Before, answer);
+                    RecordIsrChange(proposed.Partition, proposed.Proposal.Before, answer);
                 else
                     BrokerLog.ProposalRefused(logger, proposed.Partition.Name, answer.ErrorCode);
                 batch.Remove(id);

@@ -13,6 +13,6 @@ internal sealed class LagKeeper(PartitionHost host, TimerQueue timers, TimeProvi
     protected override void Run(long nowMs)
     {
         foreach (Partition partition in host.Partitions)
-            partition.LeaveLaggards(nowMs);
+            partition.MaybeShrinkIsr(nowMs);
     }
 }

@@ -10,18 +10,18 @@ internal sealed class LogKeeper(
     : PeriodicWork(timers, time, logger)
 {
     private readonly RetryPause _pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
-    private double _restSeconds;
+    private double _backoffSeconds;
 
     protected override long IntervalMs => 1000;
 
     protected override void Run(long nowMs)
     {
         logs.Tick(directory, nowMs);
-        if (--_restSeconds > 0)
+        if (--_backoffSeconds > 0)
             return;
         if (host.OpenOffline())
             _pause.Reset();
         else
-            _restSeconds = _pause.Next().TotalSeconds;
+            _backoffSeconds = _pause.Next().TotalSeconds;
     }
 }

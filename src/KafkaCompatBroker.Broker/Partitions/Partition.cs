@@ -19,20 +19,20 @@ public sealed class Partition
     private readonly PartitionState _state;
     private readonly PartitionWriter _writer;
     private readonly Lock _lock;
-    private readonly LocalReplica _leader;
-    private readonly LeaderSite _site;
+    private readonly LocalReplica _replica;
+    private readonly LeaderContext _context;
     private readonly DeletionWaits _deletions = new();
 
-    public Partition(TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderSite? site = null)
+    public Partition(TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderContext? leaderContext = null)
     {
-        _site = site ?? LeaderSite.Alone;
+        _context = leaderContext ?? LeaderContext.Standalone;
         Name = name;
         TopicId = topicId;
-        _leader = new LocalReplica(localId) { LagTimeMaxMs = _site.LagTimeMaxMs };
-        _state = new PartitionState(log, _leader);
-        _writer = new PartitionWriter(_state, Id, _site);
+        _replica = new LocalReplica(localId) { LagTimeMaxMs = _context.LagTimeMaxMs };
+        _state = new PartitionState(log, _replica);
+        _writer = new PartitionWriter(_state, Id, _context);
         _lock = _state.Lock;
-        _leader.Open(log.LogStartOffset, log.LogEndOffset, log.HighWatermark);
+        _replica.Open(log.LogStartOffset, log.LogEndOffset, log.HighWatermark);
         _state.PublishOffsets();
         _writer.SyncIfDue();
     }
@@ -67,7 +67,7 @@ public sealed class Partition
         get
         {
             lock (_lock)
-                return _leader.HighWatermark;
+                return _replica.HighWatermark;
         }
     }
 
@@ -76,7 +76,7 @@ public sealed class Partition
         get
         {
             lock (_lock)
-                return _leader.IsLeader;
+                return _replica.IsLeader;
         }
     }
 
@@ -102,7 +102,7 @@ public sealed class Partition
         get
         {
             lock (_lock)
-                return !_state.IsWithdrawn && _state.Deferred is null && !_leader.AwaitsSync;
+                return !_state.IsWithdrawn && _state.Deferred is null && !_replica.AwaitsSync;
         }
     }
 
@@ -112,7 +112,7 @@ public sealed class Partition
         get
         {
             lock (_lock)
-                return _leader.IsLeader && _state.Refusal == ErrorCode.None;
+                return _replica.IsLeader && _state.RequestError == ErrorCode.None;
         }
     }
 
@@ -121,8 +121,9 @@ public sealed class Partition
     {
         lock (_lock)
         {
-            PartitionAssignment assignment = _state.Deferred?.Assignment ?? _leader.Assignment;
-            return new(Name, assignment, _leader.IsLeader && !_state.HasLostLeadership, _leader.InSyncRequired, _leader.HighWatermark, Log);
+            PartitionAssignment assignment = _state.Deferred?.Assignment ?? _replica.Assignment;
+            return new(
+                Name, assignment, _replica.IsLeader && !_state.HasLostLeadership, _replica.InSyncRequired, _replica.HighWatermark, Log);
         }
     }
 
@@ -138,11 +139,11 @@ public sealed class Partition
             if (_state.Deferred is { } deferred)
             {
                 (deferred.Assignment, deferred.NowMs) = (assignment, nowMs);
-                _leader.RequireInSync(minInSyncReplicas);
+                _replica.RequireInSync(minInSyncReplicas);
                 return;
             }
 
-            keepsEpoch = assignment.LeaderEpoch <= _leader.LeaderEpoch;
+            keepsEpoch = assignment.LeaderEpoch <= _replica.LeaderEpoch;
         }
 
         if (!keepsEpoch && !_writer.TryEnter())
@@ -174,7 +175,7 @@ public sealed class Partition
         lock (_lock)
         {
             _state.EndedLeaderEpoch = Math.Max(_state.EndedLeaderEpoch, leaderEpoch);
-            ready = _state.HasLostLeadership ? _leader.TakeAll(ErrorCode.NotLeaderOrFollower) : default;
+            ready = _state.HasLostLeadership ? _replica.TakeAll(ErrorCode.NotLeaderOrFollower) : default;
         }
 
         ready.Complete();
@@ -187,9 +188,9 @@ public sealed class Partition
         lock (_lock)
         {
             Log.Config = config;
-            _leader.RequireInSync(minInSyncReplicas);
+            _replica.RequireInSync(minInSyncReplicas);
             _state.PublishLeaderOffsets();
-            ready = _leader.TakeReady();
+            ready = _replica.TakeReady();
         }
 
         ready.Complete();
@@ -227,11 +228,12 @@ public sealed class Partition
         lock (_lock)
         {
             // Retention advances the log start offset without notifying the replica.
-            if (Log.LogStartOffset > _leader.LogStartOffset)
-                _leader.MoveLogStart(Log.LogStartOffset);
-            ErrorCode error = _state.Refusal != ErrorCode.None ? _state.Refusal : _leader.CheckEpoch(currentLeaderEpoch, mustLead);
+            if (Log.LogStartOffset > _replica.LogStartOffset)
+                _replica.MoveLogStart(Log.LogStartOffset);
+            ErrorCode error = _state.RequestError != ErrorCode.None ? _state.RequestError
+                : _replica.CheckEpoch(currentLeaderEpoch, mustLead);
             if (error == ErrorCode.None && replicaId >= 0)
-                error = _leader.CheckReplica(replicaId, currentLeaderEpoch);
+                error = _replica.CheckReplica(replicaId, currentLeaderEpoch);
             return _state.View(error, limit, reader.Who, reader.Offset);
         }
     }
@@ -249,23 +251,23 @@ public sealed class Partition
         long lowWatermark = -1;
         lock (_lock)
         {
-            error = _leader.FollowerFetched(fetch, out proposal);
+            error = _replica.FollowerFetched(fetch, out proposal);
             _state.PublishLeaderOffsets();
-            highWatermark = _leader.HighWatermark;
-            ready = _leader.TakeReady();
+            highWatermark = _replica.HighWatermark;
+            ready = _replica.TakeReady();
             if (!_deletions.IsEmpty)
-                deletions = _deletions.Take(lowWatermark = _leader.LowWatermark(_site.IsAlive));
+                deletions = _deletions.Take(lowWatermark = _replica.LowWatermark(_context.IsAlive));
         }
 
         ready.Complete();
         DeletionWaits.Complete(deletions, ErrorCode.None, lowWatermark);
         if (proposal is not null)
-            _site.Propose(this, proposal);
+            _context.Propose(this, proposal);
         return error;
     }
 
     /// <summary>Proposes to shrink the ISR if followers lag, and retries a failed sync.</summary>
-    public void LeaveLaggards(long nowMs)
+    public void MaybeShrinkIsr(long nowMs)
     {
         _writer.SyncIfDue();
         ReadyWaits ready;
@@ -274,39 +276,39 @@ public sealed class Partition
         {
             if (_state.Abandoned != ErrorCode.None)
                 return;
-            proposal = _leader.ProposeShrinking(nowMs);
+            proposal = _replica.ProposeIsrShrink(nowMs);
             _state.PublishLeaderOffsets();
-            ready = _leader.TakeReady();
+            ready = _replica.TakeReady();
         }
 
         ready.Complete();
         if (proposal is not null)
-            _site.Propose(this, proposal);
+            _context.Propose(this, proposal);
     }
 
     /// <summary>Whether a proposal is still pending.</summary>
     internal bool IsProposed(IsrProposal proposal)
     {
         lock (_lock)
-            return _state.Abandoned == ErrorCode.None && _leader.IsProposed(proposal);
+            return _state.Abandoned == ErrorCode.None && _replica.IsProposed(proposal);
     }
 
     /// <summary>Applies the controller's response to a proposal; true if the proposal must be retried.</summary>
-    internal bool ProposalAnswered(IsrProposal proposal, AlterPartitionResponse.PartitionData answer, long nowMs)
+    internal bool HandleProposalResponse(IsrProposal proposal, AlterPartitionResponse.PartitionData response, long nowMs)
     {
         ReadyWaits ready;
-        bool mustAskAgain;
+        bool mustRetry;
         lock (_lock)
         {
             PartitionAssignment decided = new(
-                answer.LeaderId, answer.LeaderEpoch, answer.PartitionEpoch, _leader.Assignment.Replicas, answer.Isr);
-            mustAskAgain = _leader.ProposalAnswered(proposal, answer.ErrorCode, decided, nowMs);
+                response.LeaderId, response.LeaderEpoch, response.PartitionEpoch, _replica.Assignment.Replicas, response.Isr);
+            mustRetry = _replica.HandleProposalResponse(proposal, response.ErrorCode, decided, nowMs);
             _state.PublishLeaderOffsets();
-            ready = _leader.TakeReady();
+            ready = _replica.TakeReady();
         }
 
         ready.Complete();
-        return mustAskAgain;
+        return mustRetry;
     }
 
     /// <summary>Moves the log start offset, for DeleteRecords. An offset of -1 means the high watermark.</summary>
@@ -329,11 +331,11 @@ public sealed class Partition
         ReadyWaits ready;
         lock (_lock)
         {
-            _leader.MoveLogStart(Log.LogStartOffset);
+            _replica.MoveLogStart(Log.LogStartOffset);
             _state.PublishLeaderOffsets();
             requiredOffset = target;
-            lowWatermark = _leader.LowWatermark(_site.IsAlive);
-            ready = _leader.TakeReady();
+            lowWatermark = _replica.LowWatermark(_context.IsAlive);
+            ready = _replica.TakeReady();
         }
 
         ready.Complete();
@@ -344,19 +346,19 @@ public sealed class Partition
     public bool TryPark(FetchWait wait, long seenBytes)
     {
         lock (_lock)
-            return _leader.TryPark(wait, seenBytes);
+            return _replica.TryPark(wait, seenBytes);
     }
 
     /// <summary>
     /// Parks a follower across fetches. False unless it is in the ISR and fully caught up, and the read is still current.
     /// </summary>
-    internal bool TryRest(FetchWait wait, in FetchRead read, int replicaId)
+    internal bool TryParkFollower(FetchWait wait, in FetchRead read, int replicaId)
     {
         lock (_lock)
         {
-            return _state.Abandoned == ErrorCode.None && _leader.LeaderEpoch == read.Asked.CurrentLeaderEpoch
-                && _leader.Assignment.Isr.Contains(replicaId) && _leader.LogEndOffset == read.Asked.FetchOffset
-                && _leader.LogStartOffset == read.LogStartOffset && _leader.TryPark(wait, read.ReadableBytes);
+            return _state.Abandoned == ErrorCode.None && _replica.LeaderEpoch == read.Requested.CurrentLeaderEpoch
+                && _replica.Assignment.Isr.Contains(replicaId) && _replica.LogEndOffset == read.Requested.FetchOffset
+                && _replica.LogStartOffset == read.LogStartOffset && _replica.TryPark(wait, read.ReadableBytes);
         }
     }
 
@@ -364,7 +366,7 @@ public sealed class Partition
     public bool TryPark(ProduceWait wait)
     {
         lock (_lock)
-            return _leader.TryPark(wait);
+            return _replica.TryPark(wait);
     }
 
     /// <summary>Parks a DeleteRecords request until the followers have advanced their log start offsets.</summary>
@@ -374,8 +376,8 @@ public sealed class Partition
         long lowWatermark;
         lock (_lock)
         {
-            error = _state.Refusal != ErrorCode.None || _leader.IsLeader ? _state.Refusal : ErrorCode.NotLeaderOrFollower;
-            lowWatermark = _leader.LowWatermark(_site.IsAlive);
+            error = _state.RequestError != ErrorCode.None || _replica.IsLeader ? _state.RequestError : ErrorCode.NotLeaderOrFollower;
+            lowWatermark = _replica.LowWatermark(_context.IsAlive);
             if (error == ErrorCode.None && lowWatermark < wait.RequiredOffset)
             {
                 _deletions.Add(wait);
@@ -396,14 +398,14 @@ public sealed class Partition
     public void Unpark(FetchWait wait)
     {
         lock (_lock)
-            _leader.Unpark(wait);
+            _replica.Unpark(wait);
     }
 
     /// <summary>False if the produce was committed or has failed in the meantime.</summary>
     public bool Unpark(ProduceWait wait)
     {
         lock (_lock)
-            return _leader.Unpark(wait);
+            return _replica.Unpark(wait);
     }
 
     /// <summary>Replaces the log with another that has the same records. Appends are blocked meanwhile.</summary>
@@ -420,7 +422,7 @@ public sealed class Partition
             if (replacement(Log) is not { } next) return false;
             lock (_lock)
             {
-                if (_leader.IsLeader) next.BeginEpoch(_leader.LeaderEpoch);
+                if (_replica.IsLeader) next.BeginEpoch(_replica.LeaderEpoch);
                 _state.Log = next;
                 _state.PublishOffsets();
                 return true;
@@ -450,7 +452,7 @@ public sealed class Partition
         lock (_lock)
         {
             _state.Abandoned = result;
-            ready = _leader.TakeAll(result);
+            ready = _replica.TakeAll(result);
             deletions = _deletions.Take(long.MaxValue);
         }
 
@@ -460,14 +462,15 @@ public sealed class Partition
 
     private EndedWaits LockedAssign(in PartitionAssignment assignment, int minInSyncReplicas, long nowMs)
     {
-        bool isNewEpoch = _leader.Assign(assignment, nowMs);
-        _leader.RequireInSync(minInSyncReplicas);
-        if (isNewEpoch && _leader.IsLeader)
+        bool isNewEpoch = _replica.Assign(assignment, nowMs);
+        _replica.RequireInSync(minInSyncReplicas);
+        if (isNewEpoch && _replica.IsLeader)
             Log.BeginEpoch(assignment.LeaderEpoch);
         _state.PublishLeaderOffsets();
         return new EndedWaits(
-            isNewEpoch ? _leader.TakeAll(Log.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower) : _leader.TakeReady(),
-            _leader.IsLeader ? null : _deletions.Take(long.MaxValue));
+            isNewEpoch ? _replica.TakeAll(Log.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower)
+                : _replica.TakeReady(),
+            _replica.IsLeader ? null : _deletions.Take(long.MaxValue));
     }
 
     private void Defer(DeferredAssignment deferred, int minInSyncReplicas)
@@ -476,8 +479,8 @@ public sealed class Partition
         lock (_lock)
         {
             _state.Deferred = deferred;
-            _leader.RequireInSync(minInSyncReplicas);
-            ended = new EndedWaits(_leader.TakeAll(ErrorCode.NotLeaderOrFollower), _deletions.Take(long.MaxValue));
+            _replica.RequireInSync(minInSyncReplicas);
+            ended = new EndedWaits(_replica.TakeAll(ErrorCode.NotLeaderOrFollower), _deletions.Take(long.MaxValue));
         }
 
         ended.Complete();
@@ -488,7 +491,7 @@ public sealed class Partition
                 lock (_lock)
                 {
                     _state.Deferred = null;
-                    return LockedAssign(deferred.Assignment, _leader.MinInSyncReplicas, deferred.NowMs);
+                    return LockedAssign(deferred.Assignment, _replica.MinInSyncReplicas, deferred.NowMs);
                 }
             }).Complete();
             deferred.SetResult();

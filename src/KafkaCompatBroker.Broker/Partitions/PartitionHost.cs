@@ -36,7 +36,7 @@ public sealed class PartitionHost(
     private volatile MetadataImage _image = MetadataImage.Empty;
     private ReplicaMoves? _moves;
     private ReplicaWithdrawals? _withdrawals;
-    private LeaderSite? _site;
+    private LeaderContext? _context;
 
     /// <summary>How long a follower may lag and stay in the ISR.</summary>
     public long LagTimeMaxMs { get; } = config.Values.Long("replica.lag.time.max.ms");
@@ -149,7 +149,7 @@ public sealed class PartitionHost(
     public ErrorCode Find(string topic, int index, out Partition? partition)
     {
         partition = _byName.TryGetValue(topic, out HostedTopic? hosted) ? hosted.Find(index) : null;
-        return partition is not null ? ErrorCode.None : WhyNot(_image.Topic(topic), hosted, index);
+        return partition is not null ? ErrorCode.None : LookupError(_image.Topic(topic), hosted, index);
     }
 
     /// <summary>Finds a replica by topic id.</summary>
@@ -161,7 +161,7 @@ public sealed class PartitionHost(
             return ErrorCode.None;
 
         TopicImage? topic = _image.Topic(topicId);
-        return topic is null ? ErrorCode.UnknownTopicId : WhyNot(topic, hosted, index);
+        return topic is null ? ErrorCode.UnknownTopicId : LookupError(topic, hosted, index);
     }
 
     /// <summary>The metadata of a partition that other brokers host; null if it does not exist.</summary>
@@ -267,7 +267,7 @@ public sealed class PartitionHost(
     /// <summary>False when a replica is offline.</summary>
     private bool ApplyTopic(MetadataImage image, TopicImage topic)
     {
-        bool isWhole = true;
+        bool hasAllReplicas = true;
         HostedTopic? hosted = _byId.GetValueOrDefault(topic.Id);
         TopicImage? before = _image.Topic(topic.Id);
         TopicSettings? settings = null;
@@ -294,7 +294,7 @@ public sealed class PartitionHost(
             settings ??= _settings.Of(image, topic.Name);
             replica ??= Open(image, topic, index, settings, counts);
             partitions[index] = replica;
-            isWhole &= replica is not null;
+            hasAllReplicas &= replica is not null;
             if (replica is null)
                 continue;
             replica.Throttled = settings.ThrottledRolesOf(index);
@@ -302,10 +302,10 @@ public sealed class PartitionHost(
             FollowLeader(replica, partition);
         }
 
-        HostedTopic next = new(topic.Name, topic.Id, partitions, counts, isWhole);
+        HostedTopic next = new(topic.Name, topic.Id, partitions, counts, hasAllReplicas);
         _byId[topic.Id] = next;
         _byName[topic.Name] = next;
-        return isWhole;
+        return hasAllReplicas;
     }
 
     private void ApplyConfigs(MetadataImage image, HashSet<ConfigResource> changed)
@@ -381,7 +381,7 @@ public sealed class PartitionHost(
         try
         {
             if (_replicaLogs.Open(image, topic, index, settings.Log, Directories) is { } log)
-                return new Partition(name, topic.Id, _brokerId, log, Site) { Counts = counts };
+                return new Partition(name, topic.Id, _brokerId, log, Context) { Counts = counts };
 
             _unreportedFaults.Add((new(topic.Id, index), ReplicaFaults.DiskStalled));
             if (_topicsWithOfflineReplicas.Add(topic.Id))
@@ -398,14 +398,14 @@ public sealed class PartitionHost(
         return null;
     }
 
-    private LeaderSite Site => _site ??= new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report);
+    private LeaderContext Context => _context ??= new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report);
 
     // Replicas are added and removed shortly before the image is updated.
-    private ErrorCode WhyNot(TopicImage? topic, HostedTopic? hosted, int index)
+    private ErrorCode LookupError(TopicImage? topic, HostedTopic? hosted, int index)
     {
         if (topic?.Partition(index) is not { } partition)
             return ErrorCode.UnknownTopicOrPartition;
-        return hosted is { IsWhole: false } && partition.Replicas.Contains(_brokerId)
+        return hosted is { HasAllReplicas: false } && partition.Replicas.Contains(_brokerId)
             ? ErrorCode.KafkaStorageError
             : ErrorCode.NotLeaderOrFollower;
     }

@@ -17,18 +17,18 @@ internal static class PartitionReader
 
         if (parameters.Limit == ReadLimit.LastStableOffset && read.Partition!.Log.Damage.AreTransactionsInDoubt)
         {
-            Refuse(ref read, view, ErrorCode.KafkaStorageError);
+            SetError(ref read, view, ErrorCode.KafkaStorageError);
             return;
         }
 
         if (parameters.Limit == ReadLimit.LastStableOffset) read.AbortedTransactions = [];
-        if (IsHeldBack(read.Partition!, view, parameters)) return;
+        if (IsThrottled(read.Partition!, view, parameters)) return;
 
         LogSlice slice = budget is { BytesMax: 0, NeedsBatch: false } ? default : Slice(ref read, view, budget, parameters);
         if (parameters.BytesMin > 1) CheckSegment(ref read, view, slice);
         if (slice.Length == 0) return;
 
-        read.Partition!.Log.Damage.NoteServed(parameters.ReplicaId, read.Asked.FetchOffset, parameters.NowMs);
+        read.Partition!.Log.Damage.NoteServed(parameters.ReplicaId, read.Requested.FetchOffset, parameters.NowMs);
         read.Records = slice.File is { } file ? new FileBytes(file, slice.Position, slice.Length).Bytes : slice.Memory;
         read.Lease = slice.Lease;
         if (parameters.Limit == ReadLimit.LastStableOffset) read.AbortedTransactions = AbortedIn(read, slice, parameters);
@@ -40,7 +40,7 @@ internal static class PartitionReader
         (int available, long readable) = (read.AvailableBytes, read.ReadableBytes);
         bool wasStable = read.LastStableOffset == read.HighWatermark;
         read.Clear();
-        if (!Check(ref read, parameters, notesProgress: false, out PartitionView view) || IsHeldBack(read.Partition!, view, parameters))
+        if (!Check(ref read, parameters, notesProgress: false, out PartitionView view) || IsThrottled(read.Partition!, view, parameters))
         {
             return;
         }
@@ -48,7 +48,7 @@ internal static class PartitionReader
         CheckSegment(ref read, view, slice: default);
         if (parameters.Limit != ReadLimit.LastStableOffset || (wasStable && view.LastStableOffset == view.HighWatermark))
         {
-            read.AvailableBytes = (int)Math.Max(available, Math.Min(available + view.ReadableBytes - readable, read.Asked.BytesMax));
+            read.AvailableBytes = (int)Math.Max(available, Math.Min(available + view.ReadableBytes - readable, read.Requested.BytesMax));
         }
         else
         {
@@ -64,39 +64,40 @@ internal static class PartitionReader
         if (read.Partition is not { } partition)
         {
             read.Error = read.LookupError;
-            read.Leader = read.Elsewhere?.Leader ?? -1;
-            read.LeaderEpoch = read.Elsewhere?.LeaderEpoch ?? -1;
+            read.Leader = read.RemotePlacement?.Leader ?? -1;
+            read.LeaderEpoch = read.RemotePlacement?.LeaderEpoch ?? -1;
             return false;
         }
 
-        FetchedPartition asked = read.Asked;
+        FetchedPartition requested = read.Requested;
         view = partition.View(
-            asked.CurrentLeaderEpoch, parameters.MustLead, parameters.Limit, parameters.ReplicaId, (parameters.Nearby, asked.FetchOffset));
+            requested.CurrentLeaderEpoch, parameters.MustLead, parameters.Limit, parameters.ReplicaId,
+            (parameters.Nearby, requested.FetchOffset));
         read.ReadableBytes = view.ReadableBytes;
         if (view.Error != ErrorCode.None)
         {
-            Refuse(ref read, view, view.Error);
+            SetError(ref read, view, view.Error);
             return false;
         }
 
         read.HighWatermark = view.HighWatermark;
         read.LastStableOffset = view.LastStableOffset;
         read.LogStartOffset = view.LogStartOffset;
-        if (asked.LastFetchedEpoch >= 0 && !Agrees(ref read, partition, view)) return false;
-        if (asked.FetchOffset < view.LogStartOffset || asked.FetchOffset > view.LogEndOffset)
+        if (requested.LastFetchedEpoch >= 0 && !Agrees(ref read, partition, view)) return false;
+        if (requested.FetchOffset < view.LogStartOffset || requested.FetchOffset > view.LogEndOffset)
         {
-            Refuse(ref read, view, ErrorCode.OffsetOutOfRange);
+            SetError(ref read, view, ErrorCode.OffsetOutOfRange);
             return false;
         }
 
         if (parameters.IsFollower && notesProgress && NoteProgress(ref read, partition, parameters) is not ErrorCode.None and var refusal)
         {
-            Refuse(ref read, view, refusal);
+            SetError(ref read, view, refusal);
             return false;
         }
 
-        read.PreferredReplica = view.NearestReplica;
-        read.CannotGrow = asked.FetchOffset > view.EndOffset;
+        read.PreferredReplica = view.PreferredReadReplica;
+        read.CannotGrow = requested.FetchOffset > view.EndOffset;
         return read.PreferredReplica < 0;
     }
 
@@ -105,13 +106,13 @@ internal static class PartitionReader
     {
         if (read.IsCold) return;
 
-        (PartitionLog log, long offset) = (read.Partition!.Log, read.Asked.FetchOffset);
+        (PartitionLog log, long offset) = (read.Partition!.Log, read.Requested.FetchOffset);
         read.SegmentOffset ??= slice.Length > 0 ? slice.SegmentBaseOffset : Math.Min(offset, log.ActiveSegmentBaseOffset);
         read.CannotGrow |= offset < view.EndOffset && log.UpperBoundAt(read.SegmentOffset.Value) < view.EndOffset;
     }
 
     /// <summary>Replicas in the ISR are never throttled, so that they stay in it (KIP-73).</summary>
-    private static bool IsHeldBack(Partition partition, in PartitionView view, in FetchParameters parameters) =>
+    private static bool IsThrottled(Partition partition, in PartitionView view, in FetchParameters parameters) =>
         parameters.Throttle is { } throttle && partition.Throttled.HasFlag(ThrottledRoles.Leader)
             && !view.InSync.Contains(parameters.ReplicaId) && throttle.IsExceeded;
 
@@ -119,31 +120,31 @@ internal static class PartitionReader
     private static ErrorCode NoteProgress(ref FetchRead read, Partition partition, in FetchParameters parameters)
     {
         // KIP-903: a fetch with a stale broker epoch says nothing about what the broker has now.
-        if (parameters.Follower == FollowerStanding.Outdated)
+        if (parameters.Follower == FollowerEligibility.Outdated)
             return ErrorCode.NotLeaderOrFollower;
 
         return partition.FollowerFetched(
             new IncomingFetch(
                 parameters.ReplicaId,
-                read.Asked.FetchOffset,
-                read.Asked.FollowerLogStartOffset,
+                read.Requested.FetchOffset,
+                read.Requested.FollowerLogStartOffset,
                 parameters.NowMs,
                 parameters.ReplicaEpoch,
-                parameters.Follower == FollowerStanding.Eligible),
+                parameters.Follower == FollowerEligibility.Eligible),
             out read.HighWatermark);
     }
 
     /// <summary>Compares the fetcher's last epoch with this log's history (KIP-595).</summary>
     private static bool Agrees(ref FetchRead read, Partition partition, in PartitionView view)
     {
-        EpochStart end = partition.Log.OffsetForEpoch(read.Asked.LastFetchedEpoch);
-        if (end.Epoch < 0 || read.Asked.FetchOffset < view.LogStartOffset)
+        EpochStart end = partition.Log.OffsetForEpoch(read.Requested.LastFetchedEpoch);
+        if (end.Epoch < 0 || read.Requested.FetchOffset < view.LogStartOffset)
         {
-            Refuse(ref read, view, ErrorCode.OffsetOutOfRange);
+            SetError(ref read, view, ErrorCode.OffsetOutOfRange);
             return false;
         }
 
-        if (end.Epoch >= read.Asked.LastFetchedEpoch && end.StartOffset >= read.Asked.FetchOffset)
+        if (end.Epoch >= read.Requested.LastFetchedEpoch && end.StartOffset >= read.Requested.FetchOffset)
             return true;
 
         read.DivergingEpoch = end.Epoch;
@@ -153,14 +154,14 @@ internal static class PartitionReader
 
     private static LogSlice Slice(ref FetchRead read, in PartitionView view, ReadBudget budget, in FetchParameters parameters)
     {
-        if (read.Asked.FetchOffset >= view.EndOffset) return default;
+        if (read.Requested.FetchOffset >= view.EndOffset) return default;
 
         LogSlice slice = read.Partition!.Log.Read(
-            read.Asked.FetchOffset, budget.BytesMax, view.EndOffset, budget.NeedsBatch, isToSend: !parameters.LooksInside,
+            read.Requested.FetchOffset, budget.BytesMax, view.EndOffset, budget.NeedsBatch, isToSend: !parameters.LooksInside,
             onlyCached: !parameters.MayBlock);
         read.IsCold = slice.Status == ReadStatus.Cold;
-        read.AvailableBytes = Math.Max(slice.Length, Math.Min(slice.AvailableBytes, read.Asked.BytesMax));
-        if (slice.Status is not (ReadStatus.Ok or ReadStatus.Cold)) Refuse(ref read, view, ErrorOf(slice.Status, parameters.ReplicaId));
+        read.AvailableBytes = Math.Max(slice.Length, Math.Min(slice.AvailableBytes, read.Requested.BytesMax));
+        if (slice.Status is not (ReadStatus.Ok or ReadStatus.Cold)) SetError(ref read, view, ErrorOf(slice.Status, parameters.ReplicaId));
         return slice;
     }
 
@@ -174,7 +175,7 @@ internal static class PartitionReader
         _ => ErrorCode.OffsetOutOfRange,
     };
 
-    private static void Refuse(ref FetchRead read, in PartitionView view, ErrorCode error)
+    private static void SetError(ref FetchRead read, in PartitionView view, ErrorCode error)
     {
         read.Error = error;
         read.AbortedTransactions = null;
@@ -187,7 +188,7 @@ internal static class PartitionReader
 
     /// <summary>Ordered by their markers. As in Kafka, a few may begin after the slice; clients pick those they need.</summary>
     private static FetchResponse.AbortedTransaction[] AbortedIn(in FetchRead read, in LogSlice slice, in FetchParameters parameters) =>
-        [.. read.Partition!.Log.AbortedTransactions(read.Asked.FetchOffset, slice.UpperBound(onlyCached: !parameters.MayBlock))
+        [.. read.Partition!.Log.AbortedTransactions(read.Requested.FetchOffset, slice.UpperBound(onlyCached: !parameters.MayBlock))
             .Select(aborted =>
                 new FetchResponse.AbortedTransaction { ProducerId = aborted.ProducerId, FirstOffset = aborted.FirstOffset })];
 }

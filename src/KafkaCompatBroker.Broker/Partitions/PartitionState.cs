@@ -42,7 +42,7 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica)
     public bool HasLostLeadership => Replica.IsLeader && (Replica.LeaderEpoch <= EndedLeaderEpoch || Deferred is not null);
 
     /// <summary>The error that every request gets now; None while requests are served.</summary>
-    public ErrorCode Refusal =>
+    public ErrorCode RequestError =>
         Abandoned != ErrorCode.None ? Abandoned
         : Log.IsOffline ? ErrorCode.KafkaStorageError
         : _isWithdrawn || Deferred is not null || HasLostLeadership ? ErrorCode.NotLeaderOrFollower

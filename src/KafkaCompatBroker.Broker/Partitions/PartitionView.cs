@@ -34,26 +34,26 @@ public readonly struct PartitionView
     public required long ReadableBytes { get; init; }
 
     /// <summary>The preferred read replica (KIP-392); -1 if it is this one.</summary>
-    public required int NearestReplica { get; init; }
+    public required int PreferredReadReplica { get; init; }
 
     /// <summary>The result of the sync, after an append that flush.messages requires to be synced. Null otherwise.</summary>
     public Task<ErrorCode>? Sync { get; init; }
 
     /// <summary>Takes a snapshot of a partition; called under its lock.</summary>
     public static PartitionView Of(
-        LocalReplica leader, ErrorCode error, ReadLimit limit, NearbyReader? reader = null, long offset = 0) => new()
+        LocalReplica replica, ErrorCode error, ReadLimit limit, NearbyReader? reader = null, long offset = 0) => new()
         {
             Error = error,
-            Leader = leader.Assignment.Leader,
-            LeaderEpoch = leader.LeaderEpoch,
-            IsHighWatermarkKnown = !leader.IsLeader || leader.IsHighWatermarkKnown,
-            LogStartOffset = leader.LogStartOffset,
-            LogEndOffset = leader.LogEndOffset,
-            HighWatermark = leader.HighWatermark,
-            LastStableOffset = leader.LastStableOffset,
-            InSync = leader.Assignment.Isr,
-            EndOffset = leader.EndOffset(limit),
-            ReadableBytes = leader.ReadableBytes(limit),
-            NearestReplica = reader is null || error != ErrorCode.None ? -1 : leader.NearestReplica(reader, offset),
+            Leader = replica.Assignment.Leader,
+            LeaderEpoch = replica.LeaderEpoch,
+            IsHighWatermarkKnown = !replica.IsLeader || replica.IsHighWatermarkKnown,
+            LogStartOffset = replica.LogStartOffset,
+            LogEndOffset = replica.LogEndOffset,
+            HighWatermark = replica.HighWatermark,
+            LastStableOffset = replica.LastStableOffset,
+            InSync = replica.Assignment.Isr,
+            EndOffset = replica.EndOffset(limit),
+            ReadableBytes = replica.ReadableBytes(limit),
+            PreferredReadReplica = reader is null || error != ErrorCode.None ? -1 : replica.PreferredReadReplica(reader, offset),
         };
 }

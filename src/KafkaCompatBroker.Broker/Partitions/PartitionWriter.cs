@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// cref="PartitionState"/> is taken inside it, before and after the I/O, and the leader epoch does not change in between. Waiting requests
 /// are completed, and syncs are requested, after both locks are released.
 /// </summary>
-internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id, LeaderSite site)
+internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id, LeaderContext leaderContext)
 {
     /// <summary>The leader epoch of an append that accepts any current epoch.</summary>
     public const int AnyEpoch = -1;
@@ -179,7 +179,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
     }
 
     private ErrorCode LockedCheck(int leaderEpoch, short acks, bool refusesStalled) =>
-        state.Refusal is not ErrorCode.None and var refusal ? refusal
+        state.RequestError is not ErrorCode.None and var refusal ? refusal
         : leaderEpoch != AnyEpoch && leaderEpoch != Replica.LeaderEpoch ? ErrorCode.NotLeaderOrFollower
         : Replica.CheckProduce(acks) is not ErrorCode.None and var error ? error
         : refusesStalled && state.Log.Disk.IsStalled ? ErrorCode.RequestTimedOut
@@ -287,7 +287,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
     // Any other failure of a write takes the directory offline.
     private void ReportIfDiskFull(ErrorCode error)
     {
-        if (error == ErrorCode.KafkaStorageError && !state.Log.IsOffline) site.ReportFault(id, ReplicaFaults.DiskFull);
+        if (error == ErrorCode.KafkaStorageError && !state.Log.IsOffline) leaderContext.ReportFault(id, ReplicaFaults.DiskFull);
     }
 }
 

@@ -12,7 +12,7 @@ public sealed class ProducerIds(Func<Task<AllocateProducerIdsResponse>> allocate
     private long _next;
     private long _end;
     private Task? _allocation;
-    private ErrorCode _refusal;
+    private ErrorCode _allocationError;
 
     /// <summary>The next id, or the controller's error.</summary>
     public async ValueTask<(ErrorCode Error, long ProducerId)> NextAsync(CancellationToken token)
@@ -30,8 +30,8 @@ public sealed class ProducerIds(Func<Task<AllocateProducerIdsResponse>> allocate
             await allocation.WaitAsync(token);
             lock (_lock)
             {
-                if (_refusal != ErrorCode.None)
-                    return (_refusal, -1);
+                if (_allocationError != ErrorCode.None)
+                    return (_allocationError, -1);
             }
         }
     }
@@ -48,7 +48,7 @@ public sealed class ProducerIds(Func<Task<AllocateProducerIdsResponse>> allocate
             lock (_lock)
             {
                 _allocation = null;
-                _refusal = block.ErrorCode;
+                _allocationError = block.ErrorCode;
                 if (block.ErrorCode == ErrorCode.None)
                 {
                     _next = block.ProducerIdStart;

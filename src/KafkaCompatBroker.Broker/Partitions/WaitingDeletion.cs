@@ -12,10 +12,10 @@ internal sealed class WaitingDeletion(TimerQueue timers) : WaitingRequest(timers
     private readonly List<WaitingDeletionPart> _parts = [];
 
     /// <summary>Adds a partition to wait for. Its result becomes REQUEST_TIMED_OUT if the wait times out.</summary>
-    public void Add(Partition partition, long requiredOffset, DeleteRecordsResponse.DeleteRecordsPartitionResult answer)
+    public void Add(Partition partition, long requiredOffset, DeleteRecordsResponse.DeleteRecordsPartitionResult response)
     {
-        WaitingDeletionPart part = new(this, partition, requiredOffset, answer);
-        TakeShare();
+        WaitingDeletionPart part = new(this, partition, requiredOffset, response);
+        AddPending();
         _parts.Add(part);
         partition.Park(part);
     }
@@ -47,6 +47,6 @@ internal sealed class WaitingDeletionPart(
     {
         answer.ErrorCode = error;
         answer.LowWatermark = lowWatermark;
-        owner.GiveUpShare();
+        owner.CompletePending();
     }
 }

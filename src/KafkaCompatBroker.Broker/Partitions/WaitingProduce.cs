@@ -14,26 +14,26 @@ public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
     internal List<WaitingProducePart> Parts { get; } = [];
 
     /// <summary>Adds a partition to wait for. Its response gets an error if the commit fails or times out.</summary>
-    public void Add(Partition partition, int leaderEpoch, long requiredOffset, ProduceResponse.PartitionProduceResponse answer)
+    public void Add(Partition partition, int leaderEpoch, long requiredOffset, ProduceResponse.PartitionProduceResponse response)
     {
-        WaitingProducePart part = new(this, partition, answer) { LeaderEpoch = leaderEpoch, RequiredOffset = requiredOffset };
-        TakeShare();
+        WaitingProducePart part = new(this, partition, response) { LeaderEpoch = leaderEpoch, RequiredOffset = requiredOffset };
+        AddPending();
         Parts.Add(part);
         if (!partition.TryPark(part))
             part.Committed();
     }
 
     /// <summary>Waits for the sync of one more partition; as in Apache Kafka, the deadline does not apply to the leader's disk.</summary>
-    public void Add(Task<ErrorCode> sync, ProduceResponse.PartitionProduceResponse answer)
+    public void Add(Task<ErrorCode> sync, ProduceResponse.PartitionProduceResponse response)
     {
-        TakeShare();
+        AddPending();
 
         // Of several awaits of one task only the first continues on the thread that completes it; the others go through the thread pool.
         _ = sync.ContinueWith(
             synced =>
             {
-                answer.ErrorCode = synced.Result;
-                GiveUpShare();
+                response.ErrorCode = synced.Result;
+                CompletePending();
             },
             CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
@@ -54,17 +54,17 @@ internal sealed class WaitingProducePart(
 {
     public Partition Partition => partition;
 
-    public ProduceResponse.PartitionProduceResponse Answer => answer;
+    public ProduceResponse.PartitionProduceResponse Response => answer;
 
     public override void Committed()
     {
         answer.ErrorCode = Result;
-        owner.GiveUpShare();
+        owner.CompletePending();
     }
 
     public void Expired()
     {
         answer.ErrorCode = ErrorCode.RequestTimedOut;
-        owner.GiveUpShare();
+        owner.CompletePending();
     }
 }

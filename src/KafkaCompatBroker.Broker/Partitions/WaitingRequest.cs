@@ -12,15 +12,15 @@ public abstract class WaitingRequest(TimerQueue timers) : TimerEntry, IValueTask
     private ManualResetValueTaskSourceCore<bool> _source;
 
     // The count includes one for WaitAsync, so that early partitions cannot complete the request while later ones are still being added.
-    private int _sharesLeft = 1;
+    private int _pendingCount = 1;
 
     /// <summary>Completes when every partition has, or after <paramref name="timeoutMs"/> milliseconds.</summary>
     public ValueTask WaitAsync(int timeoutMs)
     {
         // No timer is needed if no partition is waiting.
-        if (Volatile.Read(ref _sharesLeft) > 1)
+        if (Volatile.Read(ref _pendingCount) > 1)
             timers.Add(this, timeoutMs);
-        GiveUpShare();
+        CompletePending();
         return new ValueTask(this, _source.Version);
     }
 
@@ -32,11 +32,11 @@ public abstract class WaitingRequest(TimerQueue timers) : TimerEntry, IValueTask
         _source.OnCompleted(continuation, state, token, flags);
 
     /// <summary>Counts one more waiting partition.</summary>
-    protected void TakeShare() => Interlocked.Increment(ref _sharesLeft);
+    protected void AddPending() => Interlocked.Increment(ref _pendingCount);
 
-    internal void GiveUpShare()
+    internal void CompletePending()
     {
-        if (Interlocked.Decrement(ref _sharesLeft) != 0)
+        if (Interlocked.Decrement(ref _pendingCount) != 0)
             return;
 
         timers.Cancel(this);

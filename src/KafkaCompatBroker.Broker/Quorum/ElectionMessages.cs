@@ -41,7 +41,7 @@ internal static class ElectionMessages
                 localId,
                 partition.ReplicaEpoch,
                 new ReplicaKey(partition.ReplicaId, VoterRecords.ToDirectoryId(partition.ReplicaDirectoryId)),
-                Meant(request.VoterId, partition.VoterDirectoryId),
+                TargetVoter(request.VoterId, partition.VoterDirectoryId),
                 new LogPosition(partition.LastOffset, partition.LastOffsetEpoch),
                 partition.PreVote)
             : null;
@@ -87,7 +87,7 @@ internal static class ElectionMessages
     public static RaftBeginQuorumEpochRequest? FromWire(BeginQuorumEpochRequest request, long correlationId, int localId) =>
         request.Topics is [{ TopicName: TopicName.ClusterMetadata, Partitions: [{ PartitionIndex: 0 } partition] }]
             ? new RaftBeginQuorumEpochRequest(
-                correlationId, partition.LeaderId, localId, partition.LeaderEpoch, Meant(request.VoterId, partition.VoterDirectoryId))
+                correlationId, partition.LeaderId, localId, partition.LeaderEpoch, TargetVoter(request.VoterId, partition.VoterDirectoryId))
             : null;
 
     public static BeginQuorumEpochResponse ToWire(RaftBeginQuorumEpochResponse response)
@@ -162,6 +162,6 @@ internal static class ElectionMessages
             new ReplicaKey(one.CandidateId, VoterRecords.ToDirectoryId(one.CandidateDirectoryId)))]
         : [.. partition.PreferredSuccessors.Select(static id => new ReplicaKey(id, DirectoryId.Zero))];
 
-    private static ReplicaKey? Meant(int voterId, Uuid directoryId) => voterId == AnyVoter
+    private static ReplicaKey? TargetVoter(int voterId, Uuid directoryId) => voterId == AnyVoter
         ? null : new ReplicaKey(voterId, VoterRecords.ToDirectoryId(directoryId));
 }

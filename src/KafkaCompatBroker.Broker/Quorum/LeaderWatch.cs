@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Broker.Quorum;
 internal sealed class LeaderWatch(int localId)
 {
     private const int FailuresMin = 3;
-    private const long PatienceMs = 60;
+    private const long FailureWindowMs = 60;
     private const int DoublingsMax = 5;
 
     private int _failures;
@@ -19,13 +19,13 @@ internal sealed class LeaderWatch(int localId)
 
     /// <summary>Records the outcome of a fetch.</summary>
     /// <param name="fetch">The request.</param>
-    /// <param name="answer">Its response, or a Disconnected error if there was none.</param>
+    /// <param name="response">Its response, or a Disconnected error if there was none.</param>
     /// <param name="node">The core.</param>
     /// <param name="nowMs">The time.</param>
     /// <returns>An EndQuorumEpoch request on behalf of the leader; null while the leader may still be alive.</returns>
-    public RaftEndQuorumEpochRequest? Note(RaftFetchRequest fetch, RaftMessage answer, RaftNode node, long nowMs)
+    public RaftEndQuorumEpochRequest? Note(RaftFetchRequest fetch, RaftMessage response, RaftNode node, long nowMs)
     {
-        if (answer is not RaftFetchResponse { Error: RaftError.Disconnected })
+        if (response is not RaftFetchResponse { Error: RaftError.Disconnected })
         {
             _failures = _alarms = 0;
             return null;
@@ -34,7 +34,7 @@ internal sealed class LeaderWatch(int localId)
         if (fetch.Destination != node.LeaderId) return null;
         if (_failures++ == 0) _firstFailureMs = nowMs;
         // Back off, so that a node which alone cannot reach the leader does not keep starting elections.
-        if (_failures < FailuresMin || nowMs - _firstFailureMs < PatienceMs << Math.Min(_alarms, DoublingsMax)) return null;
+        if (_failures < FailuresMin || nowMs - _firstFailureMs < FailureWindowMs << Math.Min(_alarms, DoublingsMax)) return null;
         _failures = 0;
         _alarms++;
         // All nodes use the same order of successors, so that they do not become candidates at the same time.

@@ -91,8 +91,8 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
 
     /// <summary>Handles a request from another node. Thread-safe.</summary>
     /// <exception cref="NotLeaderException">The log is not running, because the node is starting or stopping.</exception>
-    internal Task<RaftResponse> AskAsync(Func<long, RaftMessage> request, int bytesMax = int.MaxValue) =>
-        _driver is { } driver && !_isClosed ? driver.AskAsync(request, bytesMax)
+    internal Task<RaftResponse> HandleRequestAsync(Func<long, RaftMessage> request, int bytesMax = int.MaxValue) =>
+        _driver is { } driver && !_isClosed ? driver.HandleRequestAsync(request, bytesMax)
             : Task.FromException<RaftResponse>(new NotLeaderException("The metadata log is not running."));
 
     /// <summary>The leader and its epoch, as this node sees them. Thread-safe.</summary>

@@ -64,7 +64,7 @@ public sealed record MetadataLogOptions
                 RequestTimeoutMs = values.Int("controller.quorum.request.timeout.ms"),
                 RetryBackoffMs = values.Int("controller.quorum.retry.backoff.ms"),
                 FetchBytesMax = values.Int("controller.quorum.fetch.max.bytes"),
-                JoinsByItself = values.Boolean("controller.quorum.auto.join.enable"),
+                AutoJoins = values.Boolean("controller.quorum.auto.join.enable"),
             },
             StaticVoters = QuorumAddresses.ParseVoters(values.List("controller.quorum.voters")),
             Log = standard.Log with

@@ -24,13 +24,13 @@ internal static class OwnAddress
         var own = new List<VoterEndpoint>();
         foreach (var listener in config.Listeners.Where(static one => one.IsController))
         {
-            var told = listener.Advertise(bound[listener.Name].Port);
+            var advertised = listener.Advertise(bound[listener.Name].Port);
             var isDefault = listener.Name.Equals(config.ControllerListener, StringComparison.OrdinalIgnoreCase);
             own.Insert(
                 isDefault ? 0 : own.Count,
                 isDefault && configured is not null
                     ? new VoterEndpoint(listener.Name, configured.Host, configured.Port)
-                    : new VoterEndpoint(listener.Name, listener.NamesHost ? told.Host : "", told.Port));
+                    : new VoterEndpoint(listener.Name, listener.NamesHost ? advertised.Host : "", advertised.Port));
         }
 
         return own;

@@ -14,7 +14,7 @@ internal sealed class QuorumStateFile(IFileStore store, string directory)
 {
     public const string FileName = "quorum-state";
 
-    private const int NobodyId = -1;
+    private const int NoVoteId = -1;
     private readonly string _path = Path.Combine(directory, FileName);
 
     /// <summary>The persisted election state; null if there is none yet.</summary>
@@ -36,7 +36,7 @@ internal sealed class QuorumStateFile(IFileStore store, string directory)
             return new QuorumStateRecord(
                 root.GetProperty("leaderEpoch").GetInt32(),
                 root.GetProperty("leaderId").GetInt32(),
-                votedId == NobodyId ? null : new ReplicaKey(votedId, VoterRecords.ToDirectoryId(directoryId)));
+                votedId == NoVoteId ? null : new ReplicaKey(votedId, VoterRecords.ToDirectoryId(directoryId)));
         }
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException)
         {
@@ -59,7 +59,7 @@ internal sealed class QuorumStateFile(IFileStore store, string directory)
             if (staticVoters is not null) json.WriteString("clusterId", "");
             json.WriteNumber("leaderId", state.LeaderId);
             json.WriteNumber("leaderEpoch", state.LeaderEpoch);
-            json.WriteNumber("votedId", state.Voted?.Id ?? NobodyId);
+            json.WriteNumber("votedId", state.Voted?.Id ?? NoVoteId);
             if (staticVoters is null)
                 json.WriteString("votedDirectoryId", VoterRecords.ToUuid(state.Voted?.DirectoryId ?? DirectoryId.Zero).ToString());
             else WriteVoters(json, staticVoters);

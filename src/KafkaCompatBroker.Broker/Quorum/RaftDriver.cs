@@ -35,10 +35,10 @@ internal sealed class RaftDriver
     private readonly Thread _thread;
     private readonly QuorumClock _clock;
     // Requests from other nodes that have no response yet.
-    private readonly Dictionary<long, (TaskCompletionSource<RaftResponse> Answer, int BytesMax)> _asked = [];
+    private readonly Dictionary<long, (TaskCompletionSource<RaftResponse> Answer, int BytesMax)> _pendingRequests = [];
     // Voters to which EndQuorumEpoch was delivered, or that could not be reached.
-    private readonly HashSet<int> _told = [];
-    private long _lastAsked;
+    private readonly HashSet<int> _notifiedVoters = [];
+    private long _lastCorrelationId;
     private VoterSet? _known;
     private RaftNode? _node;
     private Leadership? _unannounced;
@@ -96,12 +96,12 @@ internal sealed class RaftDriver
     /// <summary>Handles a request from another node. A fetch waits if there are no records yet. Thread-safe.</summary>
     /// <param name="request">Creates the request with the given correlation id.</param>
     /// <param name="bytesMax">The maximum number of bytes that the other node accepts.</param>
-    public Task<RaftResponse> AskAsync(Func<long, RaftMessage> request, int bytesMax)
+    public Task<RaftResponse> HandleRequestAsync(Func<long, RaftMessage> request, int bytesMax)
     {
-        var answer = new TaskCompletionSource<RaftResponse>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post(() => Take(request, answer, bytesMax));
+        var response = new TaskCompletionSource<RaftResponse>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Post(() => HandleRequest(request, response, bytesMax));
         if (_hasEnded) Drain();
-        return answer.Task;
+        return response.Task;
     }
 
     /// <summary>The quorum as this node sees it; any thread.</summary>
@@ -160,7 +160,7 @@ internal sealed class RaftDriver
             while (!_isStopping || !_inbox.IsEmpty) Turn(_isStopping ? 0 : WaitMs());
             HandOver();
             _feed.FailProposed(new NotLeaderException("The node is stopping."));
-            RefuseAsked();
+            FailPendingRequests();
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or QuorumException or FormatException
             or WireFormatException or RecordFormatException)
@@ -170,7 +170,7 @@ internal sealed class RaftDriver
             _isStopping = true;
             _failed(failure);
             _feed.FailProposed(new NotLeaderException("The metadata log failed.", failure));
-            RefuseAsked();
+            FailPendingRequests();
             _started.TrySetException(failure);
             _leading.TrySetException(failure);
         }
@@ -193,7 +193,8 @@ internal sealed class RaftDriver
         {
             Turn((int)Math.Min(WaitMs(), untilMs - _clock.NowMs));
         }
-        while (_node is { Role: RoleKind.Resigned } && node.Voters.Ids.Any(id => id != _options.Raft.Local.Id && !_told.Contains(id))
+        while (_node is { Role: RoleKind.Resigned }
+            && node.Voters.Ids.Any(id => id != _options.Raft.Local.Id && !_notifiedVoters.Contains(id))
             && _clock.NowMs < untilMs)
             ;
     }
@@ -213,7 +214,7 @@ internal sealed class RaftDriver
             if (_node is { } node)
             {
                 lock (_gate) node.Tick(_clock.NowMs);
-                CarryOutAll(node);
+                ProcessAllReady(node);
             }
         }
         catch (DiskFullException full)
@@ -265,39 +266,39 @@ internal sealed class RaftDriver
         }
     }
 
-    private void Take(Func<long, RaftMessage> request, TaskCompletionSource<RaftResponse> answer, int bytesMax)
+    private void HandleRequest(Func<long, RaftMessage> request, TaskCompletionSource<RaftResponse> response, int bytesMax)
     {
-        var asked = request(++_lastAsked);
+        var incoming = request(++_lastCorrelationId);
         if (_hasEnded || _node is not { } node)
         {
-            answer.TrySetException(new NotLeaderException("The metadata log is not running."));
+            response.TrySetException(new NotLeaderException("The metadata log is not running."));
             return;
         }
-        if (ForeignRequests.Refuse(asked, node) is { } refusal)
+        if (ForeignRequests.Refuse(incoming, node) is { } refusal)
         {
-            answer.TrySetResult(refusal);
+            response.TrySetResult(refusal);
             return;
         }
-        _asked[asked.CorrelationId] = (answer, bytesMax);
-        lock (_gate) node.Step(asked, _clock.NowMs);
+        _pendingRequests[incoming.CorrelationId] = (response, bytesMax);
+        lock (_gate) node.Step(incoming, _clock.NowMs);
     }
 
-    private void RefuseAsked()
+    private void FailPendingRequests()
     {
-        foreach (var (answer, _) in _asked.Values) answer.TrySetException(new NotLeaderException("The node is stopping."));
-        _asked.Clear();
+        foreach (var (response, _) in _pendingRequests.Values) response.TrySetException(new NotLeaderException("The node is stopping."));
+        _pendingRequests.Clear();
     }
 
-    private void CarryOutAll(RaftNode node)
+    private void ProcessAllReady(RaftNode node)
     {
         while (node.HasReady)
         {
             (Ready Ready, long EndOffset) taken;
             lock (_gate) taken = (node.TakeReady(), node.EndOffset);
             if (_initialHighWatermark < 0 && node.InitialHighWatermark is { } initial) Volatile.Write(ref _initialHighWatermark, initial);
-            CarryOut(node, taken.Ready, taken.EndOffset);
+            ProcessReady(node, taken.Ready, taken.EndOffset);
             lock (_gate) node.Advance(taken.Ready, _clock.NowMs);
-            foreach (var chunk in taken.Ready.SnapshotChunks) Keep(node, chunk);
+            foreach (var chunk in taken.Ready.SnapshotChunks) StoreSnapshotChunk(node, chunk);
         }
     }
 
@@ -311,7 +312,7 @@ internal sealed class RaftDriver
         _machine.LeadershipChanged(new Leadership(node.Epoch, QuorumStateRecord.NoLeader));
     }
 
-    private void CarryOut(RaftNode node, Ready ready, long endOffset)
+    private void ProcessReady(RaftNode node, Ready ready, long endOffset)
     {
         if (Measures.Note(node, ready) is { } role) BrokerLog.QuorumRole(_logger, role, node.Epoch);
         if (ready.QuorumState is { } state) _files.QuorumState.Write(state, node.AreVotersRecorded ? null : _options.StaticVoters);
@@ -346,8 +347,8 @@ internal sealed class RaftDriver
         switch (message)
         {
             case RaftResponse response:
-                if (_asked.Remove(response.CorrelationId, out var asked))
-                    asked.Answer.TrySetResult(_files.WithBytes(response, asked.BytesMax, _options));
+                if (_pendingRequests.Remove(response.CorrelationId, out var incoming))
+                    incoming.Answer.TrySetResult(_files.WithBytes(response, incoming.BytesMax, _options));
                 break;
             case var request when Transport is { } transport:
                 transport.Send(request, received => Post(() => Receive(request, received)));
@@ -366,9 +367,9 @@ internal sealed class RaftDriver
         BrokerLog.SnapshotLoaded(_logger, SnapshotName.Of(id));
     }
 
-    private void Keep(RaftNode node, SnapshotChunk chunk)
+    private void StoreSnapshotChunk(RaftNode node, SnapshotChunk chunk)
     {
-        _files.Snapshots.Keep(chunk);
+        _files.Snapshots.WriteChunk(chunk);
         if (!chunk.IsLast) return;
         var installed = _files.Snapshots.Install(chunk.Snapshot);
         lock (_gate)
@@ -378,16 +379,16 @@ internal sealed class RaftDriver
         }
     }
 
-    private void Receive(RaftMessage request, RaftMessage answer)
+    private void Receive(RaftMessage request, RaftMessage response)
     {
         // Do not wait for an unreachable voter: it has stopped too, or will notice by itself.
-        if (request is RaftEndQuorumEpochRequest) _told.Add(request.Destination);
+        if (request is RaftEndQuorumEpochRequest) _notifiedVoters.Add(request.Destination);
         if (_node is not { } node) return;
-        var farewell = request is RaftFetchRequest fetch ? _leaderWatch.Note(fetch, answer, node, _clock.NowMs) : null;
+        var endEpoch = request is RaftFetchRequest fetch ? _leaderWatch.Note(fetch, response, node, _clock.NowMs) : null;
         lock (_gate)
         {
-            node.Step(answer, _clock.NowMs);
-            if (farewell is not null) node.Step(farewell, _clock.NowMs);
+            node.Step(response, _clock.NowMs);
+            if (endEpoch is not null) node.Step(endEpoch, _clock.NowMs);
         }
     }
 

@@ -34,11 +34,11 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         OwnEndpoints = OwnAddress.Complete(
             OwnEndpoints, recorded?.Voters.FirstOrDefault(voter => voter.Key.Id == nodeId)?.Endpoints ?? [], Endpoints.BootstrapServers);
 
-    internal void Send(RaftMessage request, Action<RaftMessage> answer)
+    internal void Send(RaftMessage request, Action<RaftMessage> response)
     {
         if ((Named(request) ?? Endpoints.Find(request.Destination) ?? Substitute(request)) is not { } address)
         {
-            answer(Unanswered(request));
+            response(DisconnectedResponse(request));
             return;
         }
         if (!_connections.TryGetValue(address, out var connection) || connection.IsBroken)
@@ -47,7 +47,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
             _connections[address] = connection = new(address, $"raft-client-{nodeId}", Endpoints.Security) { Link = Endpoints.Link };
             connection.Traffic = Traffic;
         }
-        _ = SendAsync(connection, request, answer);
+        _ = SendAsync(connection, request, response);
     }
 
     public void Dispose()
@@ -56,44 +56,45 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     }
 
     /// <summary>The response that the core gets when none was received.</summary>
-    internal static RaftResponse Unanswered(RaftMessage request)
+    internal static RaftResponse DisconnectedResponse(RaftMessage request)
     {
         const RaftError Error = RaftError.Disconnected;
         const int NoLeader = QuorumStateRecord.NoLeader;
-        (long id, int asking, int silent) = request;
+        (long id, int source, int destination) = request;
         return request switch
         {
-            RaftFetchRequest => new RaftFetchResponse(id, silent, asking, Error, 0, NoLeader),
-            RaftFetchSnapshotRequest => new RaftFetchSnapshotResponse(id, silent, asking, Error, 0, NoLeader),
-            RaftVoteRequest => new RaftVoteResponse(id, silent, asking, Error, 0, NoLeader, false),
-            RaftBeginQuorumEpochRequest => new RaftBeginQuorumEpochResponse(id, silent, asking, Error, 0, NoLeader),
-            RaftEndQuorumEpochRequest => new RaftEndQuorumEpochResponse(id, silent, asking, Error, 0, NoLeader),
-            AddVoterRequest => new AddVoterResponse(id, silent, asking, Error, 0, NoLeader),
-            RemoveVoterRequest => new RemoveVoterResponse(id, silent, asking, Error, 0, NoLeader),
-            UpdateVoterRequest => new UpdateVoterResponse(id, silent, asking, Error, 0, NoLeader),
-            KRaftVersionRequest => new KRaftVersionResponse(id, silent, asking, Error, 0, 0),
+            RaftFetchRequest => new RaftFetchResponse(id, destination, source, Error, 0, NoLeader),
+            RaftFetchSnapshotRequest => new RaftFetchSnapshotResponse(id, destination, source, Error, 0, NoLeader),
+            RaftVoteRequest => new RaftVoteResponse(id, destination, source, Error, 0, NoLeader, false),
+            RaftBeginQuorumEpochRequest => new RaftBeginQuorumEpochResponse(id, destination, source, Error, 0, NoLeader),
+            RaftEndQuorumEpochRequest => new RaftEndQuorumEpochResponse(id, destination, source, Error, 0, NoLeader),
+            AddVoterRequest => new AddVoterResponse(id, destination, source, Error, 0, NoLeader),
+            RemoveVoterRequest => new RemoveVoterResponse(id, destination, source, Error, 0, NoLeader),
+            UpdateVoterRequest => new UpdateVoterResponse(id, destination, source, Error, 0, NoLeader),
+            KRaftVersionRequest => new KRaftVersionResponse(id, destination, source, Error, 0, 0),
             _ => throw new ArgumentException($"{request.GetType().Name} is not a request.", nameof(request)),
         };
     }
 
-    private DnsEndPoint? Named(RaftMessage request) => request is KRaftVersionRequest asked ? Endpoints.Choose(asked.Endpoints) : null;
+    private DnsEndPoint? Named(RaftMessage request) =>
+        request is KRaftVersionRequest versionRequest ? Endpoints.Choose(versionRequest.Endpoints) : null;
 
     // After a start the leader's id may be known but not its endpoint. A bootstrap server gets the fetch instead and returns that endpoint.
     private DnsEndPoint? Substitute(RaftMessage request) => request is RaftFetchRequest ? Endpoints.NextBootstrap() : null;
 
-    private async Task SendAsync(NodeConnection connection, RaftMessage request, Action<RaftMessage> answer)
+    private async Task SendAsync(NodeConnection connection, RaftMessage request, Action<RaftMessage> response)
     {
-        RaftResponse? answered = null;
+        RaftResponse? received = null;
         try
         {
-            answered = await CallAsync(connection, request).ConfigureAwait(false);
+            received = await CallAsync(connection, request).ConfigureAwait(false);
         }
         catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException)
         {
             // The core retries after its backoff. Close the connection, because a response to another request may still be in flight on it.
             connection.Dispose();
         }
-        answer(answered ?? Unanswered(request));
+        response(received ?? DisconnectedResponse(request));
     }
 
     private async Task<RaftResponse?> CallAsync(NodeConnection connection, RaftMessage request) => request switch
@@ -112,24 +113,24 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         UpdateVoterRequest update => VoterMessages.FromWire(
             await connection.CallAsync<UpdateRaftVoterRequest, UpdateRaftVoterResponse>(
                 VoterMessages.ToWire(update, clusterId), _requestTimeout).ConfigureAwait(false), update),
-        KRaftVersionRequest version => await AskVersionAsync(connection, version).ConfigureAwait(false),
+        KRaftVersionRequest version => await RequestVersionAsync(connection, version).ConfigureAwait(false),
         _ => null,
     };
 
     private async Task<RaftResponse?> FetchAsync(NodeConnection connection, RaftFetchRequest request)
     {
-        var answer = await connection.CallAsync<FetchRequest, FetchResponse>(
+        var response = await connection.CallAsync<FetchRequest, FetchResponse>(
             version => FetchMessages.ToWire(request, version, clusterId, options.FetchBytesMax), _requestTimeout).ConfigureAwait(false);
-        foreach (var node in answer.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
-        return FetchMessages.FromWire(answer, request);
+        foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
+        return FetchMessages.FromWire(response, request);
     }
 
     private async Task<RaftResponse?> FetchSnapshotAsync(NodeConnection connection, RaftFetchSnapshotRequest request)
     {
-        var answer = await connection.CallAsync<FetchSnapshotRequest, FetchSnapshotResponse>(
+        var response = await connection.CallAsync<FetchSnapshotRequest, FetchSnapshotResponse>(
             SnapshotMessages.ToWire(request, clusterId, options.SnapshotBytesMax), _requestTimeout).ConfigureAwait(false);
-        foreach (var node in answer.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
-        return SnapshotMessages.FromWire(answer, request);
+        foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
+        return SnapshotMessages.FromWire(response, request);
     }
 
     private async Task<RaftResponse?> VoteAsync(NodeConnection connection, RaftVoteRequest request)
@@ -143,34 +144,34 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
                 Granted: true);
         }
 
-        var answer = await connection.CallAsync<VoteRequest, VoteResponse>(
+        var response = await connection.CallAsync<VoteRequest, VoteResponse>(
             ElectionMessages.ToWire(request, clusterId), _requestTimeout).ConfigureAwait(false);
-        foreach (var node in answer.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
-        return ElectionMessages.FromWire(answer, request);
+        foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
+        return ElectionMessages.FromWire(response, request);
     }
 
     private async Task<RaftResponse?> BeginAsync(NodeConnection connection, RaftBeginQuorumEpochRequest request)
     {
-        var answer = await connection.CallAsync<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
+        var response = await connection.CallAsync<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
             ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).ConfigureAwait(false);
-        foreach (var node in answer.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
-        return ElectionMessages.FromWire(answer, request);
+        foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
+        return ElectionMessages.FromWire(response, request);
     }
 
     private async Task<RaftResponse?> EndAsync(NodeConnection connection, RaftEndQuorumEpochRequest request)
     {
-        var answer = await connection.CallAsync<EndQuorumEpochRequest, EndQuorumEpochResponse>(
+        var response = await connection.CallAsync<EndQuorumEpochRequest, EndQuorumEpochResponse>(
             ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).ConfigureAwait(false);
-        foreach (var node in answer.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
-        return ElectionMessages.FromWire(answer, request);
+        foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
+        return ElectionMessages.FromWire(response, request);
     }
 
-    private async Task<RaftResponse?> AskVersionAsync(NodeConnection connection, KRaftVersionRequest request)
+    private async Task<RaftResponse?> RequestVersionAsync(NodeConnection connection, KRaftVersionRequest request)
     {
-        var answer = await connection.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
-            NodeConnection.WhatIsServed(), _requestTimeout).ConfigureAwait(false);
-        if (answer.ErrorCode != ErrorCode.None) return null;
-        var feature = answer.SupportedFeatures.FirstOrDefault(static one => one.Name == FeatureNames.KRaftVersion);
+        var response = await connection.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
+            NodeConnection.CreateApiVersionsRequest(), _requestTimeout).ConfigureAwait(false);
+        if (response.ErrorCode != ErrorCode.None) return null;
+        var feature = response.SupportedFeatures.FirstOrDefault(static one => one.Name == FeatureNames.KRaftVersion);
         return new KRaftVersionResponse(
             request.CorrelationId, request.Destination, request.Source, RaftError.None, feature?.MinVersion ?? 0, feature?.MaxVersion ?? 0);
     }

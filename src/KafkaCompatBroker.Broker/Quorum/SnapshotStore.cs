@@ -94,7 +94,7 @@ internal sealed class SnapshotStore
     }
 
     /// <summary>Writes a chunk of a snapshot that is fetched from another node. Position 0 starts a new file.</summary>
-    public void Keep(SnapshotChunk chunk)
+    public void WriteChunk(SnapshotChunk chunk)
     {
         _store.CreateDirectory(_directory);
         using var file = File.OpenHandle(

@@ -19,7 +19,7 @@ internal static class VoterMessages
         Listeners =
             [.. request.Endpoints.Select(static one =>
                 new AddRaftVoterRequest.Listener { Name = one.Listener, Host = one.Host, Port = (ushort)one.Port })],
-        AckWhenCommitted = request.AnswerWhenCommitted,
+        AckWhenCommitted = request.AckWhenCommitted,
     };
 
     public static AddVoterRequest FromWire(AddRaftVoterRequest request, long correlationId, int localId) => new(

@@ -12,8 +12,8 @@ internal sealed class ClientLimits(QuotaTerm term, Principal principal, string? 
     /// <summary>Whether any quota applies to this client.</summary>
     public bool IsLimited { get; } = Array.Exists(byKind, static limit => limit is not null);
 
-    public bool HoldsFor(QuotaTerm now, Principal who, string? id) =>
-        ReferenceEquals(term, now) && ReferenceEquals(principal, who) && string.Equals(clientId, id, StringComparison.Ordinal);
+    public bool IsValidFor(QuotaTerm now, Principal currentPrincipal, string? id) =>
+        ReferenceEquals(term, now) && ReferenceEquals(principal, currentPrincipal) && string.Equals(clientId, id, StringComparison.Ordinal);
 }
 
 /// <summary>A quota and its usage.</summary>

@@ -32,7 +32,7 @@ public sealed class ClientSession(CancellationToken closed)
     internal bool IsIdentified { get; set; }
 
     /// <summary>Set on listeners that require SASL.</summary>
-    internal SaslLogIn? LogIn { get; init; }
+    internal SaslServerAuthenticator? Authenticator { get; init; }
 
     /// <summary>Cancelled when the connection ends.</summary>
     public CancellationToken Closed { get; } = closed;
@@ -44,7 +44,7 @@ public sealed class ClientSession(CancellationToken closed)
     internal RefusedBatches? RefusedBatches { get; set; }
 
     /// <summary>The API of the requests in flight, if any; only requests of the same API overlap.</summary>
-    internal ApiKey InService { get; set; }
+    internal ApiKey InFlightApi { get; set; }
 
     /// <summary>The cached quotas of this client.</summary>
     internal ClientLimits? Limits { get; set; }
@@ -53,10 +53,10 @@ public sealed class ClientSession(CancellationToken closed)
     internal ConnectionThrottle? Throttle { get; set; }
 
     /// <summary>The address of the console user to whom a node has handed this connection over; null for all other connections.</summary>
-    internal IPEndPoint? VisitorAddress { get; private set; }
+    internal IPEndPoint? ConsoleUserAddress { get; private set; }
 
     internal void HandOver(Principal visitor, IPEndPoint address) =>
-        (Principal, VisitorAddress, _address) = (visitor, address, ClientAddress.Of(address.Address));
+        (Principal, ConsoleUserAddress, _address) = (visitor, address, ClientAddress.Of(address.Address));
 
     public void SetSoftware(string name, string version) => (SoftwareName, SoftwareVersion, HasSoftware) = (name, version, true);
 

@@ -26,21 +26,21 @@ internal abstract class HandlerEntry(ApiKey key, ApiVersionRange versions, bool 
 
     public KeyValuePair<string, object?> Tag { get; } = RequestMetrics.Tag(key);
 
-    /// <summary>Decodes the body and runs the handler; ends in <see cref="RequestExchange.Answer"/> now or later.</summary>
+    /// <summary>Decodes the body and runs the handler; ends in <see cref="RequestExchange.Respond"/> now or later.</summary>
     public abstract void Start(RequestExchange exchange, ReadOnlyMemory<byte> body);
 
     /// <summary>Decodes the body and returns the handler's response; used for a request that came inside another.</summary>
     public abstract ValueTask<IMessage?> CallAsync(RequestContext context, ReadOnlyMemory<byte> body);
 
     /// <summary>Completes a request whose handler did not finish synchronously. Like the dispatcher, it catches every exception.</summary>
-    protected static async void AnswerLater<TAnswer>(RequestExchange exchange, ValueTask<TAnswer> answer)
+    protected static async void RespondLater<TAnswer>(RequestExchange exchange, ValueTask<TAnswer> response)
         where TAnswer : class?, IMessage?
     {
         exchange.Context.Quota?.Pause();
-        exchange.Timing?.Waits();
+        exchange.Timing?.MarkWaiting();
         try
         {
-            exchange.Answer(await answer.ConfigureAwait(false));
+            exchange.Respond(await response.ConfigureAwait(false));
         }
         catch (Exception exception)
         {
@@ -57,11 +57,11 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
 {
     public override void Start(RequestExchange exchange, ReadOnlyMemory<byte> body)
     {
-        ValueTask<TResponse> answer = refusal is null
+        ValueTask<TResponse> response = refusal is null
             ? ServeAsync(exchange.Context, Read(exchange.Context, body))
             : HandleActiveAsync(exchange.Context, Read(exchange.Context, body), refusal);
-        if (answer.IsCompletedSuccessfully) exchange.Answer(answer.Result);
-        else AnswerLater(exchange, answer);
+        if (response.IsCompletedSuccessfully) exchange.Respond(response.Result);
+        else RespondLater(exchange, response);
     }
 
     // NotLeaderException propagates, so that the forwarding caller can look for another controller.
@@ -74,8 +74,8 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
         if (!context.Authorizer.IsOn) return handler.HandleAsync(context, request, context.Session.Closed);
         AuthorizationResult<TResponse> authorization = handler.Authorize(context, request);
         if (authorization.Refusal is { } refusal) return ValueTask.FromResult(refusal);
-        ValueTask<TResponse> answer = handler.HandleAsync(context, request, context.Session.Closed);
-        return authorization.Complete is { } complete ? CompleteAsync(answer, complete) : answer;
+        ValueTask<TResponse> response = handler.HandleAsync(context, request, context.Session.Closed);
+        return authorization.Complete is { } complete ? CompleteAsync(response, complete) : response;
     }
 
     private static async ValueTask<TResponse> CompleteAsync(ValueTask<TResponse> answer, Action<TResponse> complete)

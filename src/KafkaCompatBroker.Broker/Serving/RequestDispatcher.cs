@@ -28,8 +28,8 @@ public sealed class RequestDispatcher(
 
     public void OnOpened(Connection connection)
     {
-        SaslLogIn? logIn = listener.Sasl is { } sasl ? new SaslLogIn(sasl, time) : null;
-        connection.State = new ClientSession(connection.Closed) { LogIn = logIn };
+        SaslServerAuthenticator? authenticator = listener.Sasl is { } sasl ? new SaslServerAuthenticator(sasl, time) : null;
+        connection.State = new ClientSession(connection.Closed) { Authenticator = authenticator };
     }
 
     public bool OnFrame(Connection connection, ReadOnlyMemory<byte> frame)
@@ -38,12 +38,16 @@ public sealed class RequestDispatcher(
         {
             var session = (ClientSession)connection.State!;
             if (!session.IsIdentified && !Identify(connection, session)) return true;
-            if (session.LogIn?.Receive(connection, session, frame) is { } fate and not FrameFate.Serve) return fate == FrameFate.Taken;
+            if (session.Authenticator?.Receive(connection, session, frame) is { } fate and not FrameFate.Serve)
+            {
+                return fate == FrameFate.Taken;
+            }
+
             RequestHead head = RequestHead.Read(frame);
             HandlerEntry? entry = table.Find(head.Key);
-            if (entry is null && Introduction.TryTake(connection, head, table.Authorizer, logger)) return true;
+            if (entry is null && ConnectionHandover.TryTake(connection, head, table.Authorizer, logger)) return true;
             if (entry is null || !entry.Versions.Contains(head.Version)) return Refuse(connection, head, entry);
-            if (connection.OpenRequests > 0 && (!entry.MayOverlap || session.InService != entry.Key)) return false;
+            if (connection.OpenRequests > 0 && (!entry.MayOverlap || session.InFlightApi != entry.Key)) return false;
             Start(connection, session, entry, head, frame);
         }
         catch (WireFormatException exception)
@@ -91,13 +95,13 @@ public sealed class RequestDispatcher(
             Session = session,
             Listener = listener,
             ConnectionId = connection.Id,
-            RemoteAddress = session.VisitorAddress ?? connection.RemoteAddress,
+            RemoteAddress = session.ConsoleUserAddress ?? connection.RemoteAddress,
             LocalAddress = connection.LocalAddress,
             NowMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
             Authorizer = table.Authorizer,
             Quota = entry.IsClusterAction ? null : quotas.Of(session, clientId, connection, frame.Length),
         };
-        session.InService = entry.Key;
+        session.InFlightApi = entry.Key;
         var exchange = new RequestExchange(entry, context, slot, metrics, logger)
         {
             Timing = metrics.Begin(entry.Key, connection.ReadySinceTicks),
@@ -124,12 +128,12 @@ public sealed class RequestDispatcher(
         if (connection.OpenRequests > 0) return false;
         var buffer = new WireBuffer();
         buffer.WriteInt32(head.CorrelationId);
-        var answer = new ApiVersionsResponse
+        var response = new ApiVersionsResponse
         {
             ErrorCode = ErrorCode.UnsupportedVersion,
             ApiKeys = [entry.Versions.Offer(ApiKey.ApiVersions)],
         };
-        answer.Write(buffer, 0);
+        response.Write(buffer, 0);
         connection.OpenSlot().Complete(new ResponseFrame(buffer.ToArray()));
         buffer.Dispose();
         return true;

@@ -19,7 +19,7 @@ internal sealed class RequestExchange(HandlerEntry entry, RequestContext context
     public RequestTiming? Timing { get; init; }
 
     /// <summary>Encodes the response and hands it to the connection; null sends none.</summary>
-    public void Answer(IMessage? response)
+    public void Respond(IMessage? response)
     {
         RequestQuota? quota = Context.Quota;
         quota?.Settle(Context.ApiKey, response);
@@ -27,9 +27,9 @@ internal sealed class RequestExchange(HandlerEntry entry, RequestContext context
         if (response is null) Context.DisposeLeases();
         _isEnded = true;
         ApiMeasures row = metrics.Count(Context, response);
-        Timing?.Answered(row, Context, response);
+        Timing?.MarkResponseReady(row, Context, response);
         if (frame is not null) frame.Watch = Timing;
-        else Timing?.EndWithoutAnswer();
+        else Timing?.EndWithoutResponse();
         slot.Complete(frame);
         quota?.Sent();
     }

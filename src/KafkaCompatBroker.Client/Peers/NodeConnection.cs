@@ -51,7 +51,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     public PeerTraffic? Traffic { get; set; }
 
     /// <summary>The ApiVersions request, with this software's name.</summary>
-    public static ApiVersionsRequest WhatIsServed() => VersionNegotiation.Request(SoftwareName);
+    public static ApiVersionsRequest CreateApiVersionsRequest() => VersionNegotiation.Request(SoftwareName);
 
     /// <summary>Sends a request in the latest version that both sides support and returns the response.</summary>
     /// <exception cref="IOException">The connection failed, or the other side does not serve the API.</exception>
@@ -144,7 +144,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         await AuthenticateAsync(token).ConfigureAwait(false);
         if (Introduction is not null) await IntroduceAsync(Introduction, token).ConfigureAwait(false);
         return new(await ExchangeAsync<ApiVersionsRequest, ApiVersionsResponse>(
-            WhatIsServed(), VersionNegotiation.FirstVersion, frame: null, SendAsync, token).ConfigureAwait(false));
+            CreateApiVersionsRequest(), VersionNegotiation.FirstVersion, frame: null, SendAsync, token).ConfigureAwait(false));
     }
 
     private async Task IntroduceAsync(EnvelopeRequest user, CancellationToken token)
@@ -152,8 +152,8 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         const string Refusal = "It does not let this node act for a user: for that the brokers have to be in super.users.";
         try
         {
-            var answer = await ExchangeAsync<EnvelopeRequest, EnvelopeResponse>(user, 0, null, WriteAsync, token).ConfigureAwait(false);
-            if (answer.ErrorCode == ErrorCode.None) return;
+            var response = await ExchangeAsync<EnvelopeRequest, EnvelopeResponse>(user, 0, null, WriteAsync, token).ConfigureAwait(false);
+            if (response.ErrorCode == ErrorCode.None) return;
         }
         catch (IOException cause)
         {
@@ -194,15 +194,15 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         where TResponse : IMessage<TResponse>
     {
         int correlationId = Interlocked.Increment(ref _lastCorrelationId);
-        Waiter answer = new(frame);
-        _waiting[correlationId] = answer;
+        Waiter response = new(frame);
+        _waiting[correlationId] = response;
         try
         {
-            if (Link is not null) await Task.WhenAny(Link.PassAsync(), answer.Task).WaitAsync(token).ConfigureAwait(false);
+            if (Link is not null) await Task.WhenAny(Link.PassAsync(), response.Task).WaitAsync(token).ConfigureAwait(false);
             byte[] bytes;
             using (WireBuffer buffer = ClientFrames.Encode(request, version, correlationId, clientId)) bytes = buffer.ToArray();
             await send(bytes, token).ConfigureAwait(false);
-            return ClientFrames.Decode<TResponse>(await answer.Task.WaitAsync(token).ConfigureAwait(false), TRequest.ApiKey, version);
+            return ClientFrames.Decode<TResponse>(await response.Task.WaitAsync(token).ConfigureAwait(false), TRequest.ApiKey, version);
         }
         finally
         {
@@ -237,7 +237,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <summary>Authenticates if the listener has SASL. No other request may be sent meanwhile.</summary>
     private async Task AuthenticateAsync(CancellationToken token)
     {
-        if (await security.BeginLogInAsync(Address.Host, token).ConfigureAwait(false) is not { } mechanism) return;
+        if (await security.BeginAuthenticationAsync(Address.Host, token).ConfigureAwait(false) is not { } mechanism) return;
         SaslAuthentication sasl = new(mechanism);
         SaslAuthenticateRequest? request = sasl.Next(await ExchangeAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
             sasl.Handshake, SaslAuthentication.HandshakeVersion, frame: null, WriteAsync, token).ConfigureAwait(false));

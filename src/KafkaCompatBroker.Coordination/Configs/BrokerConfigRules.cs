@@ -71,7 +71,7 @@ public static class BrokerConfigRules
                 return ConfigProblem.Request(reason);
         }
 
-        if (MissingSecurity.Find(configs) is { } missing) return ConfigProblem.Request(missing);
+        if (SecurityPluginClasses.Find(configs) is { } missing) return ConfigProblem.Request(missing);
         return CheckReporters(configs) ?? CheckProviders(configs) ?? (current is null ? null : CheckThreads(configs, current));
     }
 

@@ -43,9 +43,9 @@ internal static class AclCommand
     {
         var removed = new HashSet<Uuid>();
         var results = new List<DeleteAclsResponse.DeleteAclsFilterResult>();
-        foreach (DeleteAclsRequest.DeleteAclsFilter asked in request.Filters)
+        foreach (DeleteAclsRequest.DeleteAclsFilter requested in request.Filters)
         {
-            AclFilter filter = AclFilter.Of(asked);
+            AclFilter filter = AclFilter.Of(requested);
             if (filter.IsUnknown)
             {
                 results.Add(Refuse("The filter has an unknown kind."));

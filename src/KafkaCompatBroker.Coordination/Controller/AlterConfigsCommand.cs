@@ -224,7 +224,7 @@ internal static class AlterConfigsCommand
             if (name == Cordons && resource.Type == ConfigResourceType.Broker
                 && !RecordVersions.KeepsCordons(context.Image.MetadataVersion))
             {
-                return new CommandError(ErrorCode.InvalidConfig, RecordVersions.WhyNoCordons);
+                return new CommandError(ErrorCode.InvalidConfig, RecordVersions.CordonsUnsupportedMessage);
             }
 
             if (value == before.GetValueOrDefault(name))

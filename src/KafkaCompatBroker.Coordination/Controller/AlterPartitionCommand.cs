@@ -10,7 +10,10 @@ internal static class AlterPartitionCommand
     public static Decision<AlterPartitionResponse> Decide(ControllerContext context, AlterPartitionRequest request)
     {
         if (!context.Image.Brokers.TryGetValue(request.BrokerId, out BrokerImage? leader) || leader.Epoch != request.BrokerEpoch)
-            return Decision<AlterPartitionResponse>.Answer(new AlterPartitionResponse { ErrorCode = ErrorCode.StaleBrokerEpoch });
+        {
+            return Decision<AlterPartitionResponse>.WithoutRecords(new AlterPartitionResponse { ErrorCode = ErrorCode.StaleBrokerEpoch });
+        }
+
         var records = new List<IMessage>();
         AlterPartitionResponse.TopicData[] topics =
         [
@@ -26,19 +29,19 @@ internal static class AlterPartitionCommand
     }
 
     private static AlterPartitionResponse.PartitionData DecideOne(
-        ControllerContext context, int brokerId, TopicImage? topic, AlterPartitionRequest.PartitionData wish, List<IMessage> records)
+        ControllerContext context, int brokerId, TopicImage? topic, AlterPartitionRequest.PartitionData proposal, List<IMessage> records)
     {
-        if (topic is null) return Refuse(wish, ErrorCode.UnknownTopicId);
-        if (topic.Partition(wish.PartitionIndex) is not { } partition) return Refuse(wish, ErrorCode.UnknownTopicOrPartition);
-        (int Id, long Epoch)[] members = wish.NewIsrWithEpochs.Length > 0
-            ? [.. wish.NewIsrWithEpochs.Select(static one => (one.BrokerId, one.BrokerEpoch))]
-            : [.. wish.NewIsr.Select(static id => (id, -1L))];
-        if (Check(context.Image, brokerId, partition, wish, members) is { } code) return Refuse(wish, code);
+        if (topic is null) return Refuse(proposal, ErrorCode.UnknownTopicId);
+        if (topic.Partition(proposal.PartitionIndex) is not { } partition) return Refuse(proposal, ErrorCode.UnknownTopicOrPartition);
+        (int Id, long Epoch)[] members = proposal.NewIsrWithEpochs.Length > 0
+            ? [.. proposal.NewIsrWithEpochs.Select(static one => (one.BrokerId, one.BrokerEpoch))]
+            : [.. proposal.NewIsr.Select(static id => (id, -1L))];
+        if (Check(context.Image, brokerId, partition, proposal, members) is { } code) return Refuse(proposal, code);
         PartitionChangeRecord? record = new PartitionTransition(
-            context.Image, topic.Id, wish.PartitionIndex, partition, context.MinInSyncReplicas(topic.Name, partition.Replicas.Length))
+            context.Image, topic.Id, proposal.PartitionIndex, partition, context.MinInSyncReplicas(topic.Name, partition.Replicas.Length))
         {
             TargetIsr = [.. members.Select(static member => member.Id)],
-            TargetRecoveryState = wish.LeaderRecoveryState,
+            TargetRecoveryState = proposal.LeaderRecoveryState,
             Election = context.AllowsUncleanElection(topic.Name) ? ElectionKind.Unclean : ElectionKind.Online,
         }.Build();
         PartitionImage after = partition;
@@ -48,12 +51,12 @@ internal static class AlterPartitionCommand
             after = PartitionChanges.Apply(partition, record);
 
             // Completing a reassignment may remove the leader: the change is made, but this broker no longer leads the partition.
-            if (after.Leader != brokerId) return Refuse(wish, ErrorCode.NewLeaderElected);
+            if (after.Leader != brokerId) return Refuse(proposal, ErrorCode.NewLeaderElected);
         }
 
         return new AlterPartitionResponse.PartitionData
         {
-            PartitionIndex = wish.PartitionIndex,
+            PartitionIndex = proposal.PartitionIndex,
             LeaderId = after.Leader,
             LeaderEpoch = after.LeaderEpoch,
             Isr = after.Isr,
@@ -63,20 +66,28 @@ internal static class AlterPartitionCommand
     }
 
     private static ErrorCode? Check(
-        MetadataImage image, int brokerId, PartitionImage partition, AlterPartitionRequest.PartitionData wish,
+        MetadataImage image, int brokerId, PartitionImage partition, AlterPartitionRequest.PartitionData proposal,
         (int Id, long Epoch)[] members)
     {
-        if (wish.LeaderEpoch > partition.LeaderEpoch || wish.PartitionEpoch > partition.PartitionEpoch) return ErrorCode.NotController;
-        if (wish.LeaderEpoch < partition.LeaderEpoch) return ErrorCode.FencedLeaderEpoch;
+        if (proposal.LeaderEpoch > partition.LeaderEpoch || proposal.PartitionEpoch > partition.PartitionEpoch)
+        {
+            return ErrorCode.NotController;
+        }
+
+        if (proposal.LeaderEpoch < partition.LeaderEpoch) return ErrorCode.FencedLeaderEpoch;
         if (brokerId != partition.Leader) return ErrorCode.InvalidRequest;
-        if (wish.PartitionEpoch < partition.PartitionEpoch) return ErrorCode.InvalidUpdateVersion;
+        if (proposal.PartitionEpoch < partition.PartitionEpoch) return ErrorCode.InvalidUpdateVersion;
         if (members.Select(static member => member.Id).Distinct().Count() != members.Length ||
             members.Any(member => !partition.Replicas.Contains(member.Id)) || members.All(member => member.Id != brokerId))
         {
             return ErrorCode.InvalidRequest;
         }
 
-        if (wish.LeaderRecoveryState == 1 && (members.Length > 1 || partition.LeaderRecoveryState == 0)) return ErrorCode.InvalidRequest;
+        if (proposal.LeaderRecoveryState == 1 && (members.Length > 1 || partition.LeaderRecoveryState == 0))
+        {
+            return ErrorCode.InvalidRequest;
+        }
+
         foreach ((int id, long epoch) in members)
         {
             if (!image.IsActive(id) || (epoch != -1 && image.Brokers[id].Epoch != epoch)) return ErrorCode.IneligibleReplica;
@@ -85,6 +96,6 @@ internal static class AlterPartitionCommand
         return null;
     }
 
-    private static AlterPartitionResponse.PartitionData Refuse(AlterPartitionRequest.PartitionData wish, ErrorCode code) =>
-        new() { PartitionIndex = wish.PartitionIndex, ErrorCode = code };
+    private static AlterPartitionResponse.PartitionData Refuse(AlterPartitionRequest.PartitionData proposal, ErrorCode code) =>
+        new() { PartitionIndex = proposal.PartitionIndex, ErrorCode = code };
 }

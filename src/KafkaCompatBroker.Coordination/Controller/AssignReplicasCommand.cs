@@ -13,13 +13,13 @@ internal static class AssignReplicasCommand
     {
         if (!context.Image.Brokers.TryGetValue(request.BrokerId, out BrokerImage? broker) || broker.Epoch != request.BrokerEpoch)
         {
-            return Decision<AssignReplicasToDirsResponse>.Answer(
+            return Decision<AssignReplicasToDirsResponse>.WithoutRecords(
                 new AssignReplicasToDirsResponse { ErrorCode = ErrorCode.StaleBrokerEpoch });
         }
 
         if (!RecordVersions.KeepsDirectories(context.Image.MetadataVersion))
         {
-            return Decision<AssignReplicasToDirsResponse>.Answer(
+            return Decision<AssignReplicasToDirsResponse>.WithoutRecords(
                 new AssignReplicasToDirsResponse { ErrorCode = ErrorCode.UnsupportedVersion });
         }
 

@@ -13,11 +13,12 @@ internal static class BrokerCommands
 
     /// <param name="nextOffset">Offset of the next record; by convention the broker epoch is the offset of the registration record.</param>
     public static Decision<BrokerRegistrationResponse> Register(
-        ControllerContext context, BrokerRegistrationRequest request, long nextOffset, bool isHeard)
+        ControllerContext context, BrokerRegistrationRequest request, long nextOffset, bool hasLiveSession)
     {
         if (request.ClusterId != context.Settings.ClusterId) return Refuse(ErrorCode.InconsistentClusterId);
         BrokerImage? before = context.Image.Brokers.GetValueOrDefault(request.BrokerId);
-        if (before is { IsActive: true } && before.IncarnationId != request.IncarnationId && isHeard && !Succeeds(request, before))
+        if (before is { IsActive: true } && before.IncarnationId != request.IncarnationId && hasLiveSession
+            && !IsRestartOf(request, before))
             return Refuse(ErrorCode.DuplicateBrokerRegistration);
         if (before is not null && before.IncarnationId == request.IncarnationId) return Amend(context, before, request);
         foreach ((string feature, short level) in context.Image.Features)
@@ -27,7 +28,8 @@ internal static class BrokerCommands
         // broker retries.
         List<IMessage> records = before is null
             ? []
-            : [.. LeadershipChanges.BrokerLeaves(context, request.BrokerId, isDoubtful: request.PreviousBrokerEpoch != before.Epoch)];
+            : [.. LeadershipChanges.BrokerLeaves(
+                context, request.BrokerId, isUncleanShutdown: request.PreviousBrokerEpoch != before.Epoch)];
         long newEpoch = nextOffset + records.Count;
         records.Add(Registration(context, request, newEpoch));
         return new Decision<BrokerRegistrationResponse>(
@@ -35,13 +37,13 @@ internal static class BrokerCommands
         { IsAtomic = false };
 
         static Decision<BrokerRegistrationResponse> Refuse(ErrorCode code) =>
-            Decision<BrokerRegistrationResponse>.Answer(new BrokerRegistrationResponse { ErrorCode = code });
+            Decision<BrokerRegistrationResponse>.WithoutRecords(new BrokerRegistrationResponse { ErrorCode = code });
     }
 
     // Only the process that holds the lock on the previous incarnation's log directories knows its epoch, and a process with a copy of them
     // could not listen on the same address. So the previous incarnation has ended, even though the restart was too quick for its listeners
     // to be found closed.
-    private static bool Succeeds(BrokerRegistrationRequest request, BrokerImage before) =>
+    private static bool IsRestartOf(BrokerRegistrationRequest request, BrokerImage before) =>
         request.PreviousBrokerEpoch == before.Epoch
         && request.Listeners.Any(one => before.EndpointOf(one.Name) is { } known && known.Host == one.Host && known.Port == one.Port);
 
@@ -60,7 +62,7 @@ internal static class BrokerCommands
     {
         BrokerRegistrationResponse response = new() { BrokerEpoch = before.Epoch };
         RegisterBrokerRecord record = Registration(context, request, before.Epoch);
-        if (!before.LogDirs.IsEmpty || record.LogDirs.Length == 0) return Decision<BrokerRegistrationResponse>.Answer(response);
+        if (!before.LogDirs.IsEmpty || record.LogDirs.Length == 0) return Decision<BrokerRegistrationResponse>.WithoutRecords(response);
         record.Fenced = before.IsFenced;
         record.InControlledShutdown = before.IsInControlledShutdown;
         return new Decision<BrokerRegistrationResponse>([record], response);
@@ -122,7 +124,7 @@ internal static class BrokerCommands
             if (!broker.IsFenced && LeadershipChanges.Leads(context, broker.Id))
             {
                 if (!broker.IsInControlledShutdown) records.Add(Change(broker, inControlledShutdown: Set));
-                records.AddRange(LeadershipChanges.BrokerLeaves(context, broker.Id, isDoubtful: false));
+                records.AddRange(LeadershipChanges.BrokerLeaves(context, broker.Id, isUncleanShutdown: false));
             }
             else if (broker.IsFenced || mayStop)
             {
@@ -138,7 +140,7 @@ internal static class BrokerCommands
         else if (!request.WantFence && broker.IsFenced && !broker.IsInControlledShutdown && isCaughtUp)
         {
             // The unfencing record comes last, because an unfenced broker is not examined again. After a partial write the broker retries.
-            records.AddRange(LeadershipChanges.BrokerComes(context, broker.Id));
+            records.AddRange(LeadershipChanges.BrokerReturns(context, broker.Id));
             records.Add(Change(broker, fenced: Clear));
             isFenced = false;
         }
@@ -161,7 +163,7 @@ internal static class BrokerCommands
         { IsAtomic = false };
 
         static Decision<BrokerHeartbeatResponse> Refuse(ErrorCode code) =>
-            Decision<BrokerHeartbeatResponse>.Answer(new BrokerHeartbeatResponse { ErrorCode = code });
+            Decision<BrokerHeartbeatResponse>.WithoutRecords(new BrokerHeartbeatResponse { ErrorCode = code });
     }
 
     /// <summary>
@@ -169,13 +171,13 @@ internal static class BrokerCommands
     /// examined again.
     /// </summary>
     public static IEnumerable<IMessage> Fence(ControllerContext context, BrokerImage broker) =>
-        LeadershipChanges.BrokerLeaves(context, broker.Id, isDoubtful: false).Append(Change(broker, fenced: Set));
+        LeadershipChanges.BrokerLeaves(context, broker.Id, isUncleanShutdown: false).Append(Change(broker, fenced: Set));
 
     public static Decision<UnregisterBrokerResponse> Unregister(ControllerContext context, UnregisterBrokerRequest request)
     {
         if (!context.Image.Brokers.TryGetValue(request.BrokerId, out BrokerImage? broker))
         {
-            return Decision<UnregisterBrokerResponse>.Answer(new UnregisterBrokerResponse
+            return Decision<UnregisterBrokerResponse>.WithoutRecords(new UnregisterBrokerResponse
             {
                 ErrorCode = ErrorCode.BrokerIdNotRegistered,
                 ErrorMessage = $"Broker ID {request.BrokerId} is not currently registered",
@@ -184,7 +186,7 @@ internal static class BrokerCommands
 
         IMessage[] records =
         [
-            .. LeadershipChanges.BrokerLeaves(context, broker.Id, isDoubtful: false),
+            .. LeadershipChanges.BrokerLeaves(context, broker.Id, isUncleanShutdown: false),
             new UnregisterBrokerRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch },
         ];
         return new Decision<UnregisterBrokerResponse>(records, new UnregisterBrokerResponse { ErrorMessage = null }) { IsAtomic = false };
@@ -195,7 +197,7 @@ internal static class BrokerCommands
     {
         if (!RecordVersions.KeepsControllers(context.Image.MetadataVersion))
         {
-            return Decision<ControllerRegistrationResponse>.Answer(
+            return Decision<ControllerRegistrationResponse>.WithoutRecords(
                 new ControllerRegistrationResponse { ErrorCode = ErrorCode.UnsupportedVersion });
         }
 
@@ -222,7 +224,7 @@ internal static class BrokerCommands
     {
         if (request.ControllerId == context.Settings.NodeId)
             return Refuse(ErrorCode.InvalidRequest, "Controller cannot unregister itself while it is active.");
-        if (!RecordVersions.ForgetsControllers(context.Image.MetadataVersion))
+        if (!RecordVersions.SupportsControllerUnregistration(context.Image.MetadataVersion))
             return Refuse(ErrorCode.UnsupportedVersion, "The current MetadataVersion is too old to support controller unregistration.");
         if (!context.Image.Controllers.ContainsKey(request.ControllerId))
             return Refuse(ErrorCode.ControllerIdNotRegistered, $"Controller ID {request.ControllerId} is not currently registered");
@@ -231,18 +233,20 @@ internal static class BrokerCommands
             new UnregisterControllerResponse { ErrorMessage = null });
 
         static Decision<UnregisterControllerResponse> Refuse(ErrorCode code, string message) =>
-            Decision<UnregisterControllerResponse>.Answer(new UnregisterControllerResponse { ErrorCode = code, ErrorMessage = message });
+            Decision<UnregisterControllerResponse>.WithoutRecords(
+                new UnregisterControllerResponse { ErrorCode = code, ErrorMessage = message });
     }
 
     public static Decision<AllocateProducerIdsResponse> AllocateProducerIds(ControllerContext context, AllocateProducerIdsRequest request)
     {
         const int BlockSize = 1000;
         if (!context.Image.Brokers.TryGetValue(request.BrokerId, out BrokerImage? broker) || broker.Epoch != request.BrokerEpoch)
-            return Decision<AllocateProducerIdsResponse>.Answer(new AllocateProducerIdsResponse { ErrorCode = ErrorCode.StaleBrokerEpoch });
+            return Decision<AllocateProducerIdsResponse>.WithoutRecords(
+                new AllocateProducerIdsResponse { ErrorCode = ErrorCode.StaleBrokerEpoch });
         long first = context.Image.NextProducerId;
         if (first > long.MaxValue - BlockSize)
         {
-            return Decision<AllocateProducerIdsResponse>.Answer(
+            return Decision<AllocateProducerIdsResponse>.WithoutRecords(
                 new AllocateProducerIdsResponse { ErrorCode = ErrorCode.UnknownServerError });
         }
 

@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Coordination.Controller;
 /// <param name="timeoutMs">A broker's session expires after this time without a heartbeat.</param>
 internal sealed class BrokerSessions(int timeoutMs)
 {
-    private readonly Dictionary<int, long> _heardMs = [];
+    private readonly Dictionary<int, long> _lastContactMs = [];
     private readonly Dictionary<int, long> _readOffsets = [];
     private readonly Dictionary<int, (long Epoch, long Offset)> _leaving = [];
     private readonly HashSet<int> _refusing = [];
@@ -17,16 +17,16 @@ internal sealed class BrokerSessions(int timeoutMs)
 
     public void Forget()
     {
-        _heardMs.Clear();
+        _lastContactMs.Clear();
         _readOffsets.Clear();
         _leaving.Clear();
         _refusing.Clear();
         _removedEarly.Clear();
     }
 
-    public void Hear(int broker, long nowMs)
+    public void Renew(int broker, long nowMs)
     {
-        _heardMs[broker] = nowMs;
+        _lastContactMs[broker] = nowMs;
         _refusing.Remove(broker);
         _removedEarly.Remove(broker);
     }
@@ -42,26 +42,27 @@ internal sealed class BrokerSessions(int timeoutMs)
     public bool RefusesConnections(int broker) => _refusing.Contains(broker);
 
     /// <summary>The brokers that were taken out of service for refusing connections and whose sessions have not expired.</summary>
-    public HashSet<int> RemovedEarly(long nowMs) => [.. _removedEarly.Where(broker => IsHeard(broker, nowMs))];
+    public HashSet<int> RemovedEarly(long nowMs) => [.. _removedEarly.Where(broker => IsAlive(broker, nowMs))];
 
     /// <summary>Records the metadata offset that a heartbeat reports.</summary>
-    public void Read(int broker, long offset) => _readOffsets[broker] = offset;
+    public void SetMetadataOffset(int broker, long offset) => _readOffsets[broker] = offset;
 
     /// <summary>Starts a session for a broker that has not contacted this controller yet.</summary>
-    public void Expect(int broker, long nowMs) => _heardMs.TryAdd(broker, nowMs);
+    public void StartIfAbsent(int broker, long nowMs) => _lastContactMs.TryAdd(broker, nowMs);
 
-    public bool IsHeard(int broker, long nowMs) => _heardMs.TryGetValue(broker, out long heardMs) && nowMs - heardMs < timeoutMs;
+    public bool IsAlive(int broker, long nowMs) =>
+        _lastContactMs.TryGetValue(broker, out long lastContactMs) && nowMs - lastContactMs < timeoutMs;
 
     /// <summary>
     /// Whether every active broker has read the leader changes of a broker in controlled shutdown. The first call fixes the offset that
     /// they must reach.
     /// </summary>
-    public bool KnowOfShutdown(MetadataImage image, BrokerImage leaving)
+    public bool HaveAllReadShutdown(MetadataImage image, BrokerImage leaving)
     {
-        if (!_leaving.TryGetValue(leaving.Id, out (long Epoch, long Offset) asked) || asked.Epoch != leaving.Epoch)
-            _leaving[leaving.Id] = asked = (leaving.Epoch, image.Offset);
+        if (!_leaving.TryGetValue(leaving.Id, out (long Epoch, long Offset) required) || required.Epoch != leaving.Epoch)
+            _leaving[leaving.Id] = required = (leaving.Epoch, image.Offset);
         return image.Brokers.Values.All(
             other => !other.IsActive || other.Id == leaving.Id || RefusesConnections(other.Id)
-                || _readOffsets.GetValueOrDefault(other.Id, -1) >= asked.Offset);
+                || _readOffsets.GetValueOrDefault(other.Id, -1) >= required.Offset);
     }
 }

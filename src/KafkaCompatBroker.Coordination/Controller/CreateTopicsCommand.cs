@@ -60,7 +60,7 @@ internal static class CreateTopicsCommand
         if (CheckConfigs(context, topic, out Dictionary<string, string> configs) is { } badConfig) return Failed(topic, badConfig);
         Uuid id = context.NewTopicId();
         CommandError? badPlacement = topic.Assignments.Length > 0
-            ? PlaceByHand(context, topic, id, out List<PartitionRecord> partitions)
+            ? PlaceManually(context, topic, id, out List<PartitionRecord> partitions)
             : PlaceAutomatically(context, topic, id, out partitions);
         if (badPlacement is not null) return Failed(topic, badPlacement);
         if (quota?.TryTake(partitions.Count) == false) return Failed(topic, CommandError.QuotaExceeded);
@@ -110,7 +110,8 @@ internal static class CreateTopicsCommand
             : null;
     }
 
-    private static CommandError? PlaceByHand(ControllerContext context, CreatableTopic topic, Uuid id, out List<PartitionRecord> partitions)
+    private static CommandError? PlaceManually(
+        ControllerContext context, CreatableTopic topic, Uuid id, out List<PartitionRecord> partitions)
     {
         partitions = [];
         if (topic.NumPartitions != -1)

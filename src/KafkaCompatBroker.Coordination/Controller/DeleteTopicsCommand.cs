@@ -13,7 +13,7 @@ internal static class DeleteTopicsCommand
 {
     public static Decision<DeleteTopicsResponse> Decide(ControllerContext context, DeleteTopicsRequest request, MutationQuota? quota)
     {
-        if (!context.Settings.IsTopicDeletionEnabled) return Decision<DeleteTopicsResponse>.Answer(Disabled(request));
+        if (!context.Settings.IsTopicDeletionEnabled) return Decision<DeleteTopicsResponse>.WithoutRecords(Disabled(request));
         var results = new List<DeletableTopicResult>();
         var toDelete = new Dictionary<Uuid, TopicImage>();
         foreach (IGrouping<(string? Name, Uuid Id), DeleteTopicState> group in All(request)

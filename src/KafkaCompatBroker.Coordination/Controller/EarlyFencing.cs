@@ -33,7 +33,7 @@ internal static class EarlyFencing
     {
         int removedAfter = removed.Count(id => id != broker.Id) + 1;
         int brokers = context.Image.Brokers.Values.Count(other => !other.IsFenced || removed.Contains(other.Id));
-        if (2 * removedAfter > brokers) return Decision<EarlyFencingOutcome>.Answer(EarlyFencingOutcome.None);
+        if (2 * removedAfter > brokers) return Decision<EarlyFencingOutcome>.WithoutRecords(EarlyFencingOutcome.None);
 
         if (!context.Image.TopicsById.Values.Any(topic => topic.Partitions.Any(IsLast)))
             return new([.. BrokerCommands.Fence(context, broker)], EarlyFencingOutcome.Fenced) { IsAtomic = false };

@@ -27,7 +27,7 @@ internal static class FeaturesCommand
             sbyte kind = version > 0 ? update.UpgradeType : update.AllowDowngrade ? SafeDowngrade : Upgrade;
             if (Check(context, update, kind, kraftVersion, metadataVersion) is { } problem)
             {
-                return Decision<UpdateFeaturesResponse>.Answer(new UpdateFeaturesResponse
+                return Decision<UpdateFeaturesResponse>.WithoutRecords(new UpdateFeaturesResponse
                 {
                     ErrorCode = ErrorCode.InvalidUpdateVersion,
                     ErrorMessage = $"The update failed for all features since the following feature had an error: {problem}",
@@ -105,7 +105,7 @@ internal static class FeaturesCommand
             return $"{start} Local controller {context.Settings.NodeId} does not support this feature.";
         if (update.MaxVersionLevel < range.Lowest || update.MaxVersionLevel > range.Highest)
             return $"{start} Local controller {context.Settings.NodeId} only supports versions {range.Lowest}-{range.Highest}";
-        if (update.MaxVersionLevel > 0 && WhoLacks(context, update) is { } node)
+        if (update.MaxVersionLevel > 0 && FindNodeWithoutSupport(context, update) is { } node)
             return $"{start} {node} does not support this feature at that version.";
         bool isOfQuorum = update.Feature == FeatureNames.KRaftVersion;
         short current = isOfQuorum ? kraftVersion : LevelOf(context, update.Feature);
@@ -120,7 +120,7 @@ internal static class FeaturesCommand
         return CheckDependencies(metadataVersion, update, kind, current, start);
     }
 
-    private static string? WhoLacks(ControllerContext context, FeatureUpdateKey update)
+    private static string? FindNodeWithoutSupport(ControllerContext context, FeatureUpdateKey update)
     {
         foreach (BrokerImage broker in context.Image.Brokers.Values)
             if (broker.Id != context.Settings.NodeId && !Supports(broker.Features, update)) return $"Broker {broker.Id}";

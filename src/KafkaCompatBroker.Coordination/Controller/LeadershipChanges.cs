@@ -13,8 +13,8 @@ internal static class LeadershipChanges
         context.Image.TopicsById.Values.Any(topic => topic.Partitions.Any(partition => partition.Leader == broker));
 
     /// <summary>Removes a broker from every ISR and moves its leaderships.</summary>
-    /// <param name="isDoubtful">True after an unclean shutdown, in which the broker may have lost its last writes.</param>
-    public static IEnumerable<IMessage> BrokerLeaves(ControllerContext context, int broker, bool isDoubtful)
+    /// <param name="isUncleanShutdown">True after an unclean shutdown, in which the broker may have lost its last writes.</param>
+    public static IEnumerable<IMessage> BrokerLeaves(ControllerContext context, int broker, bool isUncleanShutdown)
     {
         foreach (TopicImage topic in InOrder(context.Image, partition => partition.Replicas.Contains(broker)))
         {
@@ -22,13 +22,13 @@ internal static class LeadershipChanges
             {
                 PartitionImage partition = topic.Partitions[index];
                 bool isEligible = partition.EligibleLeaderReplicas.Contains(broker);
-                if (partition.Leader != broker && !partition.Isr.Contains(broker) && !(isDoubtful && isEligible)) continue;
+                if (partition.Leader != broker && !partition.Isr.Contains(broker) && !(isUncleanShutdown && isEligible)) continue;
                 PartitionChangeRecord? record = new PartitionTransition(
                     context.Image, topic.Id, index, partition, context.MinInSyncReplicas(topic.Name, partition.Replicas.Length))
                 {
                     TargetIsr = [.. partition.Isr.Where(id => id != broker)],
                     LeavingBroker = broker,
-                    DoubtfulBroker = isDoubtful ? broker : -1,
+                    UncleanShutdownBroker = isUncleanShutdown ? broker : -1,
                     Election = context.AllowsUncleanElection(topic.Name) ? ElectionKind.Unclean : ElectionKind.Online,
                 }.Build();
                 if (record is not null) yield return record;
@@ -82,7 +82,7 @@ internal static class LeadershipChanges
         context.AllowsUncleanElection).Take(recordsMax);
 
     /// <summary>Elects a returning broker as leader of leaderless partitions.</summary>
-    public static IEnumerable<IMessage> BrokerComes(ControllerContext context, int broker)
+    public static IEnumerable<IMessage> BrokerReturns(ControllerContext context, int broker)
     {
         foreach (TopicImage topic in InOrder(context.Image, static partition => partition.Leader == PartitionImage.NoLeader))
         {
@@ -93,7 +93,7 @@ internal static class LeadershipChanges
                 PartitionChangeRecord? record = new PartitionTransition(
                     context.Image, topic.Id, index, partition, context.MinInSyncReplicas(topic.Name, partition.Replicas.Length))
                 {
-                    ComingBroker = broker,
+                    ReturningBroker = broker,
                     Election = context.AllowsUncleanElection(topic.Name) ? ElectionKind.Unclean : ElectionKind.Online,
                 }.Build();
                 if (record is not null) yield return record;

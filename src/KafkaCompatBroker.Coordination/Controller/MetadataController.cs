@@ -45,7 +45,7 @@ public sealed class MetadataController
     {
         var delta = new MetadataDelta(Image);
         foreach (IMessage record in records) delta.Apply(record);
-        Show(delta.ToImage(offset, epoch), delta.Changes);
+        SetImage(delta.ToImage(offset, epoch), delta.Changes);
         return delta.Changes;
     }
 
@@ -57,7 +57,7 @@ public sealed class MetadataController
     public MetadataChanges Load(IEnumerable<IMessage> records, long offset, int epoch)
     {
         (MetadataImage image, MetadataChanges changes) = SnapshotImage.Of(records, offset, epoch, Image);
-        Show(image, changes);
+        SetImage(image, changes);
         return changes;
     }
 
@@ -106,10 +106,10 @@ public sealed class MetadataController
     /// <param name="nextOffset">Offset of the next record, from which the broker epoch is derived.</param>
     public Decision<BrokerRegistrationResponse> RegisterBroker(BrokerRegistrationRequest request, long nextOffset, long nowMs)
     {
-        bool isHeard = !IsOwn(request.IncarnationId) && (IsOwn(Image.Brokers.GetValueOrDefault(request.BrokerId)?.IncarnationId)
-            || (_sessions.IsHeard(request.BrokerId, nowMs) && !_sessions.RefusesConnections(request.BrokerId)));
-        Decision<BrokerRegistrationResponse> decision = BrokerCommands.Register(Context, request, nextOffset, isHeard);
-        if (decision.Response.ErrorCode == ErrorCode.None) _sessions.Hear(request.BrokerId, nowMs);
+        bool hasLiveSession = !IsOwn(request.IncarnationId) && (IsOwn(Image.Brokers.GetValueOrDefault(request.BrokerId)?.IncarnationId)
+            || (_sessions.IsAlive(request.BrokerId, nowMs) && !_sessions.RefusesConnections(request.BrokerId)));
+        Decision<BrokerRegistrationResponse> decision = BrokerCommands.Register(Context, request, nextOffset, hasLiveSession);
+        if (decision.Response.ErrorCode == ErrorCode.None) _sessions.Renew(request.BrokerId, nowMs);
         return decision;
     }
 
@@ -117,32 +117,32 @@ public sealed class MetadataController
     public Decision<BrokerHeartbeatResponse> BrokerHeartbeat(BrokerHeartbeatRequest request, long nowMs)
     {
         bool mayStop = Image.Brokers.GetValueOrDefault(request.BrokerId) is not { IsInControlledShutdown: true } leaving
-            || _sessions.KnowOfShutdown(Image, leaving);
+            || _sessions.HaveAllReadShutdown(Image, leaving);
         Decision<BrokerHeartbeatResponse> decision = BrokerCommands.Heartbeat(Context, request, mayStop);
         if (decision.Response.ErrorCode == ErrorCode.None)
         {
-            _sessions.Hear(request.BrokerId, nowMs);
-            _sessions.Read(request.BrokerId, request.CurrentMetadataOffset);
+            _sessions.Renew(request.BrokerId, nowMs);
+            _sessions.SetMetadataOffset(request.BrokerId, request.CurrentMetadataOffset);
         }
 
         return decision;
     }
 
     /// <summary>Renews the session of a broker from which any request was received.</summary>
-    public void Hear(int brokerId, long brokerEpoch, long nowMs)
+    public void RenewSession(int brokerId, long brokerEpoch, long nowMs)
     {
         if (Image.Brokers.TryGetValue(brokerId, out BrokerImage? broker) && broker.Epoch == brokerEpoch)
-            _sessions.Hear(brokerId, nowMs);
+            _sessions.Renew(brokerId, nowMs);
     }
 
     /// <summary>Fences one broker whose session has expired, if there is one. Call it again until it returns no records.</summary>
-    public IReadOnlyList<IMessage> FenceSilentBroker(long nowMs)
+    public IReadOnlyList<IMessage> FenceExpiredBroker(long nowMs)
     {
         foreach (BrokerImage broker in Image.Brokers.Values)
         {
             if (broker.IsFenced || IsOwn(broker.IncarnationId)) continue;
-            _sessions.Expect(broker.Id, nowMs);
-            if (!_sessions.IsHeard(broker.Id, nowMs)) return [.. BrokerCommands.Fence(Context, broker)];
+            _sessions.StartIfAbsent(broker.Id, nowMs);
+            if (!_sessions.IsAlive(broker.Id, nowMs)) return [.. BrokerCommands.Fence(Context, broker)];
         }
 
         return [];
@@ -152,9 +152,9 @@ public sealed class MetadataController
     public Decision<EarlyFencingOutcome> FenceEarly(int brokerId, long brokerEpoch, long nowMs)
     {
         if (Image.Brokers.GetValueOrDefault(brokerId) is not { IsFenced: false } broker || broker.Epoch != brokerEpoch)
-            return Decision<EarlyFencingOutcome>.Answer(EarlyFencingOutcome.None);
+            return Decision<EarlyFencingOutcome>.WithoutRecords(EarlyFencingOutcome.None);
 
-        _sessions.Expect(brokerId, nowMs);
+        _sessions.StartIfAbsent(brokerId, nowMs);
         Decision<EarlyFencingOutcome> decision = EarlyFencing.Decide(Context, broker, _sessions.RemovedEarly(nowMs));
         _sessions.NoteRefusal(brokerId, isRemoved: decision.Response != EarlyFencingOutcome.None);
         return decision;
@@ -239,7 +239,7 @@ public sealed class MetadataController
         FeaturesCommand.Decide(Context, request, version, kraftVersion);
 
     /// <summary>Adopts an image that the caller built by applying committed records to the current one.</summary>
-    public void Show(MetadataImage image, MetadataChanges changes)
+    public void SetImage(MetadataImage image, MetadataChanges changes)
     {
         _names.Changed(Image, image, changes);
         Image = image;

@@ -40,10 +40,10 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
     public int LeavingBroker { get; init; } = -1;
 
     /// <summary>A broker that counts as up although the image says otherwise; -1 for none.</summary>
-    public int ComingBroker { get; init; } = -1;
+    public int ReturningBroker { get; init; } = -1;
 
     /// <summary>A broker that shut down uncleanly and may have lost its last writes; -1 for none.</summary>
-    public int DoubtfulBroker { get; init; } = -1;
+    public int UncleanShutdownBroker { get; init; } = -1;
 
     /// <summary>Recovery state that the leader reports; null keeps it.</summary>
     public sbyte? TargetRecoveryState { get; init; }
@@ -117,7 +117,7 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
     }
 
     private bool IsUp(int broker) =>
-        (broker == ComingBroker || (broker != LeavingBroker && image.IsActive(broker))) && HasDirectory(broker);
+        (broker == ReturningBroker || (broker != LeavingBroker && image.IsActive(broker))) && HasDirectory(broker);
 
     // A live broker may have lost the log directory of this replica (KIP-858).
     private bool HasDirectory(int broker)
@@ -133,7 +133,7 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
         int[] candidates =
             [.. partition.EligibleLeaderReplicas.Concat(partition.Isr).Where(id => !isr.Contains(id) && TargetReplicas.Contains(id))
                 .Distinct()];
-        return [.. candidates.Where(id => id != DoubtfulBroker)];
+        return [.. candidates.Where(id => id != UncleanShutdownBroker)];
     }
 
     private (int Leader, int[] Isr, bool IsUnclean) Elect(int[] isr, int[] elr)

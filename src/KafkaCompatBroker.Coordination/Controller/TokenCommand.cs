@@ -43,7 +43,7 @@ internal static class TokenCommand
             Hmac = secret.HmacOf(token.TokenId),
         });
 
-        static Decision<CreateDelegationTokenResponse> Refuse(ErrorCode code) => Decision<CreateDelegationTokenResponse>.Answer(
+        static Decision<CreateDelegationTokenResponse> Refuse(ErrorCode code) => Decision<CreateDelegationTokenResponse>.WithoutRecords(
             new CreateDelegationTokenResponse { ErrorCode = code });
     }
 
@@ -51,7 +51,11 @@ internal static class TokenCommand
         ControllerContext context, RenewDelegationTokenRequest request, string principal, long nowMs)
     {
         (ErrorCode error, DelegationTokenRecord? token) = Find(context, request.Hmac.Span, principal, nowMs, withExpired: false);
-        if (token is null) return Decision<RenewDelegationTokenResponse>.Answer(new RenewDelegationTokenResponse { ErrorCode = error });
+        if (token is null)
+        {
+            return Decision<RenewDelegationTokenResponse>.WithoutRecords(new RenewDelegationTokenResponse { ErrorCode = error });
+        }
+
         long periodMs = context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Long("delegation.token.expiry.time.ms");
         if (request.RenewPeriodMs > 0) periodMs = Math.Min(periodMs, request.RenewPeriodMs);
         DelegationTokenRecord renewed = Until(token, After(nowMs, periodMs));
@@ -63,7 +67,11 @@ internal static class TokenCommand
         ControllerContext context, ExpireDelegationTokenRequest request, string principal, long nowMs)
     {
         (ErrorCode error, DelegationTokenRecord? token) = Find(context, request.Hmac.Span, principal, nowMs, withExpired: true);
-        if (token is null) return Decision<ExpireDelegationTokenResponse>.Answer(new ExpireDelegationTokenResponse { ErrorCode = error });
+        if (token is null)
+        {
+            return Decision<ExpireDelegationTokenResponse>.WithoutRecords(new ExpireDelegationTokenResponse { ErrorCode = error });
+        }
+
         if (request.ExpiryTimePeriodMs < 0)
         {
             // A token is still valid in the millisecond of its expiry, but this one must be invalid at once.
@@ -72,8 +80,11 @@ internal static class TokenCommand
                 new ExpireDelegationTokenResponse { ExpiryTimestampMs = nowMs - 1 });
         }
 
-        if (IsOver(token, nowMs))
-            return Decision<ExpireDelegationTokenResponse>.Answer(new() { ErrorCode = ErrorCode.DelegationTokenExpired });
+        if (IsExpired(token, nowMs))
+        {
+            return Decision<ExpireDelegationTokenResponse>.WithoutRecords(new() { ErrorCode = ErrorCode.DelegationTokenExpired });
+        }
+
         DelegationTokenRecord shortened = Until(token, After(nowMs, request.ExpiryTimePeriodMs));
         return new Decision<ExpireDelegationTokenResponse>(
             [shortened], new ExpireDelegationTokenResponse { ExpiryTimestampMs = shortened.ExpirationTimestamp });
@@ -81,7 +92,7 @@ internal static class TokenCommand
 
     /// <summary>Removes expired tokens.</summary>
     public static IReadOnlyList<IMessage> Sweep(ControllerContext context, long nowMs) =>
-        [.. context.Image.DelegationTokens.Values.Where(token => IsOver(token, nowMs))
+        [.. context.Image.DelegationTokens.Values.Where(token => IsExpired(token, nowMs))
             .Select(static token => new RemoveDelegationTokenRecord { TokenId = token.TokenId })];
 
     private static (ErrorCode Error, DelegationTokenRecord? Token) Find(
@@ -90,9 +101,12 @@ internal static class TokenCommand
         if (context.Settings.TokenSecret is not { } secret) return (ErrorCode.DelegationTokenAuthDisabled, null);
         DelegationTokenRecord? found = null;
         foreach (DelegationTokenRecord token in context.Image.DelegationTokens.Values)
+        {
             if (secret.Matches(token.TokenId, hmac)) found = token;
+        }
+
         if (found is null) return (ErrorCode.DelegationTokenNotFound, null);
-        if (!withExpired && IsOver(found, nowMs)) return (ErrorCode.DelegationTokenExpired, null);
+        if (!withExpired && IsExpired(found, nowMs)) return (ErrorCode.DelegationTokenExpired, null);
         return found.Owner == principal || found.Renewers.Contains(principal, StringComparer.Ordinal)
             ? (ErrorCode.None, found) : (ErrorCode.DelegationTokenOwnerMismatch, null);
     }
@@ -100,7 +114,8 @@ internal static class TokenCommand
     // Avoids overflow: long.MaxValue is commonly used to mean "never".
     private static long After(long nowMs, long periodMs) => nowMs + Math.Min(periodMs, long.MaxValue - nowMs);
 
-    private static bool IsOver(DelegationTokenRecord token, long nowMs) => token.MaxTimestamp < nowMs || token.ExpirationTimestamp < nowMs;
+    private static bool IsExpired(DelegationTokenRecord token, long nowMs) =>
+        token.MaxTimestamp < nowMs || token.ExpirationTimestamp < nowMs;
 
     private static DelegationTokenRecord Until(DelegationTokenRecord token, long endMs) => new()
     {

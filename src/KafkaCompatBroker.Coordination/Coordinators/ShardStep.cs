@@ -11,7 +11,7 @@ public sealed class ShardStep(long nowMs, long wallClockMs)
 {
     // Allocated on demand: most steps only respond to one request.
     private List<CoordinatorRecord>? _records;
-    private List<Reply>? _answered;
+    private List<Reply>? _replies;
     private List<ShardEffect>? _effects;
 
     /// <summary>Monotonic time in milliseconds.</summary>
@@ -24,7 +24,7 @@ public sealed class ShardStep(long nowMs, long wallClockMs)
     public IReadOnlyList<CoordinatorRecord> Records => _records ?? (IReadOnlyList<CoordinatorRecord>)[];
 
     /// <summary>The requests that this step has responded to.</summary>
-    public IReadOnlyList<Reply> Answered => _answered ?? (IReadOnlyList<Reply>)[];
+    public IReadOnlyList<Reply> Replies => _replies ?? (IReadOnlyList<Reply>)[];
 
     /// <summary>The actions that the coordinator runtime runs once the records are committed.</summary>
     public IReadOnlyList<ShardEffect> Effects => _effects ?? (IReadOnlyList<ShardEffect>)[];
@@ -39,17 +39,17 @@ public sealed class ShardStep(long nowMs, long wallClockMs)
     public void Write(in CoordinatorRecord record) => (_records ??= []).Add(record);
 
     /// <summary>Makes every record of this step part of a transaction.</summary>
-    public void BelongTo(long producerId, short producerEpoch) => (ProducerId, ProducerEpoch) = (producerId, producerEpoch);
+    public void MarkTransactional(long producerId, short producerEpoch) => (ProducerId, ProducerEpoch) = (producerId, producerEpoch);
 
     /// <summary>Sets the response to a pending request.</summary>
-    public void Answer<TResponse>(Reply<TResponse> reply, TResponse response)
+    public void Respond<TResponse>(Reply<TResponse> reply, TResponse response)
         where TResponse : class
     {
         if (reply.Response is not null) throw new InvalidOperationException("The request already has a response.");
         reply.Response = response;
-        (_answered ??= new(1)).Add(reply);
+        (_replies ??= new(1)).Add(reply);
     }
 
     /// <summary>Requests an action outside the shard.</summary>
-    public void Then(ShardEffect effect) => (_effects ??= []).Add(effect);
+    public void AddEffect(ShardEffect effect) => (_effects ??= []).Add(effect);
 }

@@ -77,13 +77,13 @@ public abstract class Group(string groupId)
     public abstract void Unload(ShardStep step, ErrorCode error);
 
     public virtual void SyncGroup(ShardStep step, GroupClient client, SyncGroupRequest request, Reply<SyncGroupResponse> reply) =>
-        step.Answer(reply, new SyncGroupResponse { ErrorCode = ErrorCode.UnknownMemberId });
+        step.Respond(reply, new SyncGroupResponse { ErrorCode = ErrorCode.UnknownMemberId });
 
     public virtual void Heartbeat(ShardStep step, GroupClient client, HeartbeatRequest request, Reply<HeartbeatResponse> reply) =>
-        step.Answer(reply, new HeartbeatResponse { ErrorCode = ErrorCode.UnknownMemberId });
+        step.Respond(reply, new HeartbeatResponse { ErrorCode = ErrorCode.UnknownMemberId });
 
     public virtual void LeaveGroup(ShardStep step, GroupClient client, LeaveGroupRequest request, Reply<LeaveGroupResponse> reply) =>
-        step.Answer(reply, new LeaveGroupResponse
+        step.Respond(reply, new LeaveGroupResponse
         {
             Members = [.. request.Members.Select(static member => new LeaveGroupResponse.MemberResponse
             {

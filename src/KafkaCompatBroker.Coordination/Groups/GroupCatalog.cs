@@ -34,25 +34,25 @@ internal sealed class GroupCatalog
     {
         if (_table.TryFind(groupId, out Group? group) && group is ClassicGroup classic)
         {
-            step.Answer(reply, classic.Describe());
+            step.Respond(reply, classic.Describe());
             return;
         }
 
-        var answer = new DescribeGroupsResponse.DescribedGroup { GroupId = groupId, GroupState = "Dead" };
+        var response = new DescribeGroupsResponse.DescribedGroup { GroupId = groupId, GroupState = "Dead" };
         if (client.ApiVersion >= FirstDescribeVersionWithNotFound)
         {
-            answer.ErrorCode = ErrorCode.GroupIdNotFound;
-            answer.ErrorMessage = group is null ? $"Group {groupId} not found." : $"Group {groupId} is not a classic group.";
+            response.ErrorCode = ErrorCode.GroupIdNotFound;
+            response.ErrorMessage = group is null ? $"Group {groupId} not found." : $"Group {groupId} is not a classic group.";
         }
 
-        step.Answer(reply, answer);
+        step.Respond(reply, response);
     }
 
     public void List(ShardStep step, ListGroupsRequest request, Reply<ListGroupsResponse> reply)
     {
         HashSet<string> states = request.StatesFilter.ToHashSet(StringComparer.OrdinalIgnoreCase);
         HashSet<string> types = request.TypesFilter.ToHashSet(StringComparer.OrdinalIgnoreCase);
-        step.Answer(reply, new ListGroupsResponse
+        step.Respond(reply, new ListGroupsResponse
         {
             Groups = [.. _table.Groups
                 .Where(group =>
@@ -77,14 +77,14 @@ internal sealed class GroupCatalog
         }
         else
         {
-            step.Answer(reply, Delete(step, groupId));
+            step.Respond(reply, Delete(step, groupId));
         }
     }
 
     /// <summary>Completes the pending deletions with NOT_COORDINATOR.</summary>
     public void Unload(ShardStep step)
     {
-        foreach (Deletion deletion in _deletions) step.Answer(deletion.Reply, Result(deletion.GroupId, ErrorCode.NotCoordinator));
+        foreach (Deletion deletion in _deletions) step.Respond(deletion.Reply, Result(deletion.GroupId, ErrorCode.NotCoordinator));
         _deletions.Clear();
     }
 
@@ -115,9 +115,9 @@ internal sealed class GroupCatalog
     private void DeleteWaiting(ShardStep step)
     {
         foreach (Deletion deletion in _deletions.DistinctBy(deletion => deletion.GroupId))
-            step.Answer(deletion.Reply, Delete(step, deletion.GroupId));
+            step.Respond(deletion.Reply, Delete(step, deletion.GroupId));
         foreach (Deletion repeated in _deletions.Where(deletion => deletion.Reply.Response is null))
-            step.Answer(repeated.Reply, Result(repeated.GroupId, ErrorCode.GroupIdNotFound));
+            step.Respond(repeated.Reply, Result(repeated.GroupId, ErrorCode.GroupIdNotFound));
         _deletions.Clear();
     }
 

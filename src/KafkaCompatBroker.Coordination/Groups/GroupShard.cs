@@ -132,13 +132,13 @@ public sealed class GroupShard : ICoordinatorShard
         Reply<TopicResolution> reply)
     {
         RegexResolution.Take(_consumers, step, resolution, found);
-        step.Answer(reply, resolution);
+        step.Respond(reply, resolution);
     }
 
     /// <summary>Describes one consumer group.</summary>
     public void ConsumerGroupDescribe(
         ShardStep step, GroupClient client, string groupId, Reply<ConsumerGroupDescribeResponse.DescribedGroup> reply) =>
-        step.Answer(reply, ConsumerGroupDescription.Of(_consumers, groupId));
+        step.Respond(reply, ConsumerGroupDescription.Of(_consumers, groupId));
 
     /// <summary>Heartbeat of a member of a share group (KIP-932).</summary>
     public void ShareGroupHeartbeat(
@@ -147,11 +147,11 @@ public sealed class GroupShard : ICoordinatorShard
 
     /// <summary>Records that the share coordinator has initialized the state of a group's partitions.</summary>
     public void ShareStateInitialized(
-        ShardStep step, InitializeShareState asked, IReadOnlyCollection<(Uuid Topic, int Partition)> partitions,
+        ShardStep step, InitializeShareState request, IReadOnlyCollection<(Uuid Topic, int Partition)> partitions,
         Reply<InitializeShareState> reply)
     {
-        ShareInitialization.End(_shares, step, asked.GroupId, partitions);
-        step.Answer(reply, asked);
+        ShareInitialization.End(_shares, step, request.GroupId, partitions);
+        step.Respond(reply, request);
     }
 
     /// <summary>
@@ -160,20 +160,20 @@ public sealed class GroupShard : ICoordinatorShard
     /// </summary>
     public void BeginShareAlteration(
         ShardStep step, string groupId, IReadOnlyList<(Uuid Topic, int Partition)> partitions, Reply<SharePartitions> reply) =>
-        step.Answer(reply, ShareOffsets.BeginAlteration(_shares, step, groupId, partitions));
+        step.Respond(reply, ShareOffsets.BeginAlteration(_shares, step, groupId, partitions));
 
     /// <summary>
     /// Returns the partitions of the topics whose state the share coordinator must delete. The caller then calls <see
     /// cref="EndShareOffsetDeletion"/>.
     /// </summary>
     public void BeginShareOffsetDeletion(ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics, Reply<SharePartitions> reply) =>
-        step.Answer(reply, ShareOffsets.BeginDeletion(_shares, step, groupId, topics));
+        step.Respond(reply, ShareOffsets.BeginDeletion(_shares, step, groupId, topics));
 
     /// <summary>Records that a share group's state for the topics has been deleted.</summary>
     public void EndShareOffsetDeletion(ShardStep step, string groupId, IReadOnlyCollection<Uuid> topics, Reply<SharePartitions> reply)
     {
         ShareOffsets.EndDeletion(_shares, step, groupId, topics);
-        step.Answer(reply, new SharePartitions(ErrorCode.None, []));
+        step.Respond(reply, new SharePartitions(ErrorCode.None, []));
     }
 
     /// <summary>Describes one share group (KIP-932).</summary>
@@ -189,18 +189,18 @@ public sealed class GroupShard : ICoordinatorShard
 
     /// <summary>Heartbeat of a member of a streams group (KIP-1071).</summary>
     public void StreamsGroupHeartbeat(
-        ShardStep step, GroupClient client, StreamsGroupHeartbeatRequest request, Reply<StreamsHeartbeatAnswer> reply) =>
+        ShardStep step, GroupClient client, StreamsGroupHeartbeatRequest request, Reply<StreamsHeartbeatResult> reply) =>
         StreamsHeartbeat.Run(_streams, step, client, request, reply);
 
     /// <summary>Describes one streams group.</summary>
     public void StreamsGroupDescribe(
         ShardStep step, string groupId, Reply<StreamsGroupDescribeResponse.DescribedGroup> reply, bool withNodes = false) =>
-        step.Answer(reply, StreamsGroupDescription.Of(_streams, groupId, withNodes));
+        step.Respond(reply, StreamsGroupDescription.Of(_streams, groupId, withNodes));
 
     /// <summary>Stores the topology description that a member of a streams group sends (KIP-1331).</summary>
     public void DescribeTopology(
         ShardStep step, StreamsGroupTopologyDescriptionUpdateRequest request, Reply<StreamsGroupTopologyDescriptionUpdateResponse> reply) =>
-        step.Answer(reply, TopologyDescriptions.TryTake(_streams, request) is { } error
+        step.Respond(reply, TopologyDescriptions.TryTake(_streams, request) is { } error
             ? new() { ErrorCode = error.Code, ErrorMessage = error.Message } : new());
 
     /// <summary>
@@ -241,7 +241,7 @@ public sealed class GroupShard : ICoordinatorShard
 
     /// <summary>Returns the state and committed offsets of every group, for monitoring.</summary>
     public void Progress(ShardStep step, Reply<IReadOnlyList<GroupProgress>> reply) =>
-        step.Answer(reply, [.. _table.Groups.Select(group => new GroupProgress(
+        step.Respond(reply, [.. _table.Groups.Select(group => new GroupProgress(
             group.GroupId, group.Kind, group.StateName, group.MemberCount, _offsets.PositionsOf(group.GroupId)))]);
 
     private static OffsetCommitValue? Modern(LegacyOffsetCommitValue? value) =>

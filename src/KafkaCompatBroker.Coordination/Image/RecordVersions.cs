@@ -20,14 +20,14 @@ public static class RecordVersions
     public static bool KeepsCordons(short metadataVersion) => metadataVersion >= CordonedDirectories;
 
     /// <summary>The error message for cordoned.log.dirs when the metadata.version does not support it.</summary>
-    public static string WhyNoCordons { get; } = "The cordoned.log.dirs configuration value cannot be set because it requires "
+    public static string CordonsUnsupportedMessage { get; } = "The cordoned.log.dirs configuration value cannot be set because it requires "
         + $"metadata.version >= {FeatureCatalog.NameOf(CordonedDirectories)}";
 
     /// <summary>True when controllers register (KIP-919).</summary>
     public static bool KeepsControllers(short metadataVersion) => metadataVersion >= 15;
 
     /// <summary>True when controllers can be unregistered (KIP-1312).</summary>
-    public static bool ForgetsControllers(short metadataVersion) => metadataVersion >= 33;
+    public static bool SupportsControllerUnregistration(short metadataVersion) => metadataVersion >= 33;
 
     /// <summary>The records of one write, each with the version to write it in.</summary>
     /// <param name="records">The records; they may raise metadata.version themselves, as the very first write does.</param>

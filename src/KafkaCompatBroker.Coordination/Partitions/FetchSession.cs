@@ -13,8 +13,8 @@ public readonly record struct FetchedPartitionKey(Uuid TopicId, string Topic, in
 /// <param name="key">The partition as the fetcher names it.</param>
 public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<FetchedPartition>
 {
-    private long _answeredHighWatermark = -1;
-    private long _answeredLogStartOffset = -1;
+    private long _sentHighWatermark = -1;
+    private long _sentLogStartOffset = -1;
 
     /// <summary>The partition as the fetcher names it.</summary>
     public FetchedPartitionKey Key { get; } = key;
@@ -35,40 +35,40 @@ public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<Fetche
     public long FollowerLogStartOffset { get; set; } = -1;
 
     /// <summary>Copies the requested values from a later fetch of the session.</summary>
-    /// <param name="asked">The partition in the later request.</param>
-    public void Ask(FetchedPartition asked)
+    /// <param name="requested">The partition in the later request.</param>
+    public void UpdateFrom(FetchedPartition requested)
     {
-        FetchOffset = asked.FetchOffset;
-        BytesMax = asked.BytesMax;
-        CurrentLeaderEpoch = asked.CurrentLeaderEpoch;
-        LastFetchedEpoch = asked.LastFetchedEpoch;
-        FollowerLogStartOffset = asked.FollowerLogStartOffset;
+        FetchOffset = requested.FetchOffset;
+        BytesMax = requested.BytesMax;
+        CurrentLeaderEpoch = requested.CurrentLeaderEpoch;
+        LastFetchedEpoch = requested.LastFetchedEpoch;
+        FollowerLogStartOffset = requested.FollowerLogStartOffset;
     }
 
     /// <summary>Whether an incremental response must include this partition because something has changed (KIP-227).</summary>
-    /// <param name="answer">The outcome of reading it.</param>
-    public bool HasNews(in FetchedPartitionAnswer answer) =>
-        answer.RecordsSizeBytes > 0
-        || answer.HasError
-        || answer.IsDiverging
-        || answer.NamesAnotherReplica
-        || answer.HighWatermark != _answeredHighWatermark
-        || answer.LogStartOffset != _answeredLogStartOffset;
+    /// <param name="response">The outcome of reading it.</param>
+    public bool MustBeInResponse(in FetchedPartitionResult response) =>
+        response.RecordsSizeBytes > 0
+        || response.HasError
+        || response.IsDiverging
+        || response.HasPreferredReadReplica
+        || response.HighWatermark != _sentHighWatermark
+        || response.LogStartOffset != _sentLogStartOffset;
 
     /// <summary>The high watermark last sent to the session's fetcher; <see cref="long.MaxValue"/> when it is unknown.</summary>
-    public long KnownHighWatermark => _answeredHighWatermark >= 0 ? _answeredHighWatermark : long.MaxValue;
+    public long KnownHighWatermark => _sentHighWatermark >= 0 ? _sentHighWatermark : long.MaxValue;
 
     /// <summary>The log start offset last sent to the session's fetcher; <see cref="long.MaxValue"/> when it is unknown.</summary>
-    public long KnownLogStartOffset => _answeredLogStartOffset >= 0 ? _answeredLogStartOffset : long.MaxValue;
+    public long KnownLogStartOffset => _sentLogStartOffset >= 0 ? _sentLogStartOffset : long.MaxValue;
 
     /// <summary>Records the values that the response sends to the fetcher.</summary>
-    /// <param name="answer">The outcome of reading it.</param>
-    public void Answered(in FetchedPartitionAnswer answer)
+    /// <param name="response">The outcome of reading it.</param>
+    public void MarkSent(in FetchedPartitionResult response)
     {
         // The next response must repeat an error or report the recovery from it. A fetcher that gets a diverging epoch ignores the rest of
         // the partition's response.
-        _answeredHighWatermark = answer.HasError || answer.IsDiverging ? -1 : answer.HighWatermark;
-        _answeredLogStartOffset = answer.LogStartOffset;
+        _sentHighWatermark = response.HasError || response.IsDiverging ? -1 : response.HighWatermark;
+        _sentLogStartOffset = response.LogStartOffset;
     }
 }
 
@@ -78,11 +78,11 @@ public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<Fetche
 /// <param name="RecordsSizeBytes">Bytes of records.</param>
 /// <param name="HighWatermark">The high watermark in the response.</param>
 /// <param name="LogStartOffset">The log start offset in the response.</param>
-public readonly record struct FetchedPartitionAnswer(
+public readonly record struct FetchedPartitionResult(
     bool HasError, bool IsDiverging, int RecordsSizeBytes, long HighWatermark, long LogStartOffset)
 {
     /// <summary>Whether it names a preferred read replica (KIP-392).</summary>
-    public bool NamesAnotherReplica { get; init; }
+    public bool HasPreferredReadReplica { get; init; }
 }
 
 /// <summary>
@@ -145,18 +145,18 @@ public sealed class FetchSession
     public void Advance() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
 
     /// <summary>Adds a partition, or updates it with the values of the latest request.</summary>
-    /// <param name="asked">The partition in the request.</param>
-    public void Ask(FetchedPartition asked)
+    /// <param name="requested">The partition in the request.</param>
+    public void AddOrUpdate(FetchedPartition requested)
     {
-        if (_byKey.TryGetValue(asked.Key, out FetchedPartition? known))
+        if (_byKey.TryGetValue(requested.Key, out FetchedPartition? known))
         {
-            known.Ask(asked);
-            Rouse(known);
+            known.UpdateFrom(requested);
+            Unpark(known);
             return;
         }
 
-        _byKey.Add(asked.Key, asked);
-        _inOrder.Insert(asked, _inOrder.Last);
+        _byKey.Add(requested.Key, requested);
+        _inOrder.Insert(requested, _inOrder.Last);
     }
 
     /// <summary>Removes a partition.</summary>
@@ -169,11 +169,11 @@ public sealed class FetchSession
 
     /// <summary>Parks a partition: it is not read until it is unparked or a request names it.</summary>
     /// <param name="partition">A partition of this session.</param>
-    public void Rest(FetchedPartition partition) => _inOrder.Remove(partition);
+    public void Park(FetchedPartition partition) => _inOrder.Remove(partition);
 
     /// <summary>Unparks a partition, so that it is read again.</summary>
     /// <param name="partition">The partition; ignored if it has been removed from the session.</param>
-    public void Rouse(FetchedPartition partition)
+    public void Unpark(FetchedPartition partition)
     {
         if (!partition.IsChained && _byKey.GetValueOrDefault(partition.Key) == partition) _inOrder.Insert(partition, _inOrder.Last);
     }

@@ -39,7 +39,7 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
             return null;
 
         foreach (FetchedPartition partition in partitions)
-            session.Ask(partition);
+            session.AddOrUpdate(partition);
         session.CachedCount = session.Count;
         _sessions.Add(id, session);
         Index(session);

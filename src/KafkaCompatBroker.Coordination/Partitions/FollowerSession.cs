@@ -16,14 +16,14 @@ internal sealed class FollowerSession
     public bool IsFull => Epoch == OpenEpoch;
 
     /// <summary>Advances the session after a successful response.</summary>
-    public void Answered(int sessionId)
+    public void HandleResponse(int sessionId)
     {
         Id = sessionId;
         Epoch = sessionId == None ? OpenEpoch : Epoch == int.MaxValue ? 1 : Epoch + 1;
     }
 
     /// <summary>Handles a session error. The next request opens a new session, replacing the old one if the leader still has it.</summary>
-    public void Refused(ErrorCode error)
+    public void HandleError(ErrorCode error)
     {
         if (error == ErrorCode.FetchSessionIdNotFound)
             Id = None;
@@ -31,5 +31,5 @@ internal sealed class FollowerSession
     }
 
     /// <summary>Handles a request that got no response: the leader's session state is now unknown.</summary>
-    public void Lost() => Epoch = OpenEpoch;
+    public void HandleLostResponse() => Epoch = OpenEpoch;
 }

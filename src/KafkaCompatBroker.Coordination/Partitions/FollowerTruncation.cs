@@ -28,12 +28,12 @@ public static class FollowerTruncation
     /// <param name="position">The follower's position.</param>
     /// <param name="leaderStartOffset">The leader's log start offset.</param>
     /// <param name="leaderEndOffset">The leader's log end offset.</param>
-    /// <param name="startsAnew">True when the follower must truncate fully and start at the returned offset.</param>
+    /// <param name="truncatesFully">True when the follower must truncate fully and start at the returned offset.</param>
     /// <returns>The follower's new log end offset; the current one when there is nothing to do.</returns>
-    public static long EndInside(in FollowerPosition position, long leaderStartOffset, long leaderEndOffset, out bool startsAnew)
+    public static long EndInside(in FollowerPosition position, long leaderStartOffset, long leaderEndOffset, out bool truncatesFully)
     {
-        startsAnew = leaderStartOffset > position.LogEndOffset || leaderEndOffset < position.LogStartOffset;
-        return startsAnew ? leaderStartOffset : Math.Min(position.LogEndOffset, leaderEndOffset);
+        truncatesFully = leaderStartOffset > position.LogEndOffset || leaderEndOffset < position.LogStartOffset;
+        return truncatesFully ? leaderStartOffset : Math.Min(position.LogEndOffset, leaderEndOffset);
     }
 
     /// <summary>The leading batches that were written up to an epoch. Batches of a later epoch do not belong to this fetch.</summary>

@@ -23,14 +23,14 @@ public abstract class FollowingReplica(TopicIdPartition id, string topic, int le
     public abstract FollowerPosition Position { get; }
 
     /// <summary>Whether the replica is throttled and must not fetch now (KIP-73).</summary>
-    public virtual bool IsHeldBack => false;
+    public virtual bool IsThrottled => false;
 
     /// <summary>The position last sent to the leader; null when the open session does not contain this replica.</summary>
-    internal FollowerPosition? Asked { get; set; }
+    internal FollowerPosition? RequestedPosition { get; set; }
 
     /// <summary>The replica is left out of fetches until this time, in milliseconds of the caller's clock.</summary>
     internal long RetryAtMs { get; set; } = long.MinValue;
 
     /// <summary>The last backoff, in milliseconds, after a leader that did not know this leader epoch yet.</summary>
-    public long EarlyRestMs { get; internal set; }
+    public long MetadataLagBackoffMs { get; internal set; }
 }

@@ -39,7 +39,7 @@ internal sealed class InSyncReplicas(int localId)
             _followers.Clear();
         else
             FollowReplicas(isNewEpoch, nowMs);
-        LookAround();
+        UpdateIsAlone();
     }
 
     public void Fetched(in IncomingFetch fetch, long leaderLogEndOffset, long lagTimeMaxMs)
@@ -48,7 +48,7 @@ internal sealed class InSyncReplicas(int localId)
         follower.Fetched(fetch, leaderLogEndOffset);
         follower.IsJoining = fetch.IsEligible && !_assignment.Isr.Contains(fetch.ReplicaId)
             && follower.IsCaughtUp(leaderLogEndOffset, fetch.NowMs, lagTimeMaxMs);
-        LookAround();
+        UpdateIsAlone();
     }
 
     /// <summary>The lowest log end offset among the replicas that the high watermark waits for.</summary>
@@ -111,11 +111,11 @@ internal sealed class InSyncReplicas(int localId)
     {
         foreach (ReplicaProgress follower in _followers.Values)
         {
-            follower.KeepInThePast(nowMs);
+            follower.ClampTimestamps(nowMs);
             follower.IsJoining &= follower.IsCaughtUp(leaderLogEndOffset, nowMs, lagTimeMaxMs);
         }
 
-        LookAround();
+        UpdateIsAlone();
         if (_proposal is not null)
             return null;
 
@@ -131,7 +131,7 @@ internal sealed class InSyncReplicas(int localId)
     public void Drop()
     {
         _proposal = null;
-        LookAround();
+        UpdateIsAlone();
     }
 
     private IsrProposal Propose(IEnumerable<int> members)
@@ -145,7 +145,7 @@ internal sealed class InSyncReplicas(int localId)
         {
             Before = _assignment.Isr,
         };
-        LookAround();
+        UpdateIsAlone();
         return _proposal;
     }
 
@@ -186,7 +186,7 @@ internal sealed class InSyncReplicas(int localId)
         }
     }
 
-    private void LookAround()
+    private void UpdateIsAlone()
     {
         bool isAlone = _assignment.Isr.Count <= 1 && _proposal is null;
         if (isAlone && _followers.Count > 0)

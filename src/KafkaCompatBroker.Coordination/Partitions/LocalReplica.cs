@@ -93,7 +93,7 @@ public sealed class LocalReplica(int localId)
             return false;
 
         bool isNewEpoch = assignment.LeaderEpoch != _assignment.LeaderEpoch;
-        if (!isNewEpoch && assignment.PartitionEpoch != _assignment.PartitionEpoch) _readable.FollowersConcerned();
+        if (!isNewEpoch && assignment.PartitionEpoch != _assignment.PartitionEpoch) _readable.WakeFollowers();
         _assignment = assignment;
         IsLeader = assignment.Leader == localId;
         if (isNewEpoch)
@@ -185,7 +185,7 @@ public sealed class LocalReplica(int localId)
     /// <param name="logStartOffset">First offset that exists.</param>
     public void MoveLogStart(long logStartOffset)
     {
-        if (logStartOffset > LogStartOffset) _readable.FollowersConcerned();
+        if (logStartOffset > LogStartOffset) _readable.WakeFollowers();
         LogStartOffset = Math.Max(LogStartOffset, logStartOffset);
         HighWatermark = Math.Max(HighWatermark, LogStartOffset);
         MoveLastStableOffset(Math.Max(LastStableOffset, LogStartOffset));
@@ -230,7 +230,7 @@ public sealed class LocalReplica(int localId)
     /// <param name="reader">The consumer.</param>
     /// <param name="fetchOffset">The offset that it wants to read.</param>
     /// <returns>Broker id of the follower, or -1 when the consumer should keep reading from this broker.</returns>
-    public int NearestReplica(NearbyReader reader, long fetchOffset) =>
+    public int PreferredReadReplica(NearbyReader reader, long fetchOffset) =>
         IsLeader && reader.RackOf(Assignment.Leader) != reader.Rack ? _inSync.Nearest(reader, fetchOffset) : -1;
 
     /// <summary>Updates a follower's progress from its fetch request.</summary>
@@ -258,7 +258,7 @@ public sealed class LocalReplica(int localId)
     /// </summary>
     /// <param name="nowMs">The time in milliseconds.</param>
     /// <returns>The shrunk ISR, or null when no follower lags or a proposal is in flight.</returns>
-    public IsrProposal? ProposeShrinking(long nowMs)
+    public IsrProposal? ProposeIsrShrink(long nowMs)
     {
         if (!IsLeader || _inSync.IsAlone) return null;
 
@@ -277,7 +277,7 @@ public sealed class LocalReplica(int localId)
     /// <param name="decided">On success, the new assignment.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
     /// <returns>True when the same proposal must be sent again.</returns>
-    public bool ProposalAnswered(IsrProposal proposal, ErrorCode error, in PartitionAssignment decided, long nowMs)
+    public bool HandleProposalResponse(IsrProposal proposal, ErrorCode error, in PartitionAssignment decided, long nowMs)
     {
         if (!_inSync.IsCurrent(proposal))
             return false;
@@ -372,7 +372,7 @@ public sealed class LocalReplica(int localId)
     public ReadyWaits TakeAll(ErrorCode result)
     {
         // A fetch that has already read the log and parks after this call must not miss the change.
-        _readable.AllConcerned();
+        _readable.WakeAll();
         return new(_waits.TakeProduces(long.MaxValue, result), _waits.TakeFetches(_readable, HighWatermark));
     }
 

@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Coordination.Partitions;
 /// <param name="limits">How to fetch.</param>
 public sealed class OutgoingFetches(FollowerLimits limits)
 {
-    private const long EarlyRestMsMin = 5;
+    private const long MetadataLagBackoffMsMin = 5;
 
     // Above this number, replicas that were not in a response are checked only periodically, in case retention has moved their log start
     // offset.
@@ -55,7 +55,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     /// <summary>Backs a replica off after an error that can only be waited out.</summary>
     /// <param name="replica">The replica; one that is not followed any more is ignored.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
-    public void Rest(FollowingReplica replica, long nowMs)
+    public void BackOff(FollowingReplica replica, long nowMs)
     {
         if (IsFollowed(replica))
             replica.RetryAtMs = nowMs + limits.BackoffMs;
@@ -70,13 +70,13 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         if (_session.IsFull)
             ForgetSession();
 
-        Dictionary<Uuid, List<FollowingReplica>> asked = [];
+        Dictionary<Uuid, List<FollowingReplica>> requested = [];
         NextRetryMs = long.MaxValue;
         foreach (FollowingReplica replica in TakeUnsettled(nowMs))
         {
             // The clock may have been set back.
             replica.RetryAtMs = Math.Min(replica.RetryAtMs, nowMs + limits.BackoffMs);
-            if (replica.RetryAtMs > nowMs || replica.IsHeldBack)
+            if (replica.RetryAtMs > nowMs || replica.IsThrottled)
             {
                 NextRetryMs = Math.Min(NextRetryMs, replica.RetryAtMs > nowMs ? replica.RetryAtMs : nowMs + limits.BackoffMs);
                 _unsettled.Add(replica);
@@ -85,43 +85,43 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             }
 
             FollowerPosition position = replica.Position;
-            if (replica.Asked == position)
+            if (replica.RequestedPosition == position)
                 continue;
 
-            replica.Asked = position;
+            replica.RequestedPosition = position;
             _forgotten.Remove(replica.Id);
-            if (!asked.TryGetValue(replica.Id.TopicId, out List<FollowingReplica>? topic))
-                asked[replica.Id.TopicId] = topic = [];
+            if (!requested.TryGetValue(replica.Id.TopicId, out List<FollowingReplica>? topic))
+                requested[replica.Id.TopicId] = topic = [];
             topic.Add(replica);
         }
 
         return _unsettled.Count == _replicas.Count
             ? null
-            : Request(asked, brokerEpoch, (int)(Math.Min(nowMs + limits.WaitMsMax, NextRetryMs) - nowMs));
+            : Request(requested, brokerEpoch, (int)(Math.Min(nowMs + limits.WaitMsMax, NextRetryMs) - nowMs));
     }
 
     /// <summary>Turns a response into steps, in order. Replicas whose epoch or leader has changed since the request are skipped.</summary>
     /// <param name="response">The response to the last request.</param>
     /// <param name="nowMs">The time in milliseconds.</param>
     /// <param name="mustPause">True when this response and the previous one both have a top-level error.</param>
-    public IReadOnlyList<FollowerStep> Digest(FetchResponse response, long nowMs, out bool mustPause)
+    public IReadOnlyList<FollowerStep> HandleResponse(FetchResponse response, long nowMs, out bool mustPause)
     {
         mustPause = response.ErrorCode != ErrorCode.None && _wasRefused;
         _wasRefused = response.ErrorCode != ErrorCode.None;
         if (_wasRefused)
         {
-            _session.Refused(response.ErrorCode);
+            _session.HandleError(response.ErrorCode);
             return [];
         }
 
-        _session.Answered(response.SessionId);
+        _session.HandleResponse(response.SessionId);
         List<FollowerStep> steps = [];
         foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
         {
             foreach (FetchResponse.PartitionData partition in topic.Partitions)
             {
                 if (_replicas.TryGetValue(new(topic.TopicId, partition.PartitionIndex), out FollowingReplica? replica)
-                    && replica.Asked is not null)
+                    && replica.RequestedPosition is not null)
                 {
                     steps.Add(Step(replica, partition, nowMs));
                     _unsettled.Add(replica);
@@ -133,7 +133,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     }
 
     /// <summary>Handles a request that got no response.</summary>
-    public void Lost() => _session.Lost();
+    public void HandleLostResponse() => _session.HandleLostResponse();
 
     private IEnumerable<FollowingReplica> TakeUnsettled(long nowMs)
     {
@@ -158,12 +158,13 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                 or ErrorCode.NotLeaderOrFollower:
                 // The leader's metadata is behind this broker's and will catch up soon. Retry quickly, because producers are waiting for
                 // this replica.
-                replica.EarlyRestMs = Math.Min(Math.Max(EarlyRestMsMin, 2 * replica.EarlyRestMs), limits.BackoffMs);
-                replica.RetryAtMs = nowMs + replica.EarlyRestMs;
+                replica.MetadataLagBackoffMs = Math.Min(
+                    Math.Max(MetadataLagBackoffMsMin, 2 * replica.MetadataLagBackoffMs), limits.BackoffMs);
+                replica.RetryAtMs = nowMs + replica.MetadataLagBackoffMs;
                 return new(FollowerStepKind.Rest, replica, partition);
             default:
-                replica.EarlyRestMs = 0;
-                Rest(replica, nowMs);
+                replica.MetadataLagBackoffMs = 0;
+                BackOff(replica, nowMs);
                 return new(FollowerStepKind.Rest, replica, partition);
         }
     }
@@ -173,10 +174,10 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
     private void LeaveOut(FollowingReplica replica)
     {
-        if (replica.Asked is null)
+        if (replica.RequestedPosition is null)
             return;
 
-        replica.Asked = null;
+        replica.RequestedPosition = null;
         _forgotten.Add(replica.Id);
     }
 
@@ -184,10 +185,10 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     {
         _forgotten.Clear();
         foreach (FollowingReplica replica in _replicas.Values)
-            replica.Asked = null;
+            replica.RequestedPosition = null;
     }
 
-    private FetchRequest Request(Dictionary<Uuid, List<FollowingReplica>> asked, long brokerEpoch, int waitMs)
+    private FetchRequest Request(Dictionary<Uuid, List<FollowingReplica>> requested, long brokerEpoch, int waitMs)
     {
         FetchRequest request = new()
         {
@@ -197,7 +198,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             MaxBytes = limits.BytesMax,
             SessionId = _session.Id,
             SessionEpoch = _session.Epoch,
-            Topics = [.. asked.Values.Select(Topic)],
+            Topics = [.. requested.Values.Select(Topic)],
             ForgottenTopicsData =
             [
                 .. _forgotten.GroupBy(static gone => gone.TopicId).Select(static topic => new FetchRequest.ForgottenTopic
@@ -220,9 +221,9 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             {
                 Partition = replica.Id.Partition,
                 CurrentLeaderEpoch = replica.LeaderEpoch,
-                FetchOffset = replica.Asked!.Value.LogEndOffset,
-                LastFetchedEpoch = replica.Asked.Value.LastEpoch,
-                LogStartOffset = replica.Asked.Value.LogStartOffset,
+                FetchOffset = replica.RequestedPosition!.Value.LogEndOffset,
+                LastFetchedEpoch = replica.RequestedPosition.Value.LastEpoch,
+                LogStartOffset = replica.RequestedPosition.Value.LogStartOffset,
                 PartitionMaxBytes = limits.PartitionBytesMax,
             }),
         ],

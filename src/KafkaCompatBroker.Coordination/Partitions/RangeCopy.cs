@@ -22,7 +22,7 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
 {
     private long _copiedTo = firstOffset;
     private int _source;
-    private int _sourcesAsked;
+    private int _sourcesTried;
     private long _resumesAt = long.MaxValue;
 
     /// <summary>The next offset that is needed.</summary>
@@ -32,7 +32,7 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
     public bool IsDone => Offset >= nextOffset;
 
     /// <summary>The broker from which to fetch <see cref="Offset"/>; null when all have been tried.</summary>
-    public int? Source => _sourcesAsked < sources.Count ? sources[_source] : null;
+    public int? Source => _sourcesTried < sources.Count ? sources[_source] : null;
 
     /// <summary>The brokers for which it is unknown whether they have <see cref="Offset"/>, each with its error.</summary>
     public List<(int BrokerId, ErrorCode Error)> Unavailable { get; } = [];
@@ -60,7 +60,7 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
 
         if (!isCertain) Unavailable.Add((sources[_source], response.ErrorCode));
         _source = (_source + 1) % sources.Count;
-        _sourcesAsked++;
+        _sourcesTried++;
         return batches;
     }
 
@@ -76,7 +76,7 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
 
     private void StartAnew()
     {
-        (_sourcesAsked, _resumesAt) = (0, long.MaxValue);
+        (_sourcesTried, _resumesAt) = (0, long.MaxValue);
         Unavailable.Clear();
     }
 

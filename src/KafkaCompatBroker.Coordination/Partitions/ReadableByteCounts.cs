@@ -60,18 +60,18 @@ internal struct ReadableByteCounts
     }
 
     /// <summary>Wakes follower fetches after a change other than new records.</summary>
-    public void FollowersConcerned() => _logEnd++;
+    public void WakeFollowers() => _logEnd++;
 
     /// <summary>A truncation invalidates the counts, so every fetch reads again.</summary>
     public void Truncated()
     {
         _aboveHighWatermark?.Clear();
         _aboveEntries = 0;
-        AllConcerned();
+        WakeAll();
     }
 
     /// <summary>Makes every fetch read again.</summary>
-    public void AllConcerned()
+    public void WakeAll()
     {
         _logEnd++;
         _highWatermark++;

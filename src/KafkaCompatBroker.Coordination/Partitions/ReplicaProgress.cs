@@ -68,7 +68,7 @@ public sealed class ReplicaProgress(int replicaId)
     /// <summary>
     /// Clamps timestamps to now. Otherwise, after the clock is set back, a lagging follower would stay in the ISR for that much longer.
     /// </summary>
-    internal void KeepInThePast(long nowMs) =>
+    internal void ClampTimestamps(long nowMs) =>
         (LastCaughtUpMs, _lastFetchMs) = (Math.Min(LastCaughtUpMs, nowMs), Math.Min(_lastFetchMs, nowMs));
 
     /// <summary>Whether the follower held everything within the last <paramref name="lagTimeMaxMs"/> milliseconds.</summary>

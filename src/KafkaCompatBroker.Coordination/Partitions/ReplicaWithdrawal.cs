@@ -75,6 +75,6 @@ public sealed class ReplicaWithdrawal
 
     /// <summary>Whether this object holds no state that is still needed.</summary>
     /// <param name="nowMs">The time.</param>
-    public bool IsOver(long nowMs) =>
+    public bool CanBeDiscarded(long nowMs) =>
         Faults == ReplicaFaults.None && !IsWanted && (_probationMs == 0 || nowMs - _returnedMs >= RelapseWindowMs);
 }

@@ -37,7 +37,7 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
     }
 
     /// <summary>Whether the principal may perform the operation on at least one resource of the type.</summary>
-    public bool IsAllowedSomewhere(AclIndex acls, string principal, ClientAddress host, AclOperation operation, AclResourceType type)
+    public bool IsAllowedForAnyResource(AclIndex acls, string principal, ClientAddress host, AclOperation operation, AclResourceType type)
     {
         if (Decide(acls, principal, host, operation, type, AnyName).IsAllowed) return true;
         AclNode root = acls.Of(type);

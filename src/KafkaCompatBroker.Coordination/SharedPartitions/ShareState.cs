@@ -11,13 +11,13 @@ namespace KafkaCompatBroker.Coordination.SharedPartitions;
 /// </param>
 public sealed record ShareState(int StateEpoch, int LeaderEpoch, long StartOffset, int DeliveryCompleteCount)
 {
-    private const int NotSaid = -1;
+    private const int Unset = -1;
 
     /// <summary>The state batches from the start offset on, ordered and without overlaps.</summary>
     public IReadOnlyList<ShareStateBatch> Batches { get; init; } = [];
 
     /// <summary>The state of a partition that no group has used.</summary>
-    public static ShareState None { get; } = new(0, 0, NotSaid, NotSaid);
+    public static ShareState None { get; } = new(0, 0, Unset, Unset);
 
     /// <summary>The state that a snapshot stands for.</summary>
     public static ShareState Of(ShareSnapshotValue value) =>
@@ -33,13 +33,13 @@ public sealed record ShareState(int StateEpoch, int LeaderEpoch, long StartOffse
     /// </summary>
     public ShareState With(ShareUpdateValue value)
     {
-        bool saysStart = value.StartOffset != NotSaid;
-        long startOffset = saysStart ? value.StartOffset : StartOffset;
+        bool hasStartOffset = value.StartOffset != Unset;
+        long startOffset = hasStartOffset ? value.StartOffset : StartOffset;
         return this with
         {
-            LeaderEpoch = value.LeaderEpoch == NotSaid ? LeaderEpoch : value.LeaderEpoch,
+            LeaderEpoch = value.LeaderEpoch == Unset ? LeaderEpoch : value.LeaderEpoch,
             StartOffset = startOffset,
-            DeliveryCompleteCount = saysStart || value.DeliveryCompleteCount != NotSaid
+            DeliveryCompleteCount = hasStartOffset || value.DeliveryCompleteCount != Unset
                 ? value.DeliveryCompleteCount : DeliveryCompleteCount,
             Batches = value.StateBatches.Length == 0 && startOffset == StartOffset ? Batches
                 : ShareStateBatch.Merge(

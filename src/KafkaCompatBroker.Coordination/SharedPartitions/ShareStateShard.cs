@@ -86,7 +86,7 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
         else if (step.NowMs >= _pruneAtMs)
         {
             _pruneAtMs = step.NowMs + pruneMs;
-            step.Then(new PruneShareState(FirstNeededOffset));
+            step.AddEffect(new PruneShareState(FirstNeededOffset));
         }
     }
 
@@ -98,19 +98,19 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
     }
 
     /// <summary>Returns a share-partition's state summary, which does not cover individual records.</summary>
-    public void ReadSummary(ShardStep step, SharePartitionKey key, Reply<ShareStateAnswer> reply) =>
-        step.Answer(reply, CheckPartition(key)
-            ?? new ShareStateAnswer(ErrorCode.None, _states.GetValueOrDefault(key)?.Summary ?? ShareState.None));
+    public void ReadSummary(ShardStep step, SharePartitionKey key, Reply<ShareStateResult> reply) =>
+        step.Respond(reply, CheckPartition(key)
+            ?? new ShareStateResult(ErrorCode.None, _states.GetValueOrDefault(key)?.Summary ?? ShareState.None));
 
     /// <summary>
     /// Initializes a share-partition's state, or resets it to another offset. A retry after a lost response changes nothing. Returns
     /// FENCED_STATE_EPOCH for an older state epoch.
     /// </summary>
-    public void Initialize(ShardStep step, SharePartitionKey key, int stateEpoch, long startOffset, Reply<ShareStateAnswer> reply)
+    public void Initialize(ShardStep step, SharePartitionKey key, int stateEpoch, long startOffset, Reply<ShareStateResult> reply)
     {
         Kept? kept = _states.GetValueOrDefault(key);
-        ShareStateAnswer? refusal = CheckNumbers(("state epoch", stateEpoch)) ?? CheckPartition(key)
-            ?? (kept?.State.StateEpoch > stateEpoch ? ShareStateAnswer.Refused(ErrorCode.FencedStateEpoch) : null);
+        ShareStateResult? refusal = CheckNumbers(("state epoch", stateEpoch)) ?? CheckPartition(key)
+            ?? (kept?.State.StateEpoch > stateEpoch ? ShareStateResult.Refused(ErrorCode.FencedStateEpoch) : null);
         if (refusal is null && (startOffset >= 0 || kept?.State.StateEpoch != stateEpoch))
         {
             ShareState begun = ShareState.None with
@@ -122,35 +122,35 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
             step.Write(ShareStateRecords.Snapshot(key, (kept?.Snapshot.Epoch ?? -1) + 1, begun, step.WallClockMs));
         }
 
-        step.Answer(reply, refusal ?? ShareStateAnswer.Done);
+        step.Respond(reply, refusal ?? ShareStateResult.Done);
     }
 
     /// <summary>Returns the whole state to the partition's leader. From then on, earlier leaders get FENCED_LEADER_EPOCH.</summary>
-    public void Read(ShardStep step, SharePartitionKey key, int leaderEpoch, Reply<ShareStateAnswer> reply)
+    public void Read(ShardStep step, SharePartitionKey key, int leaderEpoch, Reply<ShareStateResult> reply)
     {
-        ShareStateAnswer? refusal = CheckLeader(key, leaderEpoch, 0, "Read");
+        ShareStateResult? refusal = CheckLeader(key, leaderEpoch, 0, "Read");
         if (refusal is null && _states[key] is var kept && leaderEpoch > kept.State.LeaderEpoch)
             step.Write(ShareStateRecords.Update(key, kept.Snapshot.Epoch, kept.State with { LeaderEpoch = leaderEpoch, Batches = [] }));
-        step.Answer(reply, refusal ?? new ShareStateAnswer(ErrorCode.None, _states[key].State));
+        step.Respond(reply, refusal ?? new ShareStateResult(ErrorCode.None, _states[key].State));
     }
 
     /// <summary>Stores the leader's state batches and its start offset, which only moves forward.</summary>
     public void Write(
-        ShardStep step, SharePartitionKey key, WriteShareGroupStateRequest.PartitionData asked, Reply<ShareStateAnswer> reply)
+        ShardStep step, SharePartitionKey key, WriteShareGroupStateRequest.PartitionData request, Reply<ShareStateResult> reply)
     {
-        ShareStateBatch[] batches = [.. asked.StateBatches.Select(static batch =>
+        ShareStateBatch[] batches = [.. request.StateBatches.Select(static batch =>
             new ShareStateBatch(batch.FirstOffset, batch.LastOffset, batch.DeliveryState, batch.DeliveryCount))];
-        ShareStateAnswer? refusal = CheckLeader(key, asked.LeaderEpoch, asked.StateEpoch, "Write")
-            ?? (batches.All(static batch => batch.IsValid) ? null : ShareStateAnswer.Refused(ErrorCode.InvalidRequest));
+        ShareStateResult? refusal = CheckLeader(key, request.LeaderEpoch, request.StateEpoch, "Write")
+            ?? (batches.All(static batch => batch.IsValid) ? null : ShareStateResult.Refused(ErrorCode.InvalidRequest));
         if (refusal is null)
         {
             Kept kept = _states[key];
             // Of two writes with the same start offset, the later one has the higher delivery complete count, in whichever order they
             // arrive.
-            bool isBehind = asked.StartOffset < kept.State.StartOffset
-                || (asked.StartOffset == kept.State.StartOffset && asked.DeliveryCompleteCount < kept.State.DeliveryCompleteCount);
+            bool isBehind = request.StartOffset < kept.State.StartOffset
+                || (request.StartOffset == kept.State.StartOffset && request.DeliveryCompleteCount < kept.State.DeliveryCompleteCount);
             ShareState state = isBehind ? kept.State
-                : kept.State with { StartOffset = asked.StartOffset, DeliveryCompleteCount = asked.DeliveryCompleteCount };
+                : kept.State with { StartOffset = request.StartOffset, DeliveryCompleteCount = request.DeliveryCompleteCount };
             bool isFull = kept.Updates >= updatesPerSnapshot;
             state = state with { Batches = ShareStateBatch.Merge(isFull ? state.Batches.Concat(batches) : batches, state.StartOffset) };
             step.Write(isFull
@@ -158,21 +158,21 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
                 : ShareStateRecords.Update(key, kept.Snapshot.Epoch, state));
         }
 
-        step.Answer(reply, refusal ?? ShareStateAnswer.Done);
+        step.Respond(reply, refusal ?? ShareStateResult.Done);
     }
 
     /// <summary>Deletes the state of a partition; there may be none.</summary>
-    public void Delete(ShardStep step, SharePartitionKey key, Reply<ShareStateAnswer> reply)
+    public void Delete(ShardStep step, SharePartitionKey key, Reply<ShareStateResult> reply)
     {
-        ShareStateAnswer? refusal = CheckPartition(key);
+        ShareStateResult? refusal = CheckPartition(key);
         if (refusal is null && _states.ContainsKey(key)) step.Write(ShareStateRecords.Tombstone(key));
-        step.Answer(reply, refusal ?? ShareStateAnswer.Done);
+        step.Respond(reply, refusal ?? ShareStateResult.Done);
     }
 
-    private static ShareStateAnswer? CheckNumbers(params ReadOnlySpan<(string Name, int Value)> numbers)
+    private static ShareStateResult? CheckNumbers(params ReadOnlySpan<(string Name, int Value)> numbers)
     {
         foreach ((string name, int value) in numbers)
-            if (value < 0) return ShareStateAnswer.Refused(ErrorCode.InvalidRequest, $"The {name} cannot be a negative number.");
+            if (value < 0) return ShareStateResult.Refused(ErrorCode.InvalidRequest, $"The {name} cannot be a negative number.");
         return null;
     }
 
@@ -188,18 +188,18 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
         }
     }
 
-    private ShareStateAnswer? CheckPartition(SharePartitionKey key) => CheckNumbers(("partition id", key.Partition))
+    private ShareStateResult? CheckPartition(SharePartitionKey key) => CheckNumbers(("partition id", key.Partition))
         ?? (_image.Topic(key.TopicId)?.Partition(key.Partition) is null
-            ? ShareStateAnswer.Refused(ErrorCode.UnknownTopicOrPartition) : null);
+            ? ShareStateResult.Refused(ErrorCode.UnknownTopicOrPartition) : null);
 
-    private ShareStateAnswer? CheckLeader(SharePartitionKey key, int leaderEpoch, int stateEpoch, string what) =>
+    private ShareStateResult? CheckLeader(SharePartitionKey key, int leaderEpoch, int stateEpoch, string what) =>
         CheckNumbers(("partition id", key.Partition), ("leader epoch", leaderEpoch), ("state epoch", stateEpoch))
         ?? (_states.GetValueOrDefault(key) switch
         {
-            null => ShareStateAnswer.Refused(
+            null => ShareStateResult.Refused(
                 ErrorCode.InvalidRequest, $"{what} operation on uninitialized share partition not allowed."),
-            var kept when kept.ReaderEpoch > leaderEpoch => ShareStateAnswer.Refused(ErrorCode.FencedLeaderEpoch),
-            var kept when what == "Write" && kept.State.StateEpoch > stateEpoch => ShareStateAnswer.Refused(ErrorCode.FencedStateEpoch),
+            var kept when kept.ReaderEpoch > leaderEpoch => ShareStateResult.Refused(ErrorCode.FencedLeaderEpoch),
+            var kept when what == "Write" && kept.State.StateEpoch > stateEpoch => ShareStateResult.Refused(ErrorCode.FencedStateEpoch),
             _ => CheckPartition(key),
         });
 

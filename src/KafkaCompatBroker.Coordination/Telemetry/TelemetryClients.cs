@@ -29,9 +29,13 @@ public sealed class TelemetryClients
     {
         Known known = Find(image, client, nowMs);
         terms = known.Terms;
-        bool mustAsk = known.LastError is ErrorCode.UnknownSubscriptionId or ErrorCode.UnsupportedCompressionType;
-        if (!mustAsk && nowMs - Math.Max(known.AskedMs, known.PushedMs) < terms.PushIntervalMs) return ErrorCode.ThrottlingQuotaExceeded;
-        known.AskedMs = nowMs;
+        bool mustResubscribe = known.LastError is ErrorCode.UnknownSubscriptionId or ErrorCode.UnsupportedCompressionType;
+        if (!mustResubscribe && nowMs - Math.Max(known.SubscribedMs, known.PushedMs) < terms.PushIntervalMs)
+        {
+            return ErrorCode.ThrottlingQuotaExceeded;
+        }
+
+        known.SubscribedMs = nowMs;
         known.LastError = ErrorCode.None;
         return ErrorCode.None;
     }
@@ -62,7 +66,7 @@ public sealed class TelemetryClients
     {
         if (known.IsTerminating) return ErrorCode.InvalidRequest;
         // A client may push right after fetching its subscription, because it adds its own jitter.
-        bool isInTime = known.AskedMs > known.PushedMs || nowMs - known.PushedMs >= known.Terms.PushIntervalMs;
+        bool isInTime = known.SubscribedMs > known.PushedMs || nowMs - known.PushedMs >= known.Terms.PushIntervalMs;
         if (isInTime) known.PushedMs = nowMs;
         else if (!push.Terminating) return ErrorCode.ThrottlingQuotaExceeded;
         if (push.SubscriptionId != known.Terms.SubscriptionId) return ErrorCode.UnknownSubscriptionId;
@@ -98,7 +102,7 @@ public sealed class TelemetryClients
 
         public long SeenMs { get; set; }
 
-        public long AskedMs { get; set; }
+        public long SubscribedMs { get; set; }
 
         public long PushedMs { get; set; }
 
@@ -110,7 +114,7 @@ public sealed class TelemetryClients
         public void Renew(TelemetryTerms terms)
         {
             Terms = terms;
-            AskedMs = 0;
+            SubscribedMs = 0;
             PushedMs = 0;
             IsTerminating = false;
         }

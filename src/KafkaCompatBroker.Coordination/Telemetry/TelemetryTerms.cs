@@ -29,10 +29,10 @@ public sealed record TelemetryTerms(int SubscriptionId, int PushIntervalMs, IRea
             intervalMs = Math.Min(intervalMs ?? own, own);
         }
 
-        string[] asked = metrics.Contains(EveryMetric) ? [EveryMetric] : [.. metrics];
+        string[] requested = metrics.Contains(EveryMetric) ? [EveryMetric] : [.. metrics];
         int interval = intervalMs ?? IntervalDefaultMs;
-        string text = $"{string.Join(',', asked)} {interval.ToString(CultureInfo.InvariantCulture)}";
-        return new TelemetryTerms((int)Crc32C.Compute(Encoding.UTF8.GetBytes(text)) ^ client.InstanceId.GetHashCode(), interval, asked);
+        string text = $"{string.Join(',', requested)} {interval.ToString(CultureInfo.InvariantCulture)}";
+        return new TelemetryTerms((int)Crc32C.Compute(Encoding.UTF8.GetBytes(text)) ^ client.InstanceId.GetHashCode(), interval, requested);
     }
 
     /// <summary>Whether an image has any subscription.</summary>

@@ -21,7 +21,7 @@ public sealed record WriteMarkers(
 
 /// <summary>
 /// A transaction has timed out in the last epoch of its producer id, and must be aborted with a new id through <see
-/// cref="TransactionShard.AbortOverdue(ShardStep, AbortWithNewId, long, Reply{ProducerAnswer})"/>. The effect is repeated until that is
+/// cref="TransactionShard.AbortOverdue(ShardStep, AbortWithNewId, long, Reply{ProducerResult})"/>. The effect is repeated until that is
 /// done.
 /// </summary>
 /// <param name="Producer">The transaction.</param>

@@ -9,7 +9,7 @@ public sealed class TransactionFilter
     private readonly HashSet<TransactionStatus> _statuses = [];
     private readonly HashSet<long> _producerIds;
     private readonly long _minDurationMs;
-    private readonly bool _asksForStates;
+    private readonly bool _filtersByState;
     private readonly TopicPattern? _pattern;
 
     /// <exception cref="FormatException">The pattern is no regular expression: INVALID_REGULAR_EXPRESSION.</exception>
@@ -30,7 +30,7 @@ public sealed class TransactionFilter
         }
 
         UnknownStates = [.. unknown];
-        _asksForStates = request.StateFilters.Length > 0;
+        _filtersByState = request.StateFilters.Length > 0;
         _producerIds = [.. request.ProducerIdFilters];
         _minDurationMs = request.DurationFilter;
         _pattern = string.IsNullOrEmpty(request.TransactionalIdPattern) ? null : TopicPattern.Parse(request.TransactionalIdPattern);
@@ -42,9 +42,9 @@ public sealed class TransactionFilter
     /// <summary>Whether a transaction is to be listed.</summary>
     /// <param name="state">The transaction.</param>
     /// <param name="wallClockMs">The time, Unix milliseconds.</param>
-    public bool Passes(TransactionState state, long wallClockMs) =>
+    public bool Matches(TransactionState state, long wallClockMs) =>
         (_producerIds.Count == 0 || _producerIds.Contains(state.ProducerId))
-        && (!_asksForStates || _statuses.Contains(state.Status))
+        && (!_filtersByState || _statuses.Contains(state.Status))
         && (_minDurationMs < 0 || wallClockMs - state.StartedMs > _minDurationMs)
         && (_pattern is null || _pattern.Matches(state.TransactionalId));
 }

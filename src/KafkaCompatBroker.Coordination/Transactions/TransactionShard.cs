@@ -77,7 +77,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         {
             if (state.IsPrepared)
             {
-                WriteOut(step, state);
+                RequestMarkers(step, state);
             }
             else if (state is { Status: TransactionStatus.Ongoing, TimesOut: true })
             {
@@ -111,7 +111,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         foreach (string transactionalId in _resends.TakeDue(step.NowMs))
         {
             if (_states.TryGetValue(transactionalId, out TransactionState? state) && state.IsPrepared)
-                WriteOut(step, state);
+                RequestMarkers(step, state);
         }
 
         if (_expiry.DueMs <= step.NowMs)
@@ -135,17 +135,17 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// <param name="request">The request.</param>
     /// <param name="spareProducerId">An unused producer id; -1 on the first attempt.</param>
     /// <param name="reply">Receives the response.</param>
-    public void InitProducerId(ShardStep step, InitProducerIdRequest request, long spareProducerId, Reply<ProducerAnswer> reply)
+    public void InitProducerId(ShardStep step, InitProducerIdRequest request, long spareProducerId, Reply<ProducerResult> reply)
     {
         TransactionSettings now = settings();
         if (string.IsNullOrEmpty(request.TransactionalId))
-            Answer(step, reply, ErrorCode.InvalidRequest);
+            Respond(step, reply, ErrorCode.InvalidRequest);
         else if (request.Enable2Pc && !now.AllowsTwoPhaseCommit)
-            Answer(step, reply, ErrorCode.TransactionalIdAuthorizationFailed);
+            Respond(step, reply, ErrorCode.TransactionalIdAuthorizationFailed);
         else if (request.KeepPreparedTxn)
-            Answer(step, reply, ErrorCode.UnsupportedVersion);
+            Respond(step, reply, ErrorCode.UnsupportedVersion);
         else if (request.TransactionTimeoutMs <= 0 || (request.TransactionTimeoutMs > now.MaxTimeoutMs && !request.Enable2Pc))
-            Answer(step, reply, ErrorCode.InvalidTransactionTimeout);
+            Respond(step, reply, ErrorCode.InvalidTransactionTimeout);
         else
             InitProducerId(step, request, spareProducerId, reply, step.NowMs + now.ConcurrentWaitMs);
     }
@@ -156,14 +156,14 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// CONCURRENT_TRANSACTIONS.
     /// </summary>
     public void AddPartitions(
-        ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, short clientVersion, Reply<ProducerAnswer> reply) =>
+        ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, short clientVersion, Reply<ProducerResult> reply) =>
         AddPartitions(step, claim, partitions, clientVersion, reply, step.NowMs + settings().ConcurrentWaitMs);
 
     /// <summary>
     /// Verifies which partitions are part of a producer's open transaction. Errors as for <see cref="AddPartitions(ShardStep,
-    /// ProducerClaim, IReadOnlyList{TopicPartition}, short, Reply{ProducerAnswer})"/>.
+    /// ProducerClaim, IReadOnlyList{TopicPartition}, short, Reply{ProducerResult})"/>.
     /// </summary>
-    public void Verify(ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, Reply<VerificationAnswer> reply) =>
+    public void Verify(ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, Reply<VerificationResult> reply) =>
         Verify(step, claim, partitions, reply, step.NowMs + settings().ConcurrentWaitMs);
 
     /// <summary>
@@ -176,14 +176,14 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// <param name="spareProducerId">An unused producer id; -1 on the first attempt.</param>
     /// <param name="reply">Receives the response.</param>
     public void EndTransaction(
-        ShardStep step, ProducerClaim claim, bool isCommit, bool bumpsEpoch, long spareProducerId, Reply<ProducerAnswer> reply) =>
+        ShardStep step, ProducerClaim claim, bool isCommit, bool bumpsEpoch, long spareProducerId, Reply<ProducerResult> reply) =>
         EndTransaction(step, claim, isCommit, bumpsEpoch, spareProducerId, reply, step.NowMs + settings().ConcurrentWaitMs);
 
     /// <summary>
     /// Completes a transaction once every partition has its marker or no longer exists. The caller retries on any error except
     /// NOT_COORDINATOR.
     /// </summary>
-    public void MarkersWritten(ShardStep step, ProducerClaim producer, long decidedMs, Reply<ProducerAnswer> reply)
+    public void MarkersWritten(ShardStep step, ProducerClaim producer, long decidedMs, Reply<ProducerResult> reply)
     {
         // A repetition must not complete the next transaction of the same epoch.
         if (_states.GetValueOrDefault(producer.TransactionalId) is { IsPrepared: true } state && state.Producer == producer
@@ -192,7 +192,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
             Write(step, TransactionChanges.Completed(state, step.WallClockMs));
         }
 
-        Answer(step, reply, ErrorCode.None);
+        Respond(step, reply, ErrorCode.None);
     }
 
     /// <summary>Aborts a transaction that timed out in the last epoch of its producer id, unless it has ended since.</summary>
@@ -200,7 +200,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// <param name="overdue">The transaction.</param>
     /// <param name="spareProducerId">An unused producer id.</param>
     /// <param name="reply">Receives the response.</param>
-    public void AbortOverdue(ShardStep step, AbortWithNewId overdue, long spareProducerId, Reply<ProducerAnswer> reply)
+    public void AbortOverdue(ShardStep step, AbortWithNewId overdue, long spareProducerId, Reply<ProducerResult> reply)
     {
         if (_states.GetValueOrDefault(overdue.Producer.TransactionalId) is { Status: TransactionStatus.Ongoing } state
             && state.Producer == overdue.Producer && state.StartedMs == overdue.StartedMs)
@@ -208,26 +208,26 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
             AbortAndFence(step, state, spareProducerId);
         }
 
-        Answer(step, reply, ErrorCode.None);
+        Respond(step, reply, ErrorCode.None);
     }
 
     /// <summary>DescribeTransactions, one id. Errors: INVALID_REQUEST, TRANSACTIONAL_ID_NOT_FOUND.</summary>
     public void Describe(ShardStep step, string transactionalId, Reply<DescribeTransactionsResponse.TransactionStateData> reply) =>
-        step.Answer(reply, TransactionDescription.Of(transactionalId, _states.GetValueOrDefault(transactionalId)));
+        step.Respond(reply, TransactionDescription.Of(transactionalId, _states.GetValueOrDefault(transactionalId)));
 
     /// <summary>ListTransactions: those of this shard that pass the filter.</summary>
     public void List(ShardStep step, TransactionFilter filter, Reply<ListTransactionsResponse> reply) =>
-        step.Answer(reply, new ListTransactionsResponse
+        step.Respond(reply, new ListTransactionsResponse
         {
             TransactionStates =
-                [.. _states.Values.Where(state => filter.Passes(state, step.WallClockMs)).Select(TransactionDescription.InList)],
+                [.. _states.Values.Where(state => filter.Matches(state, step.WallClockMs)).Select(TransactionDescription.InList)],
         });
 
-    private static void Answer(ShardStep step, Reply<ProducerAnswer> reply, ErrorCode error) =>
-        step.Answer(reply, new ProducerAnswer(error));
+    private static void Respond(ShardStep step, Reply<ProducerResult> reply, ErrorCode error) =>
+        step.Respond(reply, new ProducerResult(error));
 
     private void InitProducerId(
-        ShardStep step, InitProducerIdRequest request, long spareProducerId, Reply<ProducerAnswer> reply, long untilMs)
+        ShardStep step, InitProducerIdRequest request, long spareProducerId, Reply<ProducerResult> reply, long untilMs)
     {
         TransactionState? state = _states.GetValueOrDefault(request.TransactionalId!);
         InitVerdict verdict = state is null
@@ -236,7 +236,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
             || (verdict == InitVerdict.AbortFirst && TransactionChanges.NeedsNewId(state!, _transactionVersion));
         if (needsId && spareProducerId < 0)
         {
-            step.Answer(reply, ProducerAnswer.WithoutProducerId);
+            step.Respond(reply, ProducerResult.WithoutProducerId);
             return;
         }
 
@@ -247,31 +247,31 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
             // The abort may have reserved the spare id for the next producer, so it must not be used again.
             long unusedId = needsId ? TransactionState.NoProducerId : spareProducerId;
             Park(step, request.TransactionalId!, untilMs, later => InitProducerId(later, request, unusedId, reply, untilMs),
-                (later, error) => Answer(later, reply, error));
+                (later, error) => Respond(later, reply, error));
             return;
         }
 
         if (verdict == InitVerdict.Fenced)
         {
-            Answer(step, reply, ErrorCode.ProducerFenced);
+            Respond(step, reply, ErrorCode.ProducerFenced);
             return;
         }
 
         TransactionState next = TransactionChanges.Initialized(state, verdict, request, spareProducerId, step.WallClockMs);
         _initialized[next.TransactionalId] = next;
         Write(step, next);
-        step.Answer(reply, new ProducerAnswer(ErrorCode.None, next.ProducerId, next.ProducerEpoch));
+        step.Respond(reply, new ProducerResult(ErrorCode.None, next.ProducerId, next.ProducerEpoch));
     }
 
     private void AddPartitions(
-        ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, short clientVersion, Reply<ProducerAnswer> reply,
+        ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, short clientVersion, Reply<ProducerResult> reply,
         long untilMs)
     {
         TransactionState? state = _states.GetValueOrDefault(claim.TransactionalId);
         if (state is { IsPrepared: true })
         {
             Park(step, claim.TransactionalId, untilMs, later => AddPartitions(later, claim, partitions, clientVersion, reply, untilMs),
-                (later, error) => Answer(later, reply, error));
+                (later, error) => Respond(later, reply, error));
             return;
         }
 
@@ -284,33 +284,33 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
             Write(step, TransactionChanges.Extended(state!, partitions, clientVersion, step.WallClockMs));
         }
 
-        Answer(step, reply, error);
+        Respond(step, reply, error);
     }
 
     private void Verify(
-        ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, Reply<VerificationAnswer> reply, long untilMs)
+        ShardStep step, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, Reply<VerificationResult> reply, long untilMs)
     {
         TransactionState? state = _states.GetValueOrDefault(claim.TransactionalId);
         ErrorCode error = ProducerFencing.Check(state, claim);
         if (error == ErrorCode.None && state!.IsPrepared)
         {
             Park(step, claim.TransactionalId, untilMs, later => Verify(later, claim, partitions, reply, untilMs),
-                (later, refusal) => later.Answer(reply, new VerificationAnswer(refusal, [])));
+                (later, refusal) => later.Respond(reply, new VerificationResult(refusal, [])));
             return;
         }
 
-        step.Answer(
-            reply, new VerificationAnswer(
+        step.Respond(
+            reply, new VerificationResult(
                 error, error == ErrorCode.None ? [.. partitions.Where(partition => !state!.Contains(partition))] : []));
     }
 
     private void EndTransaction(
-        ShardStep step, ProducerClaim claim, bool isCommit, bool bumpsEpoch, long spareProducerId, Reply<ProducerAnswer> reply,
+        ShardStep step, ProducerClaim claim, bool isCommit, bool bumpsEpoch, long spareProducerId, Reply<ProducerResult> reply,
         long untilMs)
     {
         if (claim.TransactionalId.Length == 0 || _states.GetValueOrDefault(claim.TransactionalId) is not { } state)
         {
-            Answer(step, reply, claim.TransactionalId.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.InvalidProducerIdMapping);
+            Respond(step, reply, claim.TransactionalId.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.InvalidProducerIdMapping);
             return;
         }
 
@@ -320,31 +320,31 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         {
             case EndVerdict.Wait:
                 Park(step, claim.TransactionalId, untilMs, later => EndTransaction(
-                    later, claim, isCommit, bumpsEpoch, spareProducerId, reply, untilMs), (later, error) => Answer(later, reply, error));
+                    later, claim, isCommit, bumpsEpoch, spareProducerId, reply, untilMs), (later, error) => Respond(later, reply, error));
                 break;
             case EndVerdict.Repeat when bumpsEpoch && state.ProducerEpoch == short.MaxValue && spareProducerId < 0:
-                step.Answer(reply, ProducerAnswer.WithoutProducerId);
+                step.Respond(reply, ProducerResult.WithoutProducerId);
                 break;
             case EndVerdict.Repeat when bumpsEpoch && state.ProducerEpoch == short.MaxValue:
                 Write(step, TransactionChanges.Renewed(state, spareProducerId, step.WallClockMs));
-                step.Answer(reply, new ProducerAnswer(ErrorCode.None, spareProducerId, 0));
+                step.Respond(reply, new ProducerResult(ErrorCode.None, spareProducerId, 0));
                 break;
             case EndVerdict.Repeat:
-                step.Answer(reply, new ProducerAnswer(ErrorCode.None, state.ProducerId, state.ProducerEpoch));
+                step.Respond(reply, new ProducerResult(ErrorCode.None, state.ProducerId, state.ProducerEpoch));
                 break;
             case EndVerdict.WrongState when bumpsEpoch && isCommit && _earlyCommits.IsFirst(state, claim):
-                Answer(step, reply, ErrorCode.ConcurrentTransactions);
+                Respond(step, reply, ErrorCode.ConcurrentTransactions);
                 break;
             case EndVerdict.End when bumpsEpoch && ProducerFencing.IsExhausted(state.ProducerEpoch) && spareProducerId < 0:
-                step.Answer(reply, ProducerAnswer.WithoutProducerId);
+                step.Respond(reply, ProducerResult.WithoutProducerId);
                 break;
             case EndVerdict.End:
                 TransactionState prepared = TransactionChanges.Ended(state, isCommit, bumpsEpoch, spareProducerId, step.WallClockMs);
                 Decide(step, prepared);
-                step.Answer(reply, new ProducerAnswer(ErrorCode.None, prepared.AfterEnd.ProducerId, prepared.AfterEnd.ProducerEpoch));
+                step.Respond(reply, new ProducerResult(ErrorCode.None, prepared.AfterEnd.ProducerId, prepared.AfterEnd.ProducerEpoch));
                 break;
             default:
-                Answer(step, reply, ProducerFencing.ErrorOf(verdict));
+                Respond(step, reply, ProducerFencing.ErrorOf(verdict));
                 break;
         }
     }
@@ -358,7 +358,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         }
 
         _deadlines.Set(state.TransactionalId, step.NowMs + AbortRetryMs);
-        step.Then(new AbortWithNewId(state.Producer, state.StartedMs));
+        step.AddEffect(new AbortWithNewId(state.Producer, state.StartedMs));
     }
 
     /// <summary>Aborts an open transaction on the coordinator's own initiative and fences its producer.</summary>
@@ -375,14 +375,14 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         if (prepared.Partitions.Count == 0)
             Write(step, TransactionChanges.Completed(prepared, step.WallClockMs));
         else
-            WriteOut(step, prepared);
+            RequestMarkers(step, prepared);
     }
 
     // The effect is repeated, because the coordinator runtime drops effects whose records are not committed in time.
-    private void WriteOut(ShardStep step, TransactionState state)
+    private void RequestMarkers(ShardStep step, TransactionState state)
     {
         _resends.Set(state.TransactionalId, step.NowMs + MarkerRetryMs);
-        step.Then(new WriteMarkers(
+        step.AddEffect(new WriteMarkers(
             state.Producer, state.Status == TransactionStatus.PrepareCommit, coordinatorEpoch, state.ClientVersion, state.UpdatedMs,
             state.Partitions));
     }

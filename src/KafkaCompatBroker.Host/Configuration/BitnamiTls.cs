@@ -7,10 +7,10 @@ internal static class BitnamiTls
 
     /// <param name="variables">The environment.</param>
     /// <param name="properties">Receives the derived properties.</param>
-    /// <param name="stronger">Properties that were set by a variable of their own or an override.</param>
+    /// <param name="explicitNames">Properties that were set by a variable of their own or an override.</param>
     /// <param name="findings">Collects the errors.</param>
     public static void Apply(
-        BitnamiVariables variables, Dictionary<string, string> properties, IReadOnlySet<string> stronger, Findings findings)
+        BitnamiVariables variables, Dictionary<string, string> properties, IReadOnlySet<string> explicitNames, Findings findings)
     {
         string[] listeners =
         [
@@ -32,7 +32,7 @@ internal static class BitnamiTls
         if (isUsed && !Has(properties, "ssl.truststore.location") && !Has(properties, "ssl.truststore.certificates")
             && listeners.Any(listener => NeedsCertificates(properties, listener)))
         {
-            findings.Refusals.Add(
+            findings.Errors.Add(
                 "KAFKA_TLS_CLIENT_AUTH, which is 'required' by default, needs a trust store: mount certs/kafka.truststore.jks or .pem, "
                 + "set ssl.truststore.location, or set KAFKA_TLS_CLIENT_AUTH=none.");
         }
@@ -42,9 +42,9 @@ internal static class BitnamiTls
             if (variables[variable]?.Trim().ToLowerInvariant() is not { } value) return false;
             if (value is not ("none" or "requested" or "required"))
             {
-                findings.Refusals.Add($"{variable}={value}: expected none, requested or required.");
+                findings.Errors.Add($"{variable}={value}: expected none, requested or required.");
             }
-            else if (!stronger.Contains(property))
+            else if (!explicitNames.Contains(property))
             {
                 properties[property] = value;
             }
@@ -67,7 +67,7 @@ internal static class BitnamiTls
         string type = variables["KAFKA_TLS_TYPE"]?.ToUpperInvariant() ?? "JKS";
         if (type is not ("JKS" or "PEM"))
         {
-            findings.Refusals.Add($"KAFKA_TLS_TYPE={type}: expected JKS or PEM.");
+            findings.Errors.Add($"KAFKA_TLS_TYPE={type}: expected JKS or PEM.");
             return;
         }
 

@@ -35,7 +35,7 @@ internal sealed class BitnamiUsers(BitnamiVariables variables, Dictionary<string
         if (file is not null) properties.TryAdd(JavaOptions.JaasFile, file);
         if (_names.Length != _passwords.Length)
         {
-            findings.Refusals.Add("KAFKA_CLIENT_PASSWORDS needs a password for each user in KAFKA_CLIENT_USERS; there is no default.");
+            findings.Errors.Add("KAFKA_CLIENT_PASSWORDS needs a password for each user in KAFKA_CLIENT_USERS; there is no default.");
             return;
         }
 
@@ -48,7 +48,7 @@ internal sealed class BitnamiUsers(BitnamiVariables variables, Dictionary<string
         }
         else if (variables.IsInUse && !properties.Keys.Any(name => name.EndsWith("sasl.jaas.config", StringComparison.Ordinal)))
         {
-            findings.Refusals.Add("A SASL listener needs KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS; there is no default password.");
+            findings.Errors.Add("A SASL listener needs KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS; there is no default password.");
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed class BitnamiUsers(BitnamiVariables variables, Dictionary<string
             if (Entry(mechanism, own, isController ? [] : Clients) is { } entry
                 && properties.TryAdd($"{prefix}{mechanism.ToLowerInvariant()}.sasl.jaas.config", entry) && isController && own is null)
             {
-                findings.Refusals.Add("A SASL listener for controllers needs KAFKA_CONTROLLER_PASSWORD; there is no default password.");
+                findings.Errors.Add("A SASL listener for controllers needs KAFKA_CONTROLLER_PASSWORD; there is no default password.");
                 return;
             }
         }

@@ -37,7 +37,7 @@ internal sealed partial class BitnamiVariables(IDictionary environment)
 
         foreach (string name in Names.Where(name => Owns(name) && name.EndsWith("_COMMAND", StringComparison.Ordinal)).Order())
         {
-            if (this[name] is not null) findings.Refusals.Add($"{name}: commands in variables are not run. Set {name[..^8]} instead.");
+            if (this[name] is not null) findings.Errors.Add($"{name}: commands in variables are not run. Set {name[..^8]} instead.");
         }
     }
 

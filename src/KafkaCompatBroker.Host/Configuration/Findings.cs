@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Host.Configuration;
 internal sealed class Findings
 {
     /// <summary>Reasons why the node cannot start, one line each.</summary>
-    public List<string> Refusals { get; } = [];
+    public List<string> Errors { get; } = [];
 
     /// <summary>Settings that are ignored or replaced, one line each.</summary>
     public List<string> Warnings { get; } = [];

@@ -22,7 +22,7 @@ internal static partial class JavaAgents
                 && Address().Match(arguments) is { Success: true } address
                 ? IsProtected(arguments[address.Length..])
                     ? $"; its port stays closed because its file has an httpServer section. Use {HttpListener} with http.ssl.enable and "
-                        + ObservationConfig.MetricsLogInProperty
+                        + ObservationConfig.MetricsAuthenticationProperty
                     : Serve(properties, address)
                 : "";
             findings.Warnings.Add($"The Java agent {agent[0]} is not run{outcome}");

@@ -90,7 +90,7 @@ internal static class NodeProperties
             }
             catch (BrokerConfigException cause)
             {
-                findings.Refusals.Add(cause.Message);
+                findings.Errors.Add(cause.Message);
                 return null;
             }
         }
@@ -113,15 +113,15 @@ internal static class NodeProperties
         {
             var ofFile = new Log4jFile($"{log4j} {environment["KAFKA_OPTS"]}", name => environment[name] as string).ReadLevels();
             properties[ObservationConfig.LevelsProperty] =
-                $"{Understood(string.Join(',', ofFile))},{properties.GetValueOrDefault(ObservationConfig.LevelsProperty)}".Trim(',');
+                $"{KeepValidLevels(string.Join(',', ofFile))},{properties.GetValueOrDefault(ObservationConfig.LevelsProperty)}".Trim(',');
         }
     }
 
     private static string LevelsOfImage(IDictionary environment) =>
-        Understood($"{KafkaLoggers.Root}={environment["KAFKA_LOG4J_ROOT_LOGLEVEL"]},{environment["KAFKA_LOG4J_LOGGERS"]}");
+        KeepValidLevels($"{KafkaLoggers.Root}={environment["KAFKA_LOG4J_ROOT_LOGLEVEL"]},{environment["KAFKA_LOG4J_LOGGERS"]}");
 
     // Drops invalid entries, as log4j does.
-    private static string Understood(string levels) => string.Join(
+    private static string KeepValidLevels(string levels) => string.Join(
         ',',
         levels.Split(',').Where(
             static pair => pair.Split('=', StringSplitOptions.TrimEntries) is [not "", var level] && LevelNames.Parse(level) is not null));

@@ -28,7 +28,7 @@ internal static class ZooKeeperNode
         if (properties.GetValueOrDefault(Property, "").Length == 0 || properties.ContainsKey("process.roles")) return;
         if (FindObstacle(properties, mayFormat) is { } obstacle)
         {
-            findings.Refusals.Add(
+            findings.Errors.Add(
                 $"{Property}: ZooKeeper is not supported, and {obstacle}. Configure KRaft with process.roles, node.id and "
                 + "controller.quorum.voters; migrate existing data with Apache Kafka 3.9 first.");
         }

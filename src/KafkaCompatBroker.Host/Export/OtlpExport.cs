@@ -16,10 +16,10 @@ namespace KafkaCompatBroker.Host.Export;
 internal sealed class OtlpExport : IDisposable
 {
     // A broker handles far more requests than a collector should receive spans for.
-    private const double TracedShare = 0.01;
+    private const double TraceSampleRatio = 0.01;
 
     // An unreachable collector must not delay shutdown.
-    private static readonly TimeSpan LastSendTime = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FinalFlushTimeout = TimeSpan.FromSeconds(2);
 
     private readonly List<IDisposable> _providers = [];
 
@@ -32,15 +32,15 @@ internal sealed class OtlpExport : IDisposable
         if (settings.Metrics is { } metrics)
         {
             var logger = log.CreateLogger("kafka.server.KafkaRaftServer");
-            _providers.Add(new MetricsExport(Aim(new(), metrics), resource, settings.IntervalMs, logger));
+            _providers.Add(new MetricsExport(Configure(new(), metrics), resource, settings.IntervalMs, logger));
         }
 
         if (settings.Traces is { } traces)
         {
             var tracing = Sdk.CreateTracerProviderBuilder().SetResourceBuilder(resource).AddSource(ObservationConfig.SourceName);
             if (settings["OTEL_TRACES_SAMPLER"] is null)
-                tracing.SetSampler(new TraceIdRatioBasedSampler(TracedShare));
-            _providers.Add(tracing.AddOtlpExporter(options => Aim(options, traces)).Build());
+                tracing.SetSampler(new TraceIdRatioBasedSampler(TraceSampleRatio));
+            _providers.Add(tracing.AddOtlpExporter(options => Configure(options, traces)).Build());
         }
 
         if (settings.Logs is { } logs)
@@ -48,14 +48,15 @@ internal sealed class OtlpExport : IDisposable
             log.Copy = LoggerFactory.Create(logging => logging.SetMinimumLevel(LogLevel.Trace).AddOpenTelemetry(options =>
             {
                 options.IncludeFormattedMessage = true;
-                options.SetResourceBuilder(resource).AddOtlpExporter(exporter => Aim(exporter, logs));
+                options.SetResourceBuilder(resource).AddOtlpExporter(exporter => Configure(exporter, logs));
             }));
             _providers.Add(log.Copy);
         }
     }
 
     public void Dispose() => Task.WaitAll(
-        [.. _providers.Select(static provider => Task.Factory.StartNew(provider.Dispose, TaskCreationOptions.LongRunning))], LastSendTime);
+        [.. _providers.Select(static provider => Task.Factory.StartNew(provider.Dispose, TaskCreationOptions.LongRunning))],
+        FinalFlushTimeout);
 
     private static ResourceBuilder Describe(BrokerConfig config)
     {
@@ -77,7 +78,7 @@ internal sealed class OtlpExport : IDisposable
             .AddEnvironmentVariableDetector();
     }
 
-    private static OtlpExporterOptions Aim(OtlpExporterOptions options, OtlpTarget target)
+    private static OtlpExporterOptions Configure(OtlpExporterOptions options, OtlpTarget target)
     {
         options.Protocol = target.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf;
         (options.Endpoint, options.Headers) = (target.Endpoint, target.Headers);

@@ -66,13 +66,13 @@ internal static class FieldDefaults
     }
 
     /// <summary>Names of the structs whose <c>IsDefault</c> is used, directly or through another struct.</summary>
-    public static HashSet<string> StructsAskedForDefault(MessageSpec message)
+    public static HashSet<string> StructsNeedingIsDefault(MessageSpec message)
     {
         var asked = new HashSet<string>(StringComparer.Ordinal);
-        Ask(message, message.Body, asked, all: false);
+        CollectStructs(message, message.Body, asked, all: false);
         foreach (StructSpec item in message.Structs)
         {
-            Ask(message, item, asked, all: false);
+            CollectStructs(message, item, asked, all: false);
         }
 
         return asked;
@@ -84,14 +84,14 @@ internal static class FieldDefaults
     public static bool IsCompared(FieldSpec field, VersionRange owner) =>
         field.IsTagged || (!field.Ignorable && !field.Versions.Covers(owner));
 
-    private static void Ask(MessageSpec message, StructSpec owner, HashSet<string> asked, bool all)
+    private static void CollectStructs(MessageSpec message, StructSpec owner, HashSet<string> asked, bool all)
     {
         foreach (FieldSpec field in owner.Fields)
         {
             bool isStruct = field is { IsStruct: true, IsArray: false } && field.Default != "null";
             if (isStruct && (all || IsCompared(field, owner.Versions)) && asked.Add(field.StructName))
             {
-                Ask(message, message.FindStruct(field.StructName)!, asked, all: true);
+                CollectStructs(message, message.FindStruct(field.StructName)!, asked, all: true);
             }
         }
     }

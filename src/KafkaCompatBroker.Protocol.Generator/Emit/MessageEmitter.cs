@@ -13,7 +13,7 @@ internal static class MessageEmitter
         bool hasJson = JsonEmitter.Suits(message);
         code.FileHeader(
             $"System{(hasJson ? " System.Text.Json" : "")} KafkaCompatBroker.Protocol.Types KafkaCompatBroker.Protocol.Wire", Namespace);
-        HashSet<string> askedForDefault = FieldDefaults.StructsAskedForDefault(message);
+        HashSet<string> askedForDefault = FieldDefaults.StructsNeedingIsDefault(message);
 
         code.Line($"/// <summary>{Summary(message)}</summary>");
         string contract = message.Role == MessageRole.Request ? "IRequest" : "IMessage";

@@ -59,10 +59,10 @@ public static class RecordBatchValidator
     {
         int length = BinaryPrimitives.ReadInt32BigEndian(bytes[RecordBatchLayout.Length..]);
         if (length < RecordBatchLayout.SmallestLengthV0)
-            return Corrupt($"A batch cannot have {length} bytes: its header alone is longer.", isSaid: true);
+            return Corrupt($"A batch cannot have {length} bytes: its header alone is longer.", sendsMessage: true);
         if (bytes.Length > RecordBatchLayout.Magic && bytes[RecordBatchLayout.Magic] > 2)
-            return Corrupt($"Batches of magic {(sbyte)bytes[RecordBatchLayout.Magic]} are not known.", isSaid: true);
-        return Corrupt($"A batch cannot have {length} bytes.", isSaid: false);
+            return Corrupt($"Batches of magic {(sbyte)bytes[RecordBatchLayout.Magic]} are not known.", sendsMessage: true);
+        return Corrupt($"A batch cannot have {length} bytes.", sendsMessage: false);
     }
 
     private static BatchRejection? CheckHeader(RecordBatchView batch, ValidationRules rules, bool isFromClient)
@@ -72,7 +72,7 @@ public static class RecordBatchValidator
         if (batch.SizeInBytes > rules.BatchBytesMax)
             return TooLarge(batch.SizeInBytes, rules);
         if (!batch.IsCrcValid())
-            return Corrupt($"The checksum of the batch is wrong: it says {batch.Crc}.", isSaid: false);
+            return Corrupt($"The checksum of the batch is wrong: it says {batch.Crc}.", sendsMessage: false);
         if (batch.RecordCount <= 0 || (long)batch.LastOffsetDelta + 1 != batch.RecordCount)
             return Invalid($"A batch of {batch.RecordCount} records cannot end at relative offset {batch.LastOffsetDelta}.");
         if (!isFromClient)
@@ -133,8 +133,8 @@ public static class RecordBatchValidator
 
     private static BatchRejection Invalid(string reason) => new(ErrorCode.InvalidRecord, reason);
 
-    private static BatchRejection Corrupt(string reason, bool isSaid) =>
-        new(ErrorCode.CorruptMessage, reason) { ErrorMessage = isSaid ? reason : null };
+    private static BatchRejection Corrupt(string reason, bool sendsMessage) =>
+        new(ErrorCode.CorruptMessage, reason) { ErrorMessage = sendsMessage ? reason : null };
 
     private static BatchRejection TooLarge(int size, ValidationRules rules) =>
         new(ErrorCode.MessageTooLarge, $"A batch of {size} bytes is above the {rules.BatchBytesMax} that the topic takes.");

@@ -49,11 +49,11 @@ internal struct RecordShape
             return false;
         shape.KeyLength = (int)keyLength;
         shape.KeyStart = at;
-        if (!TryPass(body, ref at, keyLength) || !TryReadVarint(body, ref at, ZigZagVarint.LongestInt32, out long valueLength))
+        if (!TrySkip(body, ref at, keyLength) || !TryReadVarint(body, ref at, ZigZagVarint.LongestInt32, out long valueLength))
             return false;
         shape.ValueLength = (int)valueLength;
         shape.ValueStart = at;
-        if (!TryPass(body, ref at, valueLength) || !TryReadVarint(body, ref at, ZigZagVarint.LongestInt32, out long headerCount))
+        if (!TrySkip(body, ref at, valueLength) || !TryReadVarint(body, ref at, ZigZagVarint.LongestInt32, out long headerCount))
             return false;
         shape.HeaderCount = (int)headerCount;
         shape.HeadersStart = at;
@@ -62,9 +62,9 @@ internal struct RecordShape
         for (; headerCount > 0; headerCount--)
         {
             if (!TryReadVarint(body, ref at, ZigZagVarint.LongestInt32, out keyLength) || keyLength < 0
-                || !TryPass(body, ref at, keyLength)
+                || !TrySkip(body, ref at, keyLength)
                 || !TryReadVarint(body, ref at, ZigZagVarint.LongestInt32, out valueLength)
-                || !TryPass(body, ref at, valueLength))
+                || !TrySkip(body, ref at, valueLength))
             {
                 return false;
             }
@@ -93,7 +93,7 @@ internal struct RecordShape
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static bool TryPass(ReadOnlySpan<byte> body, ref int at, long length)
+    private static bool TrySkip(ReadOnlySpan<byte> body, ref int at, long length)
     {
         if (length > body.Length - at)
             return false;

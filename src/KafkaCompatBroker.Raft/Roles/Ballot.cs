@@ -28,7 +28,7 @@ internal sealed class Ballot
 
     public IReadOnlyList<int> Granting => VotersWith(Vote.Granted);
 
-    public IEnumerable<int> Unanswered => VotersWith(Vote.None);
+    public IEnumerable<int> Undecided => VotersWith(Vote.None);
 
     public void Count(int voterId, bool granted)
     {

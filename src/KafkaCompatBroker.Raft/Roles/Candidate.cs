@@ -13,7 +13,7 @@ internal sealed class Candidate(RaftState state, long nowMs) : Role(state)
     public override RoleKind Kind => RoleKind.Candidate;
 
     public override long DeadlineMs => _isLost
-        ? _deadlineMs : _ballot.Unanswered.Select(State.Requests.ReadyAtMs).Append(_deadlineMs).Min();
+        ? _deadlineMs : _ballot.Undecided.Select(State.Requests.ReadyAtMs).Append(_deadlineMs).Min();
 
     public void Start(long nowMs)
     {
@@ -29,8 +29,8 @@ internal sealed class Candidate(RaftState state, long nowMs) : Role(state)
             return;
         }
         if (_isLost) return;
-        foreach (var voter in _ballot.Unanswered)
-            if (State.Requests.CanSend(voter, nowMs)) State.Send(ElectionRules.Ask(State, voter, preVote: false, nowMs));
+        foreach (var voter in _ballot.Undecided)
+            if (State.Requests.CanSend(voter, nowMs)) State.Send(ElectionRules.CreateVoteRequest(State, voter, preVote: false, nowMs));
     }
 
     /// <summary>A candidate has voted for itself, but a pre-vote is not binding.</summary>

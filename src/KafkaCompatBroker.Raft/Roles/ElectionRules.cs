@@ -13,7 +13,7 @@ internal static class ElectionRules
         return state.LeaderId == QuorumStateRecord.NoLeader && isLogUpToDate;
     }
 
-    public static RaftVoteRequest Ask(RaftState state, int voterId, bool preVote, long nowMs)
+    public static RaftVoteRequest CreateVoteRequest(RaftState state, int voterId, bool preVote, long nowMs)
     {
         ReplicaKey? key = state.Log.Voters.TryGet(voterId, out var voter) && voter.Key.DirectoryId != DirectoryId.Zero ? voter.Key : null;
         return new RaftVoteRequest(

@@ -8,7 +8,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
     private long _fetchDeadlineMs = nowMs + state.Options.FetchTimeoutMs;
     private long _voterChangeMs = nowMs + state.Options.FetchTimeoutMs;
     private bool _hasFetched;
-    private bool _hasToldLeader;
+    private bool _hasUpdatedLeader;
     private Download? _download;
 
     public override RoleKind Kind => RoleKind.Follower;
@@ -23,7 +23,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
     {
         if (nowMs >= _fetchDeadlineMs)
         {
-            if (State.MayStand) State.BecomeProspective(nowMs);
+            if (State.CanBeCandidate) State.BecomeProspective(nowMs);
             else State.BecomeUnattached(State.Epoch, nowMs);
         }
         else if (_download is not { IsWhole: true } && State.Requests.CanSend(leaderId, nowMs))
@@ -93,7 +93,7 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
 
     public override void OnVoterChangeResponse(RaftResponse response, long nowMs)
     {
-        if (response is UpdateVoterResponse { Error: RaftError.None }) _hasToldLeader = true;
+        if (response is UpdateVoterResponse { Error: RaftError.None }) _hasUpdatedLeader = true;
         Tick(nowMs);
     }
 
@@ -133,16 +133,16 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
         if (State.IsVoter)
         {
             var isKnown = isRecorded
-                ? voters.TryGet(options.Local.Id, out var recorded) && recorded.SaysTheSameAs(options.AsVoter) : _hasToldLeader;
+                ? voters.TryGet(options.Local.Id, out var recorded) && recorded.IsEquivalentTo(options.AsVoter) : _hasUpdatedLeader;
             return isKnown ? null
                 : new UpdateVoterRequest(State.Requests.Sent(leaderId, nowMs), options.Local.Id, leaderId, State.Epoch, options.AsVoter);
         }
-        if (!isRecorded || !options.JoinsByItself) return null;
+        if (!isRecorded || !options.AutoJoins) return null;
         var correlationId = State.Requests.Sent(leaderId, nowMs);
         // This node id is a voter with another directory id: the disk was replaced, and the old one's votes and records are lost.
         return voters.TryGet(options.Local.Id, out var replaced)
             ? new RemoveVoterRequest(correlationId, options.Local.Id, leaderId, replaced.Key)
-            : new AddVoterRequest(correlationId, options.Local.Id, leaderId, options.Local, options.Endpoints, AnswerWhenCommitted: false);
+            : new AddVoterRequest(correlationId, options.Local.Id, leaderId, options.Local, options.Endpoints, AckWhenCommitted: false);
     }
 
     private void HeardFromLeader(long nowMs)

@@ -64,7 +64,7 @@ internal sealed class Leader : Role
     {
         var baseOffset = State.Log.EndOffset;
         State.Log.Append(new RaftEntry(baseOffset, recordCount, State.Epoch, bytes));
-        _parked.AnswerAll(_highWatermark);
+        _parked.CompleteAll(_highWatermark);
         return baseOffset;
     }
 
@@ -80,7 +80,7 @@ internal sealed class Leader : Role
         _fetchedSinceCheck.Clear();
         _checkQuorumMs = nowMs + CheckQuorumTimeoutMs;
         _announceMs = Math.Min(_announceMs, nowMs);
-        _parked.AnswerAll(_highWatermark);
+        _parked.CompleteAll(_highWatermark);
         return offset;
     }
 
@@ -91,7 +91,7 @@ internal sealed class Leader : Role
             Resign(nowMs);
             return;
         }
-        _parked.AnswerExpired(_highWatermark, nowMs);
+        _parked.CompleteExpired(_highWatermark, nowMs);
         Changes.Tick(nowMs);
         if (nowMs < _announceMs) return;
         foreach (var (id, key) in Unaware())
@@ -147,7 +147,7 @@ internal sealed class Leader : Role
             default:
                 // A reader without an id is no replica.
                 if (request.Replica.Id >= 0) Replicas.Of(request.Replica).Fetched(request.Position.Offset, State.Log.EndOffset, nowMs);
-                _parked.AnswerOrPark(request, _highWatermark, nowMs);
+                _parked.RespondOrPark(request, _highWatermark, nowMs);
                 RaiseHighWatermark(nowMs);
                 break;
         }
@@ -202,7 +202,7 @@ internal sealed class Leader : Role
         _highWatermark = committed;
         State.InitialHighWatermark ??= committed;
         if (committed > State.Log.HighWatermark) State.Log.RaiseHighWatermark(committed);
-        _parked.AnswerBehind(committed);
+        _parked.CompleteBehind(committed);
         Changes.OnHighWatermark(committed, nowMs);
         // It stayed leader as a non-voter only to commit its own removal (KIP-853).
         if (!State.IsVoter && State.Log.VoterHistory.LatestOffset < committed) Resign(nowMs);

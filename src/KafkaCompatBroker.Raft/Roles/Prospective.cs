@@ -12,7 +12,7 @@ internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
 
     public override RoleKind Kind => RoleKind.Prospective;
 
-    public override long DeadlineMs => _ballot.Unanswered.Select(State.Requests.ReadyAtMs).Append(_deadlineMs).Min();
+    public override long DeadlineMs => _ballot.Undecided.Select(State.Requests.ReadyAtMs).Append(_deadlineMs).Min();
 
     public void Start(long nowMs)
     {
@@ -27,8 +27,8 @@ internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
             Lost(nowMs);
             return;
         }
-        foreach (var voter in _ballot.Unanswered)
-            if (State.Requests.CanSend(voter, nowMs)) State.Send(ElectionRules.Ask(State, voter, preVote: true, nowMs));
+        foreach (var voter in _ballot.Undecided)
+            if (State.Requests.CanSend(voter, nowMs)) State.Send(ElectionRules.CreateVoteRequest(State, voter, preVote: true, nowMs));
     }
 
     public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => ElectionRules.CanGrant(State, request, isLogUpToDate);

@@ -3,10 +3,10 @@ namespace KafkaCompatBroker.Raft.Roles;
 /// <summary>Waits for a leader, sends fetches to discover one, and starts a pre-vote when the election timeout expires.</summary>
 internal sealed class Unattached(RaftState state, long electionDeadlineMs) : Role(state)
 {
-    private readonly int[] _candidatesToAsk = [.. state.NodesToAsk];
+    private readonly int[] _discoveryNodes = [.. state.DiscoveryNodes];
     private long _electionDeadlineMs = electionDeadlineMs;
-    private long _askAgainMs = long.MinValue;
-    private int _nextToAsk;
+    private long _nextDiscoveryMs = long.MinValue;
+    private int _nextNode;
 
     public override RoleKind Kind => RoleKind.Unattached;
 
@@ -14,15 +14,15 @@ internal sealed class Unattached(RaftState state, long electionDeadlineMs) : Rol
     {
         get
         {
-            var askMs = _candidatesToAsk.Length == 0 ? long.MaxValue : _askAgainMs;
-            return State.MayStand ? Math.Min(_electionDeadlineMs, askMs) : askMs;
+            var discoveryMs = _discoveryNodes.Length == 0 ? long.MaxValue : _nextDiscoveryMs;
+            return State.CanBeCandidate ? Math.Min(_electionDeadlineMs, discoveryMs) : discoveryMs;
         }
     }
 
     public override void Tick(long nowMs)
     {
-        if (State.MayStand && nowMs >= _electionDeadlineMs) State.BecomeProspective(nowMs);
-        else if (_candidatesToAsk.Length > 0 && nowMs >= _askAgainMs) AskForLeader(nowMs);
+        if (State.CanBeCandidate && nowMs >= _electionDeadlineMs) State.BecomeProspective(nowMs);
+        else if (_discoveryNodes.Length > 0 && nowMs >= _nextDiscoveryMs) DiscoverLeader(nowMs);
     }
 
     public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => ElectionRules.CanGrant(State, request, isLogUpToDate);
@@ -33,10 +33,10 @@ internal sealed class Unattached(RaftState state, long electionDeadlineMs) : Rol
     /// <summary>After granting a vote, gives the candidate a full election timeout to win.</summary>
     public void RestartElectionTimeout(long nowMs) => _electionDeadlineMs = nowMs + State.RandomElectionTimeoutMs();
 
-    private void AskForLeader(long nowMs)
+    private void DiscoverLeader(long nowMs)
     {
-        var node = _candidatesToAsk[_nextToAsk++ % _candidatesToAsk.Length];
+        var node = _discoveryNodes[_nextNode++ % _discoveryNodes.Length];
         if (State.Requests.CanSend(node, nowMs)) State.Send(Follower.Fetch(State, node, nowMs));
-        _askAgainMs = nowMs + State.Options.FetchWaitMs;
+        _nextDiscoveryMs = nowMs + State.Options.FetchWaitMs;
     }
 }

@@ -13,7 +13,7 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
 
     private Pending? _pending;
     // What the static voters have reported about themselves; the upgrade to kraft.version 1 records it.
-    private VoterSet _told = state.Log.Voters.WithChanged(state.Options.AsVoter) ?? state.Log.Voters;
+    private VoterSet _reported = state.Log.Voters.WithChanged(state.Options.AsVoter) ?? state.Log.Voters;
 
     public long DeadlineMs => _pending?.DeadlineMs ?? long.MaxValue;
 
@@ -28,15 +28,15 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         var voters = state.Log.Voters;
         if (Refusal(nowMs) is var (error, reason))
         {
-            Answer(request, error, reason);
+            Respond(request, error, reason);
         }
         else if (voters.TryGet(request.Replica.Id, out _))
         {
-            Answer(request, RaftError.DuplicateVoter, $"The id of {request.Replica} is in the voter set {voters}.");
+            Respond(request, RaftError.DuplicateVoter, $"The id of {request.Replica} is in the voter set {voters}.");
         }
         else if (!state.Requests.CanSend(request.Replica.Id, nowMs))
         {
-            Answer(request, RaftError.RequestTimedOut, $"The new voter {request.Replica} cannot be contacted now.");
+            Respond(request, RaftError.RequestTimedOut, $"The new voter {request.Replica} cannot be contacted now.");
         }
         else
         {
@@ -67,9 +67,9 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         else
         {
             _pending = pending with { Offset = leader.AppendVoters(state.Log.Voters.With(voter), kraftVersion: null, nowMs) };
-            if (request.AnswerWhenCommitted) return;
-            Answer(request, RaftError.None, null);
-            _pending = _pending with { IsAnswered = true };
+            if (request.AckWhenCommitted) return;
+            Respond(request, RaftError.None, null);
+            _pending = _pending with { HasResponded = true };
         }
     }
 
@@ -77,11 +77,11 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
     {
         if (Refusal(nowMs) is var (error, reason))
         {
-            Answer(request, error, reason);
+            Respond(request, error, reason);
         }
         else if (state.Log.Voters.Without(request.Replica) is not { } voters)
         {
-            Answer(request, RaftError.VoterNotFound, $"{request.Replica} cannot be removed from the voter set {state.Log.Voters}.");
+            Respond(request, RaftError.VoterNotFound, $"{request.Replica} cannot be removed from the voter set {state.Log.Voters}.");
         }
         else
         {
@@ -98,7 +98,7 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         var error = RaftError.None;
         if (IsBusy(nowMs) || leader.HighWatermark < 0 || (isRecorded && IsUncommitted)) error = RaftError.RequestTimedOut;
         else if (!request.Voter.Supports(isRecorded ? VersionWithRecordedVoters : (short)0)) error = RaftError.InvalidRequest;
-        else if (!isRecorded && _told.WithChanged(request.Voter) is { } told) _told = told;
+        else if (!isRecorded && _reported.WithChanged(request.Voter) is { } reported) _reported = reported;
         else if (isRecorded && state.Log.Voters.Contains(request.Voter.Key))
             leader.AppendVoters(state.Log.Voters.WithChanged(request.Voter)!, kraftVersion: null, nowMs);
         else error = RaftError.VoterNotFound;
@@ -112,12 +112,12 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         if (kraftVersion == current) return new KRaftVersionOutcome(RaftError.None);
         if (kraftVersion != VersionWithRecordedVoters) return Refuse("Can't downgrade the version of this feature.");
         if (leader.HighWatermark < 0) return Refuse("The leader has not committed anything yet.");
-        foreach (var voter in _told.Voters)
+        foreach (var voter in _reported.Voters)
         {
             if (voter.Key.DirectoryId == DirectoryId.Zero) return Refuse($"Voter {voter.Key.Id} has not reported its directory id.");
             if (!voter.Supports(kraftVersion)) return Refuse($"Voter {voter.Key.Id} does not support kraft.version {kraftVersion}.");
         }
-        return new KRaftVersionOutcome(RaftError.None) { Offset = onlyCheck ? null : leader.AppendVoters(_told, kraftVersion, nowMs) };
+        return new KRaftVersionOutcome(RaftError.None) { Offset = onlyCheck ? null : leader.AppendVoters(_reported, kraftVersion, nowMs) };
 
         static KRaftVersionOutcome Refuse(string reason) => new(RaftError.InvalidUpdateVersion, reason);
     }
@@ -133,7 +133,7 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
     {
         if (state.Options.Endpoints.Count == 0 || state.Log.VoterHistory.LatestOffset is null || IsUncommitted) return;
         var own = state.Options.AsVoter;
-        if (state.Log.Voters.TryGet(own.Key.Id, out var recorded) && recorded.Key == own.Key && !recorded.SaysTheSameAs(own))
+        if (state.Log.Voters.TryGet(own.Key.Id, out var recorded) && recorded.Key == own.Key && !recorded.IsEquivalentTo(own))
             leader.AppendVoters(state.Log.Voters.WithChanged(own)!, kraftVersion: null, nowMs);
     }
 
@@ -167,10 +167,10 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
     private void End(Pending pending, RaftError error, string? reason)
     {
         _pending = null;
-        if (!pending.IsAnswered) Answer(pending.Request, error, reason);
+        if (!pending.HasResponded) Respond(pending.Request, error, reason);
     }
 
-    private void Answer(RaftMessage request, RaftError error, string? reason) => state.Send(request switch
+    private void Respond(RaftMessage request, RaftError error, string? reason) => state.Send(request switch
     {
         AddVoterRequest add => Responses.AddVoter(state, add, error, reason),
         RemoveVoterRequest remove => Responses.RemoveVoter(state, remove, error, reason),
@@ -181,6 +181,6 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
     {
         public long? Offset { get; init; }
 
-        public bool IsAnswered { get; init; }
+        public bool HasResponded { get; init; }
     }
 }

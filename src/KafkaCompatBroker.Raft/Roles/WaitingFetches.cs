@@ -7,20 +7,20 @@ internal sealed class WaitingFetches(RaftState state)
 
     public long DeadlineMs => _parked.Count == 0 ? long.MaxValue : _parked.Values.Min(parked => parked.UntilMs);
 
-    public void AnswerOrPark(RaftFetchRequest request, long highWatermark, long nowMs)
+    public void RespondOrPark(RaftFetchRequest request, long highWatermark, long nowMs)
     {
         // A new fetch from a replica means that it has abandoned the earlier one.
-        if (_parked.Remove(request.Replica, out var earlier)) Answer(earlier.Request, highWatermark);
+        if (_parked.Remove(request.Replica, out var earlier)) Respond(earlier.Request, highWatermark);
         if (request.Position.Offset < state.Log.EndOffset || request.HighWatermark < highWatermark || request.WaitMs <= 0)
-            Answer(request, highWatermark);
+            Respond(request, highWatermark);
         else _parked[request.Replica] = (request, nowMs + Math.Min(request.WaitMs, state.Options.FetchWaitMs));
     }
 
-    public void AnswerAll(long highWatermark) => AnswerWhere(_ => true, highWatermark);
+    public void CompleteAll(long highWatermark) => CompleteWhere(_ => true, highWatermark);
 
-    public void AnswerExpired(long highWatermark, long nowMs) => AnswerWhere(parked => parked.UntilMs <= nowMs, highWatermark);
+    public void CompleteExpired(long highWatermark, long nowMs) => CompleteWhere(parked => parked.UntilMs <= nowMs, highWatermark);
 
-    public void AnswerBehind(long highWatermark) => AnswerWhere(parked => parked.Request.HighWatermark < highWatermark, highWatermark);
+    public void CompleteBehind(long highWatermark) => CompleteWhere(parked => parked.Request.HighWatermark < highWatermark, highWatermark);
 
     public void RefuseAll()
     {
@@ -28,16 +28,16 @@ internal sealed class WaitingFetches(RaftState state)
         _parked.Clear();
     }
 
-    private void AnswerWhere(Func<(RaftFetchRequest Request, long UntilMs), bool> condition, long highWatermark)
+    private void CompleteWhere(Func<(RaftFetchRequest Request, long UntilMs), bool> condition, long highWatermark)
     {
         foreach (var (replica, parked) in _parked.Where(parked => condition(parked.Value)).ToList())
         {
             _parked.Remove(replica);
-            Answer(parked.Request, highWatermark);
+            Respond(parked.Request, highWatermark);
         }
     }
 
-    private void Answer(RaftFetchRequest request, long highWatermark) =>
+    private void Respond(RaftFetchRequest request, long highWatermark) =>
         state.Send(Responses.Fetch(state, request) with
         {
             HighWatermark = highWatermark,

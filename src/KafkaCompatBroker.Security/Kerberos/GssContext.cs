@@ -13,13 +13,13 @@ internal sealed unsafe class GssContext() : SafeHandleZeroOrMinusOneIsInvalid(ow
     public bool IsEstablished { get; private set; }
 
     /// <summary>A client's step; the first may wait for the KDC.</summary>
-    public byte[] Initiate(GssCredential credential, GssName server, ReadOnlySpan<byte> answer)
+    public byte[] Initiate(GssCredential credential, GssName server, ReadOnlySpan<byte> response)
     {
-        fixed (byte* start = answer)
+        fixed (byte* start = response)
         {
             uint status = NativeGss.Initiate(
                 out uint minor, credential, ref handle, server, NativeGss.Constant("gss_mech_krb5"), MutualInSequenceAndSigned, 0, 0,
-                new(answer.Length, (nint)start), 0, out NativeGss.Bytes output, 0, 0);
+                new(response.Length, (nint)start), 0, out NativeGss.Bytes output, 0, 0);
             return Step(status, minor, output);
         }
     }
@@ -34,9 +34,9 @@ internal sealed unsafe class GssContext() : SafeHandleZeroOrMinusOneIsInvalid(ow
                 out NativeGss.Bytes output, 0, 0, 0);
             using (client)
             {
-                byte[] answer = Step(status, minor, output);
+                byte[] response = Step(status, minor, output);
                 principal = IsEstablished ? client.Print() : null;
-                return answer;
+                return response;
             }
         }
     }
@@ -49,7 +49,7 @@ internal sealed unsafe class GssContext() : SafeHandleZeroOrMinusOneIsInvalid(ow
     }
 
     /// <summary>Creates the signed message that selects no security layer (RFC 4752); Kafka uses TLS for that.</summary>
-    public byte[] SayNoLayer()
+    public byte[] WrapNoSecurityLayer()
     {
         byte* message = stackalloc byte[LayerMessageBytes] { NoLayer, 0, 0, 0 };
         uint status = NativeGss.Wrap(out uint minor, this, 0, 0, new(LayerMessageBytes, (nint)message), 0, out NativeGss.Bytes output);
@@ -57,7 +57,7 @@ internal sealed unsafe class GssContext() : SafeHandleZeroOrMinusOneIsInvalid(ow
     }
 
     /// <summary>Verifies that the peer's signed message also allows no security layer.</summary>
-    public void HearNoLayer(ReadOnlySpan<byte> message)
+    public void VerifyNoSecurityLayer(ReadOnlySpan<byte> message)
     {
         fixed (byte* start = message)
         {

@@ -35,7 +35,7 @@ internal sealed class KerberosService
         private string? _client;
         private bool _hasOffered;
 
-        public SaslStep Take(ReadOnlySpan<byte> message)
+        public SaslStep Evaluate(ReadOnlySpan<byte> message)
         {
             try
             {
@@ -52,13 +52,13 @@ internal sealed class KerberosService
         {
             if (!_context.IsEstablished)
             {
-                byte[] answer = Accept(message);
+                byte[] response = Accept(message);
                 if (!_context.IsEstablished) throw new IOException("Kerberos: the first message is no ticket");
-                if (answer.Length > 0) return answer;
+                if (response.Length > 0) return response;
             }
 
             _hasOffered = true;
-            return _context.SayNoLayer();
+            return _context.WrapNoSecurityLayer();
         }
 
         /// <summary>
@@ -86,7 +86,7 @@ internal sealed class KerberosService
 
         private SaslStep Finish(ReadOnlySpan<byte> message)
         {
-            using (_context) _context.HearNoLayer(message);
+            using (_context) _context.VerifyNoSecurityLayer(message);
             return SaslStep.Done([], new SaslIdentity(
                 service._rules.NameOf(_client!) ?? throw new IOException($"{RulesProperty} has no name for {_client}")));
         }

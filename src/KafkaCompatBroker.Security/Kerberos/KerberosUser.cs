@@ -71,16 +71,16 @@ internal sealed class KerberosUser
 
         public byte[] First() => _ticket;
 
-        public byte[]? Next(ReadOnlySpan<byte> answer)
+        public byte[]? Next(ReadOnlySpan<byte> response)
         {
             if (context.IsClosed) return null;
-            if (!context.IsEstablished) return context.Initiate(tickets, server, answer);
+            if (!context.IsEstablished) return context.Initiate(tickets, server, response);
             using (tickets)
             using (server)
             using (context)
             {
-                context.HearNoLayer(answer);
-                return context.SayNoLayer();
+                context.VerifyNoSecurityLayer(response);
+                return context.WrapNoSecurityLayer();
             }
         }
     }

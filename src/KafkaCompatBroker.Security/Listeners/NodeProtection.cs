@@ -17,22 +17,24 @@ namespace KafkaCompatBroker.Security.Listeners;
 /// <param name="config">The node's properties.</param>
 /// <param name="image">The latest metadata image, which has the users, tokens and dynamic properties of the cluster.</param>
 /// <param name="time">Decides when sessions and tokens expire.</param>
-/// <param name="refused">Logs certificates, stores and keys that are rejected.</param>
-public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> image, TimeProvider time, Action<string> refused)
+/// <param name="warn">Logs certificates, stores and keys that are rejected.</param>
+public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> image, TimeProvider time, Action<string> warn)
 {
-    private const string BrokersLogIn = "sasl.mechanism.inter.broker.protocol";
-    private const string ControllersLogIn = "sasl.mechanism.controller.protocol";
+    private const string InterBrokerMechanismProperty = "sasl.mechanism.inter.broker.protocol";
+    private const string ControllerMechanismProperty = "sasl.mechanism.controller.protocol";
     private const string HttpListener = "HTTP";
 
     private readonly ConcurrentDictionary<string, ListenerIdentity> _made = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, NodeSecurity> _clients = new(StringComparer.Ordinal);
-    private readonly ProvidedConfigs _provided = new(config.Resolver.StaticConfigs, time, refused);
+    private readonly ProvidedConfigs _provided = new(config.Resolver.StaticConfigs, time, warn);
 
     /// <summary>The security for connections to other brokers.</summary>
-    public NodeSecurity AtBrokers() => At(config.InterBrokerListener, BrokersLogIn, mayBeAlone: true);
+    public NodeSecurity ForBrokerConnections() =>
+        ForConnectionsTo(config.InterBrokerListener, InterBrokerMechanismProperty, mayBeAlone: true);
 
     /// <summary>The security for connections to controllers.</summary>
-    public NodeSecurity AtControllers() => At(config.ControllerListener, ControllersLogIn, mayBeAlone: config.IsController);
+    public NodeSecurity ForControllerConnections() =>
+        ForConnectionsTo(config.ControllerListener, ControllerMechanismProperty, mayBeAlone: config.IsController);
 
     /// <summary>Builds the TLS and SASL state of a listener.</summary>
     /// <exception cref="BrokerConfigException">A store, a user or a property is missing or invalid.</exception>
@@ -62,8 +64,8 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
             }
 
             if (_made.GetValueOrDefault(HttpListener) is { } https) change.CheckListener(https, image);
-            if (config.IsBroker) change.CheckClient(config.InterBrokerListener, BrokersLogIn);
-            change.CheckClient(config.ControllerListener, ControllersLogIn);
+            if (config.IsBroker) change.CheckClient(config.InterBrokerListener, InterBrokerMechanismProperty);
+            change.CheckClient(config.ControllerListener, ControllerMechanismProperty);
             return null;
         }
         catch (BrokerConfigException cause)
@@ -73,9 +75,9 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     }
 
     /// <summary>The listeners that accept unauthenticated clients from other machines.</summary>
-    public IReadOnlyList<string> FindOpen() =>
+    public IReadOnlyList<string> FindUnauthenticatedListeners() =>
     [
-        .. config.Listeners.Where(listener => !IsLoopback(listener.Host) && !AsksForProof(listener))
+        .. config.Listeners.Where(listener => !IsLoopback(listener.Host) && !RequiresAuthentication(listener))
             .Select(static one => $"{one.Name}://{one.Host}:{one.Port}"),
     ];
 
@@ -87,7 +89,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
 
         void LogWarnings()
         {
-            foreach (string warning in FindWarnings()) refused(warning);
+            foreach (string warning in FindWarnings()) warn(warning);
         }
     }
 
@@ -98,7 +100,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
             [.. _made.Values.Select(static listener => listener.Tls?.Stores), .. _clients.Values.Select(static client => client.Stores)];
         return stores.SelectMany(store => store?.FindExpiring(time.GetUtcNow()) ?? []).Distinct().Concat(
             from listener in _made.Values
-            where listener.Tls is { AsksForCertificates: true } tls && tls.Stores.Now().Trusted is null
+            where listener.Tls is { RequestsCertificates: true } tls && tls.Stores.Now().Trusted is null
             select $"Listener {listener.Name} has no trust store, so it accepts client certificates of every authority that the system "
                 + "trusts: set ssl.truststore.location.");
     }
@@ -112,11 +114,11 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
             Try(() => Of(listener).Sasl?.Opened.Wait());
             if (!listener.HasTls) continue;
             Try(() => problems.AddRange(
-                ProblemsOf(listener, new TlsStores(PropertiesOf(listener.Name), refused, isServer: true).Now().Own)));
+                ProblemsOf(listener, new TlsStores(PropertiesOf(listener.Name), warn, isServer: true).Now().Own)));
         }
 
-        if (config.IsBroker) Try(() => AtBrokers());
-        Try(() => AtControllers());
+        if (config.IsBroker) Try(() => ForBrokerConnections());
+        Try(() => ForControllerConnections());
         return [.. problems.Distinct(StringComparer.Ordinal)];
 
         void Try(Action open)
@@ -135,8 +137,8 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     private ListenerIdentity Make(ListenerConfig listener, ListenerProperties properties) =>
         new(listener.Name, listener.IsController ? ApiListeners.Controller : ApiListeners.Broker, listener.SecurityProtocol)
         {
-            Sasl = listener.HasSasl ? new SaslListener(properties, image, time, refused) : null,
-            Tls = listener.HasTls ? new TlsListener(properties, listener.HasSasl, refused) : null,
+            Sasl = listener.HasSasl ? new SaslListener(properties, image, time, warn) : null,
+            Tls = listener.HasTls ? new TlsListener(properties, listener.HasSasl, warn) : null,
             FindProtectionProblem = FindProblem,
         };
 
@@ -153,18 +155,19 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
             yield return $"{listener.Name}: clients are told {host}, which is no name in the certificate of {certificate.Subject}.";
     }
 
-    private NodeSecurity At(string listener, string mechanismProperty, bool mayBeAlone) => _clients[listener] = NodeSecurity.From(
-        PropertiesOf(listener), config.SecurityProtocolOf(listener), config.Values.Text(mechanismProperty) ?? "", time, refused,
+    private NodeSecurity ForConnectionsTo(string listener, string mechanismProperty, bool mayBeAlone) =>
+        _clients[listener] = NodeSecurity.From(
+        PropertiesOf(listener), config.SecurityProtocolOf(listener), config.Values.Text(mechanismProperty) ?? "", time, warn,
         mayBeAlone);
 
     private ListenerProperties PropertiesOf(string listener) =>
         new(listener, config.Resolver, () => _provided.Current(image().DynamicConfigsOf(config.NodeId)));
 
-    private bool AsksForProof(ListenerConfig listener)
+    private bool RequiresAuthentication(ListenerConfig listener)
     {
         ListenerProperties properties = PropertiesOf(listener.Name);
         return listener.HasSasl
-            ? !properties.Items("sasl.enabled.mechanisms").Contains(SaslMechanisms.OAuth) || TokenIssuer.AsksForSignatures(properties)
+            ? !properties.Items("sasl.enabled.mechanisms").Contains(SaslMechanisms.OAuth) || TokenIssuer.RequiresSignatures(properties)
             : listener.HasTls && "required".Equals(properties.Text("ssl.client.auth")?.Trim(), StringComparison.OrdinalIgnoreCase);
     }
 

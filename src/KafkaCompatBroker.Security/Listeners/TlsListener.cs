@@ -42,7 +42,7 @@ public sealed class TlsListener
 
     public TlsStores Stores { get; }
 
-    public bool AsksForCertificates => _settings.Current.ClientAuth != None;
+    public bool RequestsCertificates => _settings.Current.ClientAuth != None;
 
     public bool RequiresCertificates => _settings.Current.ClientAuth == Required;
 
@@ -51,17 +51,18 @@ public sealed class TlsListener
     {
         (TlsStores.Contents contents, Settings settings) = (Stores.Now(), _settings.Current);
         if (_known is { } known && known.Contents == contents && ReferenceEquals(known.Settings, settings)) return known.Options;
-        bool asksForCertificates = settings.ClientAuth != None;
+        bool requestsCertificates = settings.ClientAuth != None;
         SslServerAuthenticationOptions options = new()
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(
-                contents.Own!.Certificate, contents.Own.Chain, offline: true, asksForCertificates ? AuthoritiesOf(contents.Trusted) : null),
+                contents.Own!.Certificate, contents.Own.Chain, offline: true,
+                requestsCertificates ? AuthoritiesOf(contents.Trusted) : null),
             CertificateChainPolicy = PeerTrust.PolicyOf(contents.Trusted),
             EnabledSslProtocols = settings.Algorithms.Protocols,
             CipherSuitesPolicy = settings.Algorithms.Suites,
-            ClientCertificateRequired = asksForCertificates,
+            ClientCertificateRequired = requestsCertificates,
             // A resumed session would not show the client's certificate again.
-            AllowTlsResume = !asksForCertificates,
+            AllowTlsResume = !requestsCertificates,
             AllowRenegotiation = false,
             RemoteCertificateValidationCallback = (_, certificate, chain, _) => Accepts(certificate, chain, contents, settings.ClientAuth),
         };

@@ -9,16 +9,16 @@ namespace KafkaCompatBroker.Security.OAuth;
 internal sealed class IssuerEndpoint
 {
     // Key sets and tokens are a few thousand bytes long.
-    private const int AnswerBytesMax = 1024 * 1024;
+    private const int ResponseBytesMax = 1024 * 1024;
     private const int DefaultTimeoutMs = 10_000;
 
     private readonly Uri _address;
     private readonly TlsClient? _tls;
-    private readonly TimeSpan _connectTime;
-    private readonly TimeSpan _readTime;
+    private readonly TimeSpan _connectTimeout;
+    private readonly TimeSpan _readTimeout;
 
     /// <exception cref="BrokerConfigException">The property is not a valid URL.</exception>
-    public IssuerEndpoint(ListenerProperties properties, string property, JaasModule? module, Action<string> refused)
+    public IssuerEndpoint(ListenerProperties properties, string property, JaasModule? module, Action<string> warn)
     {
         string text = properties.Text(property, SaslMechanisms.OAuth)?.Trim() ?? "";
         if (properties.SystemProperty(JavaOptions.AllowedOAuthUrls)?.Split(',', StringSplitOptions.TrimEntries).Contains(text) == false)
@@ -31,9 +31,9 @@ internal sealed class IssuerEndpoint
         _address = Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https" or "file"
             ? address : throw new BrokerConfigException($"{property}: expected a URL that begins with https:, http: or file:.");
         Name = $"{property}={_address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)}";
-        _tls = IsFile ? null : new TlsClient(properties.ForIssuer(module), refused);
-        _connectTime = TimeOf("sasl.login.connect.timeout.ms");
-        _readTime = TimeOf("sasl.login.read.timeout.ms");
+        _tls = IsFile ? null : new TlsClient(properties.ForIssuer(module), warn);
+        _connectTimeout = TimeOf("sasl.login.connect.timeout.ms");
+        _readTimeout = TimeOf("sasl.login.read.timeout.ms");
 
         TimeSpan TimeOf(string name) => TimeSpan.FromMilliseconds(
             properties.Text(name, SaslMechanisms.OAuth) is not null && properties.Number(name, SaslMechanisms.OAuth) is > 0 and var ms
@@ -54,19 +54,20 @@ internal sealed class IssuerEndpoint
     /// <summary>Sends a request to the issuer and returns the response body.</summary>
     /// <param name="fill">Customizes the request, which is otherwise a plain GET.</param>
     /// <exception cref="IOException">The issuer does not respond, or responds with an error.</exception>
-    public async Task<string> AskAsync(Action<HttpRequestMessage>? fill = null)
+    public async Task<string> SendAsync(Action<HttpRequestMessage>? fill = null)
     {
         if (IsFile) return await File.ReadAllTextAsync(_address.LocalPath).ConfigureAwait(false);
         string? distrust = null;
         using SocketsHttpHandler handler = new()
         {
             SslOptions = _tls!.Options(_address.IdnHost, problem => distrust = problem),
-            ConnectTimeout = _connectTime,
+            ConnectTimeout = _connectTimeout,
             // Secrets are sent only to the configured address. Java does not read a proxy from the environment either.
             AllowAutoRedirect = fill is null,
             UseProxy = false,
         };
-        using HttpClient client = new(handler) { Timeout = _connectTime + _readTime, MaxResponseContentBufferSize = AnswerBytesMax };
+        using HttpClient client = new(
+            handler) { Timeout = _connectTimeout + _readTimeout, MaxResponseContentBufferSize = ResponseBytesMax };
         for (long pauseMs = Math.Max(1, BackoffMs), leftMs = BackoffMsMax; ; leftMs -= pauseMs, pauseMs *= 2)
         {
             try
@@ -79,7 +80,10 @@ internal sealed class IssuerEndpoint
             }
             catch (Exception cause) when (cause is HttpRequestException or OperationCanceledException)
             {
-                if (distrust is not null || pauseMs > leftMs || !MayPass(cause)) throw new IOException(distrust ?? cause.Message, cause);
+                if (distrust is not null || pauseMs > leftMs || !IsRetriable(cause))
+                {
+                    throw new IOException(distrust ?? cause.Message, cause);
+                }
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(pauseMs)).ConfigureAwait(false);
@@ -87,6 +91,6 @@ internal sealed class IssuerEndpoint
     }
 
     // A timeout is not retried, because it has already taken long enough.
-    private static bool MayPass(Exception failure) =>
+    private static bool IsRetriable(Exception failure) =>
         failure is HttpRequestException { StatusCode: null or HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError };
 }

@@ -8,7 +8,7 @@ internal sealed class IssuerKeys
     private const string Mechanism = SaslMechanisms.OAuth;
 
     // Limits refetches, because any client can send a token that names an unknown key.
-    private static readonly TimeSpan RefetchPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RefetchBackoff = TimeSpan.FromSeconds(1);
 
     private readonly IssuerEndpoint _endpoint;
     private readonly TimeSpan _refreshTime;
@@ -40,7 +40,7 @@ internal sealed class IssuerKeys
     {
         lock (_gate)
         {
-            bool isDue = _time.GetElapsedTime(_fetchedTicks) > (_keys.Has(token.KeyId) ? _refreshTime : RefetchPause);
+            bool isDue = _time.GetElapsedTime(_fetchedTicks) > (_keys.Has(token.KeyId) ? _refreshTime : RefetchBackoff);
             if (isDue && Fetching.IsCompleted) Fetching = Task.Run(FetchAsync);
             return isDue ? Fetching : Task.CompletedTask;
         }
@@ -53,7 +53,7 @@ internal sealed class IssuerKeys
     {
         try
         {
-            _keys = JwtKeys.Parse(await _endpoint.AskAsync().ConfigureAwait(false));
+            _keys = JwtKeys.Parse(await _endpoint.SendAsync().ConfigureAwait(false));
             if (!_keys.HasUsableKey) _failed($"{_endpoint.Name}: no key of the set can verify signatures, so every token is refused.");
         }
         catch (Exception cause) when (OperatorInput.IsUnreadable(cause))

@@ -12,5 +12,5 @@ public sealed class OAuthClient(string token, IEnumerable<(string Name, string V
         $"n,,\u0001auth=Bearer {token}{string.Concat(extensions.Select(static one => $"\u0001{one.Name}={one.Value}"))}\u0001\u0001");
 
     // A non-empty response from the server is an error, which the client must acknowledge.
-    public byte[]? Next(ReadOnlySpan<byte> answer) => answer.IsEmpty ? null : [1];
+    public byte[]? Next(ReadOnlySpan<byte> response) => response.IsEmpty ? null : [1];
 }

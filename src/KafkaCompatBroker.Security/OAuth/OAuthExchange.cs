@@ -20,28 +20,29 @@ public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, string?> findSi
     /// <summary>The token in a client's first message, or null.</summary>
     public static JwtToken? TokenOf(ReadOnlySpan<byte> message) => Read(message) is var (_, text) ? JwtToken.Parse(text) : null;
 
-    public SaslStep Take(ReadOnlySpan<byte> message)
+    public SaslStep Evaluate(ReadOnlySpan<byte> message)
     {
         if (_refusal is { } refusal) return refusal;
         if (Read(message) is not var (authorizationId, text)) return SaslStep.Invalid(SaslMechanisms.OAuth);
-        if (JwtToken.Parse(text) is not { } token) return Object(InvalidToken, "is no JWT");
-        if ((findSignatureProblem(token) ?? rules.FindProblem(token, nowMs())) is { } problem) return Object(InvalidToken, problem);
+        if (JwtToken.Parse(text) is not { } token) return RejectToken(InvalidToken, "is no JWT");
+        if ((findSignatureProblem(token) ?? rules.FindProblem(token, nowMs())) is { } problem) return RejectToken(InvalidToken, problem);
         if (rules.Scopes.Except(token.Texts(rules.ScopeClaim).SelectMany(static one => one.Split(' '))).Any())
-            return Object($$"""{"status":"insufficient_scope", "scope":"[{{string.Join(", ", rules.Scopes)}}]"}""", "lacks a scope");
+            return RejectToken($$"""{"status":"insufficient_scope", "scope":"[{{string.Join(", ", rules.Scopes)}}]"}""", "lacks a scope");
         SaslIdentity identity = new(rules.SubjectOf(token), EndsAtMs: token.EndsAtMs);
-        return authorizationId.Length == 0 || authorizationId == identity.Name ? SaslStep.Done([], identity) : SaslStep.Refuse(
+        return authorizationId.Length == 0 || authorizationId == identity.Name ? SaslStep.Done([], identity) : SaslStep.Fail(
             "Authentication failed: Client requested an authorization id that is different from the token's principal name");
     }
 
-    private SaslStep Object(string error, string problem)
+    private SaslStep RejectToken(string error, string problem)
     {
-        _refusal = SaslStep.Refuse(error) with { Cause = $"the token {problem}" };
+        _refusal = SaslStep.Fail(error) with { Cause = $"the token {problem}" };
         return SaslStep.Continue(Encoding.UTF8.GetBytes(error));
     }
 
     private static (string AuthorizationId, string Token)? Read(ReadOnlySpan<byte> message) =>
         Encoding.UTF8.GetString(message).Split('\u0001') is [var header, .. var fields, "", ""]
-            && header.Split(',') is ["n", var asWhom, ""]
+            && header.Split(',') is ["n", var authorizationField, ""]
             && fields.FirstOrDefault(static field => field.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase)) is { } bearer
-            ? (asWhom.StartsWith("a=", StringComparison.Ordinal) ? asWhom[2..] : "", bearer[Bearer.Length..].Trim()) : null;
+            ? (authorizationField.StartsWith("a=", StringComparison.Ordinal) ? authorizationField[2..] : "", bearer[Bearer.Length..].Trim())
+            : null;
 }

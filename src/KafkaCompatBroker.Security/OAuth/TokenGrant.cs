@@ -21,9 +21,9 @@ internal sealed class TokenGrant
     private readonly string? _basic;
 
     /// <exception cref="BrokerConfigException">A property is missing or cannot be read.</exception>
-    public TokenGrant(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> refused)
+    public TokenGrant(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> warn)
     {
-        _endpoint = new IssuerEndpoint(properties, "sasl.oauthbearer.token.endpoint.url", module, refused)
+        _endpoint = new IssuerEndpoint(properties, "sasl.oauthbearer.token.endpoint.url", module, warn)
         {
             BackoffMs = properties.Number("sasl.login.retry.backoff.ms", Mechanism),
             BackoffMsMax = properties.Number("sasl.login.retry.backoff.max.ms", Mechanism),
@@ -62,9 +62,9 @@ internal sealed class TokenGrant
     {
         try
         {
-            string answer = await _endpoint.AskAsync(Fill).ConfigureAwait(false);
-            if (_endpoint.IsFile) return answer.Trim();
-            var fields = JsonText.ObjectOf(Encoding.UTF8.GetBytes(answer));
+            string response = await _endpoint.SendAsync(Fill).ConfigureAwait(false);
+            if (_endpoint.IsFile) return response.Trim();
+            var fields = JsonText.ObjectOf(Encoding.UTF8.GetBytes(response));
             return fields.Text("access_token") ?? fields.Text("id_token") ?? throw new FormatException("the response has no access_token");
         }
         catch (Exception cause) when (OperatorInput.IsUnreadable(cause))

@@ -10,7 +10,7 @@ internal sealed class TokenHolder
     private const string Mechanism = SaslMechanisms.OAuth;
 
     // Nodes reconnect many times a second; this backoff protects a failing issuer from as many requests.
-    private const long FailurePauseMs = 1_000;
+    private const long FailureBackoffMs = 1_000;
 
     private readonly Func<Task<string>> _fetch;
     private readonly (string, string)[] _extensions;
@@ -65,7 +65,7 @@ internal sealed class TokenHolder
         catch (IOException cause)
         {
             if (NowMs < old.EndsMs && cause.Message != old.Failure) _failed($"The old token stays in use. {cause.Message}");
-            return old with { DueMs = NowMs + FailurePauseMs, Failure = cause.Message };
+            return old with { DueMs = NowMs + FailureBackoffMs, Failure = cause.Message };
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     /// <summary>Completes when the keys have been fetched, or the failure has been logged.</summary>
     public Task Opened => keys?.Fetching ?? Task.CompletedTask;
 
-    public static bool AsksForSignatures(ListenerProperties properties) =>
+    public static bool RequiresSignatures(ListenerProperties properties) =>
         properties.ClassName("sasl.server.callback.handler.class", Mechanism) == "OAuthBearerValidatorCallbackHandler";
 
     /// <summary>Null when neither a validator nor a login module is configured: unsigned tokens are never accepted implicitly.</summary>
@@ -27,7 +27,7 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     public static TokenIssuer? From(ListenerProperties properties, TimeProvider time, Action<string> failed)
     {
         JaasModule? module = properties.JaasModule(Mechanism);
-        if (!AsksForSignatures(properties)) return module is null ? null : new TokenIssuer(UnsecuredRules(module), null, time);
+        if (!RequiresSignatures(properties)) return module is null ? null : new TokenIssuer(UnsecuredRules(module), null, time);
         JwtRules rules = new(
             properties.Text(IssuerProperty, Mechanism), properties.Items(AudienceProperty, Mechanism),
             properties.Number("sasl.oauthbearer.clock.skew.seconds", Mechanism) * 1000,

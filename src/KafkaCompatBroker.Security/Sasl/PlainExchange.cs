@@ -7,17 +7,17 @@ public sealed class PlainExchange(PlainUsers users) : ISaslExchange
 {
     private const int PartCount = 3;
 
-    public SaslStep Take(ReadOnlySpan<byte> message)
+    public SaslStep Evaluate(ReadOnlySpan<byte> message)
     {
         string[] parts = Encoding.UTF8.GetString(message).Split('\0');
         if (parts.Length != PartCount)
-            return SaslStep.Refuse($"Invalid SASL/PLAIN response: expected {PartCount} tokens, got {parts.Length}");
+            return SaslStep.Fail($"Invalid SASL/PLAIN response: expected {PartCount} tokens, got {parts.Length}");
         (string authorizationId, string user, string password) = (parts[0], parts[1], parts[2]);
-        if (user.Length == 0) return SaslStep.Refuse("Authentication failed: username not specified");
-        if (password.Length == 0) return SaslStep.Refuse("Authentication failed: password not specified");
-        if (!users.Matches(user, password)) return SaslStep.Refuse("Authentication failed: Invalid username or password");
+        if (user.Length == 0) return SaslStep.Fail("Authentication failed: username not specified");
+        if (password.Length == 0) return SaslStep.Fail("Authentication failed: password not specified");
+        if (!users.Matches(user, password)) return SaslStep.Fail("Authentication failed: Invalid username or password");
         return authorizationId.Length == 0 || authorizationId == user
             ? SaslStep.Done([], new SaslIdentity(user))
-            : SaslStep.Refuse("Authentication failed: Client requested an authorization id that is different from username");
+            : SaslStep.Fail("Authentication failed: Client requested an authorization id that is different from username");
     }
 }

@@ -15,7 +15,7 @@ public interface ISaslClient
 
     /// <summary>The client's next message; null when the server's response completes the exchange.</summary>
     /// <exception cref="FormatException">The server failed to prove that it knows the password, or its response is malformed.</exception>
-    byte[]? Next(ReadOnlySpan<byte> answer);
+    byte[]? Next(ReadOnlySpan<byte> response);
 }
 
 /// <summary>PLAIN: sends the password in clear text.</summary>
@@ -25,7 +25,7 @@ public sealed class PlainClient(string user, string password) : ISaslClient
 
     public byte[] First() => Encoding.UTF8.GetBytes($"\0{user}\0{password}");
 
-    public byte[]? Next(ReadOnlySpan<byte> answer) => null;
+    public byte[]? Next(ReadOnlySpan<byte> response) => null;
 }
 
 /// <summary>SCRAM (RFC 5802).</summary>
@@ -45,9 +45,9 @@ public sealed class ScramClient(ScramHash hash, string user, string password, st
 
     public byte[] First() => Encoding.UTF8.GetBytes("n,," + _bare);
 
-    public byte[]? Next(ReadOnlySpan<byte> answer)
+    public byte[]? Next(ReadOnlySpan<byte> response)
     {
-        string text = Encoding.UTF8.GetString(answer);
+        string text = Encoding.UTF8.GetString(response);
         if (_expected is null) return Prove(text);
         byte[] signature = Base64(ValueOf(text.Split(','), "v="));
         return CryptographicOperations.FixedTimeEquals(signature, _expected)
@@ -66,10 +66,10 @@ public sealed class ScramClient(ScramHash hash, string user, string password, st
 
         byte[] salted = hash.Salt(password, Base64(ValueOf(parts, "s=")), iterations);
         string withoutProof = $"c=biws,r={bothNonces}";
-        string said = $"{_bare},{challenge},{withoutProof}";
+        string authMessage = $"{_bare},{challenge},{withoutProof}";
         byte[] clientKey = hash.Sign(salted, "Client Key");
-        _expected = hash.Sign(hash.Sign(salted, "Server Key"), said);
-        byte[] proof = ScramHash.Xor(clientKey, hash.Sign(hash.Hash(clientKey), said));
+        _expected = hash.Sign(hash.Sign(salted, "Server Key"), authMessage);
+        byte[] proof = ScramHash.Xor(clientKey, hash.Sign(hash.Hash(clientKey), authMessage));
         return Encoding.UTF8.GetBytes($"{withoutProof},p={Convert.ToBase64String(proof)}");
     }
 

@@ -7,29 +7,29 @@ namespace KafkaCompatBroker.Security.Sasl;
 public sealed record SaslIdentity(string Name, bool IsByToken = false, long? EndsAtMs = null);
 
 /// <summary>The result of one SASL message: authentication continues, has succeeded or has failed.</summary>
-/// <param name="Answer">The response for the client.</param>
+/// <param name="Response">The response for the client.</param>
 /// <param name="Identity">Set when authentication has succeeded.</param>
-/// <param name="Refusal">
+/// <param name="ErrorMessage">
 /// Why authentication failed. It is sent to the client, so it must not reveal which part of the credentials was correct.
 /// </param>
-public readonly record struct SaslStep(byte[] Answer, SaslIdentity? Identity, string? Refusal)
+public readonly record struct SaslStep(byte[] Response, SaslIdentity? Identity, string? ErrorMessage)
 {
     /// <summary>The detailed cause of a failure, for the operator only.</summary>
     public string? Cause { get; init; }
 
     /// <summary>A failure with one generic message for every cause.</summary>
     public static SaslStep Invalid(string mechanism) =>
-        Refuse($"Authentication failed during authentication due to invalid credentials with SASL mechanism {mechanism}");
+        Fail($"Authentication failed during authentication due to invalid credentials with SASL mechanism {mechanism}");
 
-    public static SaslStep Continue(byte[] answer) => new(answer, null, null);
+    public static SaslStep Continue(byte[] response) => new(response, null, null);
 
-    public static SaslStep Done(byte[] answer, SaslIdentity identity) => new(answer, identity, null);
+    public static SaslStep Done(byte[] response, SaslIdentity identity) => new(response, identity, null);
 
-    public static SaslStep Refuse(string reason) => new([], null, reason);
+    public static SaslStep Fail(string reason) => new([], null, reason);
 }
 
 /// <summary>The server side of one SASL authentication with one mechanism.</summary>
 public interface ISaslExchange
 {
-    SaslStep Take(ReadOnlySpan<byte> message);
+    SaslStep Evaluate(ReadOnlySpan<byte> message);
 }

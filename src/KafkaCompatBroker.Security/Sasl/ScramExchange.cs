@@ -19,7 +19,7 @@ public sealed class ScramExchange(ScramHash hash, ScramLookup find, string nonce
 
     private SaslStep Refusal => SaslStep.Invalid(hash.Mechanism);
 
-    public SaslStep Take(ReadOnlySpan<byte> message)
+    public SaslStep Evaluate(ReadOnlySpan<byte> message)
     {
         string text = Encoding.UTF8.GetString(message);
         return _credential is null ? Challenge(text) : Finish(text, _credential);
@@ -30,7 +30,7 @@ public sealed class ScramExchange(ScramHash hash, ScramLookup find, string nonce
         if (!ScramFirstMessage.TryParse(text, out _first)) return Refusal;
         if (find(_first.User, _first.IsTokenId) is not { } credential) return Refusal;
         if (_first.AuthorizationId.Length > 0 && _first.AuthorizationId != _first.User)
-            return SaslStep.Refuse("Authentication failed: Client requested an authorization id that is different from username");
+            return SaslStep.Fail("Authentication failed: Client requested an authorization id that is different from username");
         _credential = credential;
         _challenge = $"r={_first.Nonce}{nonce},s={Convert.ToBase64String(credential.Salt)},i={credential.Iterations}";
         return SaslStep.Continue(Encoding.UTF8.GetBytes(_challenge));
@@ -42,11 +42,11 @@ public sealed class ScramExchange(ScramHash hash, ScramLookup find, string nonce
         // librdkafka before 2.6.1 sends its own nonce twice. The proof still covers the server's nonce.
         string both = _first!.Nonce + nonce;
         if (final.Nonce != both && final.Nonce != _first.Nonce + both) return Refusal;
-        string said = $"{_first.Bare},{_challenge},{final.WithoutProof}";
-        byte[] clientKey = ScramHash.Xor(final.Proof, hash.Sign(credential.StoredKey, said));
+        string authMessage = $"{_first.Bare},{_challenge},{final.WithoutProof}";
+        byte[] clientKey = ScramHash.Xor(final.Proof, hash.Sign(credential.StoredKey, authMessage));
         return CryptographicOperations.FixedTimeEquals(hash.Hash(clientKey), credential.StoredKey)
             ? SaslStep.Done(
-                Encoding.UTF8.GetBytes($"v={Convert.ToBase64String(hash.Sign(credential.ServerKey, said))}"), credential.Identity)
+                Encoding.UTF8.GetBytes($"v={Convert.ToBase64String(hash.Sign(credential.ServerKey, authMessage))}"), credential.Identity)
             : Refusal;
     }
 }

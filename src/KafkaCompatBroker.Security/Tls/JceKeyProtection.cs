@@ -20,7 +20,7 @@ internal static class JceKeyProtection
 
     /// <summary>The key in PKCS#8.</summary>
     /// <exception cref="FormatException">It is damaged, or the password is wrong.</exception>
-    public static byte[] Open(AsnReader parameters, byte[] locked, string password)
+    public static byte[] Open(AsnReader parameters, byte[] encrypted, string password)
     {
         byte[] salt = parameters.ReadOctetString();
         if (salt.Length != 2 * HalfSaltBytes || !parameters.TryReadInt32(out int rounds) || rounds is < 1 or > RoundsMax)
@@ -31,7 +31,7 @@ internal static class JceKeyProtection
         {
             using TripleDES cipher = TripleDES.Create();
             cipher.Key = derived[..KeyBytes];
-            byte[] key = cipher.DecryptCbc(locked, derived.AsSpan(KeyBytes));
+            byte[] key = cipher.DecryptCbc(encrypted, derived.AsSpan(KeyBytes));
 
             // There is no checksum, and one wrong password in 256 leaves good padding.
             _ = new AsnReader(key, AsnEncodingRules.BER).ReadSequence().ReadInteger();

@@ -13,7 +13,7 @@ public sealed class JksStore
     private const int KeyEntry = 1;
     private const int CertificateEntry = 2;
     private const int SecretEntry = 3;
-    private const string Seasoning = "Mighty Aphrodite";
+    private const string IntegritySalt = "Mighty Aphrodite";
     private const string KeyProtection = "1.3.6.1.4.1.42.2.17.1.1";
     private const int HashBytes = SHA1.HashSizeInBytes;
 
@@ -70,7 +70,7 @@ public sealed class JksStore
     {
         using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA1);
         hash.AppendData(Encoding.BigEndianUnicode.GetBytes(password));
-        hash.AppendData(Encoding.UTF8.GetBytes(Seasoning));
+        hash.AppendData(Encoding.UTF8.GetBytes(IntegritySalt));
         hash.AppendData(_bytes.AsSpan(0, _bytes.Length - HashBytes));
         if (!CryptographicOperations.FixedTimeEquals(hash.GetHashAndReset(), _bytes.AsSpan(_bytes.Length - HashBytes)))
             throw new FormatException("the password of the key store is wrong, or the store is damaged");

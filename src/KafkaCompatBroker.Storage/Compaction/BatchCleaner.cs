@@ -31,7 +31,7 @@ internal sealed class BatchCleaner(CleaningRound round)
     /// <exception cref="RecordFormatException">The batch cannot be read.</exception>
     public ReadOnlySpan<byte> Clean(in RecordBatchView batch, out AbortedTransaction? aborted)
     {
-        bool isUseless = _transactions.IsUseless(batch, out aborted);
+        bool isUseless = _transactions.IsDiscardable(batch, out aborted);
         if (batch.BaseOffset > round.Keys.LatestOffset)
         {
             return batch.Bytes;

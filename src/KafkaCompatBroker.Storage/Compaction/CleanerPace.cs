@@ -21,7 +21,7 @@ internal sealed class CleanerPace(TimeProvider time, CancellationToken stopping)
 
     /// <summary>Counts bytes, and waits when they came too fast.</summary>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>
-    public void Pass(int bytes)
+    public void Throttle(int bytes)
     {
         stopping.ThrowIfCancellationRequested();
         double limit = BytesPerSecondMax;

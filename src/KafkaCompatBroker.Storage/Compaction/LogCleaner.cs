@@ -17,7 +17,7 @@ internal sealed class LogCleaner(
     ILogger logger)
 {
     private readonly Lock _lock = new();
-    private readonly HashSet<PartitionLog> _resting = [];
+    private readonly HashSet<PartitionLog> _backedOff = [];
 
     /// <summary>Runs one round that makes progress. Returns false when no log is due and the cleaner should back off.</summary>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>
@@ -38,7 +38,7 @@ internal sealed class LogCleaner(
                     log.Compactor.IsTaken = false;
                     if (!hasProgress)
                     {
-                        _resting.Add(log);
+                        _backedOff.Add(log);
                     }
                 }
             }
@@ -57,8 +57,8 @@ internal sealed class LogCleaner(
             {
                 // A future log that already has a value must also receive the tombstone that deletes it.
                 if (!candidate.Config.IsCompacted || futures.Find(name) is not null
-                    || candidate.IsOffline || candidate.Compactor.IsTaken || candidate.Compactor.IsGivenUp
-                    || _resting.Contains(candidate) || candidate.Damage.IsKnown)
+                    || candidate.IsOffline || candidate.Compactor.IsTaken || candidate.Compactor.IsUncleanable
+                    || _backedOff.Contains(candidate) || candidate.Damage.IsKnown)
                 {
                     continue;
                 }
@@ -73,7 +73,7 @@ internal sealed class LogCleaner(
 
             if (log is null)
             {
-                _resting.Clear();
+                _backedOff.Clear();
                 return false;
             }
 
@@ -104,12 +104,12 @@ internal sealed class LogCleaner(
         {
             lock (_lock)
             {
-                _resting.UnionWith(logs.Values.Where(other => other.LogDirectory == log.LogDirectory));
+                _backedOff.UnionWith(logs.Values.Where(other => other.LogDirectory == log.LogDirectory));
             }
         }
         else if (trouble is not (null or ObjectDisposedException))
         {
-            log.Compactor.IsGivenUp = true;
+            log.Compactor.IsUncleanable = true;
         }
 
         return trouble is null;
@@ -140,7 +140,7 @@ internal sealed class LogCleaner(
         catch (RecordFormatException cause)
         {
             StorageLog.Uncleanable(logger, log.DirectoryPath, cause.Message);
-            log.Compactor.IsGivenUp = true;
+            log.Compactor.IsUncleanable = true;
             return false;
         }
 

@@ -16,7 +16,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
     public bool IsTaken { get; set; }
 
     /// <summary>Whether the log is uncleanable because something in it cannot be read.</summary>
-    public bool IsGivenUp { get; set; }
+    public bool IsUncleanable { get; set; }
 
     /// <summary>Held by a round, or by a repair: both write segments under the same temporary names.</summary>
     public Lock Rewriting { get; } = new();
@@ -102,7 +102,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
             transactions.Expect(reader.AbortedTransactions(segments[at].BaseOffset, segments[at + 1].BaseOffset));
             Scan(segments[at], pace, (in RecordBatchView batch, int _) =>
             {
-                bool isUseless = transactions.IsUseless(batch, out AbortedTransaction? _);
+                bool isUseless = transactions.IsDiscardable(batch, out AbortedTransaction? _);
                 if (isFull || batch.LastOffset < range.FirstDirty)
                 {
                     return;
@@ -234,7 +234,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
             new BadSectorReader(segment.File.ReadInto).ReadInto, size, segment.BaseOffset, segment.End.NextOffset);
         _ = scanner.TryScanToEnd((in RecordBatchView batch, int position) =>
         {
-            pace.Pass(batch.SizeInBytes);
+            pace.Throttle(batch.SizeInBytes);
             visit(batch, position);
         });
         if (scanner.Position < Math.Min(size, segment.SizeBytes))

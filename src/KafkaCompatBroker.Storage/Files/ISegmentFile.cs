@@ -36,7 +36,7 @@ public interface ISegmentFile : IDisposable
     void Truncate(int length);
 
     /// <summary>Closes the descriptor if it is not in use; it is reopened on the next use.</summary>
-    void Rest();
+    void CloseDescriptor();
 
     /// <summary>Runs the rename while the file cannot be opened by its old name.</summary>
     void Move(string path, Action rename);

@@ -40,7 +40,7 @@ internal sealed class OpenSegments(int most)
             node = _open.AddLast(segment);
         }
 
-        RestDownTo(Volatile.Read(ref _most), segment);
+        CloseDownTo(Volatile.Read(ref _most), segment);
         return node;
     }
 
@@ -60,17 +60,17 @@ internal sealed class OpenSegments(int most)
     {
         int fewer = Math.Max(MostMin, Count / 2);
         Volatile.Write(ref _most, Math.Min(Volatile.Read(ref _most), fewer));
-        RestDownTo(fewer, keep);
+        CloseDownTo(fewer, keep);
     }
 
-    private void RestDownTo(int most, SegmentFile keep)
+    private void CloseDownTo(int most, SegmentFile keep)
     {
         // Each segment is visited at most twice: the first visit clears its used flag.
         for (int looks = 2 * Count; looks > 0 && TakeOldest(most) is { } oldest; looks--)
         {
             if (oldest != keep && !oldest.TakeUsed())
             {
-                _ = oldest.TryRest();
+                _ = oldest.TryCloseDescriptor();
             }
         }
     }

@@ -112,16 +112,16 @@ internal sealed class SegmentFile : ISegmentFile
         }
     }
 
-    public void Rest()
+    public void CloseDescriptor()
     {
         lock (_gate)
         {
-            RestLocked();
+            CloseDescriptorLocked();
         }
     }
 
-    /// <summary>Like <see cref="Rest"/>, unless the file is in use; false when it stays open.</summary>
-    public bool TryRest()
+    /// <summary>Like <see cref="CloseDescriptor"/>, unless the file is in use; false when it stays open.</summary>
+    public bool TryCloseDescriptor()
     {
         if (!_gate.TryEnter())
         {
@@ -130,7 +130,7 @@ internal sealed class SegmentFile : ISegmentFile
 
         try
         {
-            RestLocked();
+            CloseDescriptorLocked();
             return _descriptor is null;
         }
         finally
@@ -212,7 +212,7 @@ internal sealed class SegmentFile : ISegmentFile
     private SafeFileHandle OpenHandle(FileMode mode)
         => File.OpenHandle(Path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, FileOptions.SequentialScan);
 
-    private void RestLocked()
+    private void CloseDescriptorLocked()
     {
         if (_descriptor is not null && _descriptor.Lease.TryRetire())
         {

@@ -29,13 +29,13 @@ public sealed class CleanedTransactions
     /// <param name="stays">The transaction whose abort marker this is, when records of it are still there: it belongs into the
     /// index.</param>
     /// <exception cref="RecordFormatException">A control batch cannot be read.</exception>
-    public bool IsUseless(in RecordBatchView batch, out AbortedTransaction? stays)
+    public bool IsDiscardable(in RecordBatchView batch, out AbortedTransaction? stays)
     {
         stays = null;
         Begin(batch.LastOffset);
         if (batch.IsControl)
         {
-            return IsUselessMarker(batch, out stays);
+            return IsDiscardableMarker(batch, out stays);
         }
 
         if (!batch.IsTransactional)
@@ -53,7 +53,7 @@ public sealed class CleanedTransactions
         return false;
     }
 
-    private bool IsUselessMarker(in RecordBatchView batch, out AbortedTransaction? stays)
+    private bool IsDiscardableMarker(in RecordBatchView batch, out AbortedTransaction? stays)
     {
         stays = null;
         using var records = new RecordReader(batch);

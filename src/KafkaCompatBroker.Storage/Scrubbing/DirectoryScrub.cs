@@ -140,7 +140,7 @@ public sealed class DirectoryScrub(LogStore logs, LogDirectory directory, ScrubO
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {
             // As for any read, this fences nothing: the segment may have been deleted meanwhile, or descriptors may have run out.
-            if (!segment.IsGone) StorageLog.ReadFailed(log.Environment.Logger, log.DirectoryPath, segment.BaseOffset, cause.Message);
+            if (!segment.IsClosed) StorageLog.ReadFailed(log.Environment.Logger, log.DirectoryPath, segment.BaseOffset, cause.Message);
         }
 
         if (!segment.Damage.IsEmpty) log.Damage.Report();

@@ -86,7 +86,7 @@ internal sealed class Segment : IDisposable
     public bool HasFile => _file is not null;
 
     /// <summary>Whether it is permanently closed; reads then return nothing.</summary>
-    public bool IsGone => _disposed;
+    public bool IsClosed => _disposed;
 
     public bool AreIndexesLoaded => Volatile.Read(ref _indexes) is not null;
 
@@ -277,7 +277,7 @@ internal sealed class Segment : IDisposable
     public Action ExtendIndexFiles() => _indexFiles.Extend(Indexes, _transactions);
 
     /// <summary>Releases the descriptor and the index arrays of an idle segment; they are reloaded on the next use.</summary>
-    public void RestIfIdle(long nowMs, long idleMs, bool isActive)
+    public void CloseIfIdle(long nowMs, long idleMs, bool isActive)
     {
         if (_touched)
         {
@@ -296,7 +296,7 @@ internal sealed class Segment : IDisposable
             Volatile.Write(ref _indexes, null);
         }
 
-        _file?.Rest();
+        _file?.CloseDescriptor();
     }
 
     /// <summary>Renames the files so that they are gone at the next start at the latest.</summary>

@@ -30,7 +30,7 @@ internal static class BrokerApiVersionsTool
         {
             string fenced = broker.IsFenced ? "true" : "false";
             string node = $"{broker.Host}:{broker.Port} (id: {broker.BrokerId} rack: {broker.Rack ?? "null"} isFenced: {fenced}) -> ";
-            context.Out.WriteLine(client.Repeat("apiVersions", () => client.BrokerIfReachable(broker.BrokerId)) is { } connection
+            context.Out.WriteLine(client.Retry("apiVersions", () => client.BrokerIfReachable(broker.BrokerId)) is { } connection
                 ? $"{node}(\n{string.Join(",\n", Lines(connection, listener))}\n)"
                 : $"{node}ERROR: org.apache.kafka.common.errors.DisconnectException");
         }

@@ -46,8 +46,8 @@ internal static class FeaturesTool
     {
         if (given.Int("node-id") is < 0 and var id) throw new ToolFailure($"Invalid node id {id}: must be non-negative.");
         using ClusterClient client = ClusterOptions.Connect(context, given);
-        ApiVersionsResponse served = client.Repeat(
-            "describeFeatures", () => (given.Int("node-id") is { } node ? client.Broker(node) : client.Any()).AskFeatures());
+        ApiVersionsResponse served = client.Retry(
+            "describeFeatures", () => (given.Int("node-id") is { } node ? client.Broker(node) : client.Any()).FetchFeatures());
         string epoch = served.FinalizedFeaturesEpoch < 0 ? "-" : $"{served.FinalizedFeaturesEpoch}";
         foreach (ApiVersionsResponse.SupportedFeatureKey feature in served.SupportedFeatures
             .OrderBy(static feature => feature.Name, StringComparer.Ordinal))

@@ -12,7 +12,7 @@ internal static class Spelling
         int fewest = Math.Min(MistakesMax, typed.Length / 2) + 1;
         foreach (string name in names)
         {
-            int mistakes = Mistakes(typed, name);
+            int mistakes = EditDistance(typed, name);
             if (mistakes >= fewest) continue;
             (best, fewest) = (name, mistakes);
         }
@@ -21,7 +21,7 @@ internal static class Spelling
     }
 
     /// <summary>The edit distance: how many characters must be inserted, deleted or replaced.</summary>
-    private static int Mistakes(string from, string to)
+    private static int EditDistance(string from, string to)
     {
         int[] row = [.. Enumerable.Range(0, to.Length + 1)];
         for (int i = 1; i <= from.Length; i++)

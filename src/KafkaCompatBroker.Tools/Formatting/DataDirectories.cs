@@ -25,15 +25,15 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
     /// <summary>
     /// Formats the empty directories. The cluster id is that of the other directories, or else the requested one, or else a random one.
     /// </summary>
-    /// <param name="clusterIdWish">The id for a cluster that has none yet; null for a random one.</param>
+    /// <param name="requestedClusterId">The id for a cluster that has none yet; null for a random one.</param>
     /// <param name="time">For the time stamps in files.</param>
     /// <param name="quorumOptions">The quorum options of the format command; null derives them from the node's properties.</param>
     /// <param name="scramCredentials">The first users of a new cluster, as values of --add-scram.</param>
     /// <exception cref="FormatFailure">Formatting failed; the message is for the user.</exception>
-    public void Format(string? clusterIdWish, TimeProvider time, string[]? quorumOptions = null, string[]? scramCredentials = null)
+    public void Format(string? requestedClusterId, TimeProvider time, string[]? quorumOptions = null, string[]? scramCredentials = null)
     {
         quorumOptions ??= QuorumOptions() ?? throw Failure(_quorum.Refusal);
-        if (_quorum.NeedsClusterId && (StoredClusterId() ?? clusterIdWish) is null)
+        if (_quorum.NeedsClusterId && (StoredClusterId() ?? requestedClusterId) is null)
         {
             throw Failure($"{InitialQuorum.Property} needs CLUSTER_ID, with the same value on every node.");
         }
@@ -42,7 +42,7 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
         var storage = new StorageCommand(TextWriter.Null, refusals, _ => properties, time);
         string[] arguments =
         [
-            "format", "--ignore-formatted", "--cluster-id=" + ClusterId(clusterIdWish), "--config=-", .. quorumOptions,
+            "format", "--ignore-formatted", "--cluster-id=" + ClusterId(requestedClusterId), "--config=-", .. quorumOptions,
             .. (scramCredentials ?? []).Select(credential => "--add-scram=" + credential),
         ];
         if (storage.Run(arguments) != 0)
@@ -53,7 +53,7 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
 
     private FormatFailure Failure(string reason) => new($"Cannot format {string.Join(", ", Unformatted)}: {reason}");
 
-    private string ClusterId(string? wish) => StoredClusterId() ?? wish ?? RandomId.Next().ToString();
+    private string ClusterId(string? requested) => StoredClusterId() ?? requested ?? RandomId.Next().ToString();
 
     private string? StoredClusterId() =>
         _directories.Select(static directory => DirectoryState.Read(directory).Meta?.ClusterId).FirstOrDefault(static id => id is not null);

@@ -52,14 +52,14 @@ internal sealed class DirectoryFormatter(TextWriter output, TimeProvider time)
         output.WriteLine(
             $"Formatting {Kind(plan, isMetadata)} {path} with metadata.version {ReleaseFeatures.NameOf(plan.Features.MetadataVersion)}.");
         var parent = Path.GetDirectoryName(Path.GetFullPath(path));
-        var store = new MappedFileStore(path);
+        var store = new LocalFileStore(path);
         store.CreateDirectory(path);
         if (isMetadata && plan.Node.IsController) WriteBootstrapSnapshot(plan, store);
         new MetaProperties(plan.ClusterId, plan.Node.NodeId, DirectoryId(plan, isMetadata)).Write(store, time.GetUtcNow());
         if (parent is not null) store.SyncDirectory(parent);
     }
 
-    private void WriteBootstrapSnapshot(FormatPlan plan, MappedFileStore store)
+    private void WriteBootstrapSnapshot(FormatPlan plan, LocalFileStore store)
     {
         var directory = Path.Combine(store.Root, MetadataLog);
         store.CreateDirectory(directory);

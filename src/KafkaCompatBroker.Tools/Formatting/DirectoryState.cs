@@ -15,7 +15,7 @@ internal sealed record DirectoryState(string Path, MetaProperties? Meta, string?
         if (!Directory.Exists(path)) return new DirectoryState(path, null, null);
         try
         {
-            return new DirectoryState(path, MetaProperties.Read(new MappedFileStore(path)), null);
+            return new DirectoryState(path, MetaProperties.Read(new LocalFileStore(path)), null);
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or UnauthorizedAccessException)
         {

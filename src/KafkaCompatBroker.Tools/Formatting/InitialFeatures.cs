@@ -11,22 +11,22 @@ internal sealed record InitialFeatures(short MetadataVersion, short KRaftVersion
     /// <exception cref="FormatFailure">The levels do not exist or do not go together.</exception>
     public static InitialFeatures Decide(string? release, IReadOnlyList<string> features, NodeSettings node)
     {
-        var asked = Parse(features);
-        var metadataVersion = DecideMetadataVersion(release, asked, node.AllowsUnstable);
-        asked.Remove(FeatureNames.MetadataVersion);
-        foreach (var name in asked.Keys)
+        var requested = Parse(features);
+        var metadataVersion = DecideMetadataVersion(release, requested, node.AllowsUnstable);
+        requested.Remove(FeatureNames.MetadataVersion);
+        foreach (var name in requested.Keys)
         {
             if (ReleaseFeatures.Known.Contains(name)) continue;
             throw new FormatFailure(
                 $"Unsupported feature: {name}. Supported features are: "
                 + $"{string.Join(", ", ReleaseFeatures.Known.Order(StringComparer.Ordinal))}");
         }
-        var kraftVersion = DecideKRaftVersion(asked, !node.HasStaticVoters);
+        var kraftVersion = DecideKRaftVersion(requested, !node.HasStaticVoters);
         var levels = new SortedDictionary<string, short>(StringComparer.Ordinal);
         foreach (var name in ReleaseFeatures.Known)
         {
             var level = name == FeatureNames.KRaftVersion ? kraftVersion
-                : asked.TryGetValue(name, out var wanted) ? wanted
+                : requested.TryGetValue(name, out var wanted) ? wanted
                 : ReleaseFeatures.DefaultLevel(name, metadataVersion);
             Check(name, level, metadataVersion);
             if (name != FeatureNames.KRaftVersion) levels[name] = level;
@@ -52,10 +52,10 @@ internal sealed record InitialFeatures(short MetadataVersion, short KRaftVersion
         return levels;
     }
 
-    private static short DecideMetadataVersion(string? release, Dictionary<string, short> asked, bool allowUnstable)
+    private static short DecideMetadataVersion(string? release, Dictionary<string, short> requested, bool allowUnstable)
     {
         short? named = release is null ? null : ReleaseFeatures.Parse(release, allowUnstable);
-        if (asked.TryGetValue(FeatureNames.MetadataVersion, out var level))
+        if (requested.TryGetValue(FeatureNames.MetadataVersion, out var level))
         {
             if (named is not null)
             {
@@ -79,9 +79,9 @@ internal sealed record InitialFeatures(short MetadataVersion, short KRaftVersion
         return named ?? (allowUnstable ? ReleaseFeatures.HighestUnstable : ReleaseFeatures.Highest);
     }
 
-    private static short DecideKRaftVersion(Dictionary<string, short> asked, bool isDynamic)
+    private static short DecideKRaftVersion(Dictionary<string, short> requested, bool isDynamic)
     {
-        if (!asked.TryGetValue(FeatureNames.KRaftVersion, out var level)) return (short)(isDynamic ? 1 : 0);
+        if (!requested.TryGetValue(FeatureNames.KRaftVersion, out var level)) return (short)(isDynamic ? 1 : 0);
         if (level == 0 && isDynamic)
         {
             throw new FormatFailure(

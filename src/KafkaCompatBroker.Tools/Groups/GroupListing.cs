@@ -33,7 +33,7 @@ internal static class GroupListing
     {
         try
         {
-            client.Repeat("findAllBrokers", client.Any);
+            client.Retry("findAllBrokers", client.Any);
         }
         catch (TimeoutException)
         {

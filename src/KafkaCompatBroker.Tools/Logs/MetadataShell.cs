@@ -16,7 +16,7 @@ internal sealed class MetadataShell(TextWriter output, ShellNode root)
     // From the root down to the working directory.
     private ShellNode[] _here = [root];
 
-    public void Converse(TextReader input)
+    public void RunInteractive(TextReader input)
     {
         output.WriteLine("Loading...\nStarting...\n[ Kafka Metadata Shell ]");
         List<string> history = [];

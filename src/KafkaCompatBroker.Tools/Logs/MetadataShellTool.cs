@@ -26,7 +26,7 @@ internal static class MetadataShellTool
         {
             MetadataShell shell = new(context.Out, Load(given.Value("snapshot")!));
             if (isOption[false].Any()) shell.Run([.. isOption[false]]);
-            else shell.Converse(new StreamReader(context.Input));
+            else shell.RunInteractive(new StreamReader(context.Input));
             return 0;
         });
     }

@@ -58,7 +58,7 @@ internal static class VerifiableConsumerTool
         source.Member!.PartitionsAssigned += partitions => PrintEvent("partitions_assigned", partitions);
         source.Member.Revoking += partitions => PrintEvent("partitions_revoked", partitions);
         using StopSignals signals = new(context.Stop);
-        client.GivesUp = () => signals.HaveCome;
+        client.ShouldAbort = () => signals.HaveCome;
         context.Event("startup_complete");
         context.LogFailure("Error during processing, terminating consumer process", () =>
         {

@@ -29,7 +29,7 @@ internal static class DeleteRecordsTool
         string? late = null;
         try
         {
-            client.Repeat("deleteRecords", () => Delete(client, offsets, results));
+            client.Retry("deleteRecords", () => Delete(client, offsets, results));
         }
         catch (Exception problem) when (problem is TimeoutException or ServerErrorException)
         {

@@ -127,7 +127,7 @@ internal sealed class RecordPrinter
         _context.Out.Flush();
         using StopSignals signals = _signals = new(_context.Stop);
         _context.LogFailure("Error processing message, terminating consumer process", () => Poll(client, poll));
-        client.GivesUp = null;
+        client.ShouldAbort = null;
         Flush();
         _context.LogFailure("The group could not be left", leave);
         _context.Error.WriteLine($"Processed a total of {_count} messages");
@@ -153,7 +153,7 @@ internal sealed class RecordPrinter
     {
         using ProgressLine progress = new(_context, isWanted: !_context.IsTerminal);
         long lastMs = Environment.TickCount64;
-        client.GivesUp = () => !WantsMore || Environment.TickCount64 - lastMs >= Math.Max(_timeoutMs, JoinMs);
+        client.ShouldAbort = () => !WantsMore || Environment.TickCount64 - lastMs >= Math.Max(_timeoutMs, JoinMs);
         for (long idleMs = 0; WantsMore;)
         {
             int count = poll((int)Math.Clamp(_timeoutMs - idleMs, 0, WaitMs));

@@ -121,7 +121,7 @@ internal sealed class RecordSource
         }
         catch (Exception problem) when (problem is ServerErrorException or TimeoutException)
         {
-            if (problem is TimeoutException) _client.Forget();
+            if (problem is TimeoutException) _client.CloseConnections();
             return problem.Message;
         }
     }
@@ -132,13 +132,13 @@ internal sealed class RecordSource
     {
         _commits &= isAllHandled;
         long deadline = Environment.TickCount64 + (_settings.CloseTimeoutMs ?? CloseTimeoutMs);
-        _client.GivesUp = () => Environment.TickCount64 >= deadline;
+        _client.ShouldAbort = () => Environment.TickCount64 >= deadline;
         if (Member is null) return;
 
         // Without this commit the next run would show the same records again, so it waits for a new coordinator.
         _context.LogFailure("Offsets could not be committed", () =>
         {
-            while (_commits && _hasUncommitted && !_client.GivesUp())
+            while (_commits && _hasUncommitted && !_client.ShouldAbort())
             {
                 _commits = !_client.Attempt(() => Send(_fetcher.Positions.ToDictionary()));
             }

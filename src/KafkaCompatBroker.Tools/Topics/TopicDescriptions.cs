@@ -59,7 +59,7 @@ internal static class TopicDescriptions
     /// <summary>Describes topics in the order of their names, with as many requests as the partition limit needs.</summary>
     public static List<DescribedTopic> Describe(ClusterClient client, IReadOnlyCollection<string> names, int partitionsMax = PartitionsMax)
     {
-        if (!client.Repeat("describeTopics", () => client.Any().Serves(ApiKey.DescribeTopicPartitions)))
+        if (!client.Retry("describeTopics", () => client.Any().Serves(ApiKey.DescribeTopicPartitions)))
         {
             return [.. client.Metadata("describeTopics", names).Topics.Select(FromMetadata)
                 .OrderBy(static topic => topic.Name, StringComparer.Ordinal)];

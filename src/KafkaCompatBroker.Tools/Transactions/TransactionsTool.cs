@@ -63,7 +63,7 @@ internal static class TransactionsTool
     public static Dictionary<TopicPartition, Producer[]> Producers(ClusterClient client, IReadOnlyCollection<TopicPartition> partitions,
         int? broker)
     {
-        return client.Repeat("describeProducers", () =>
+        return client.Retry("describeProducers", () =>
         {
             Dictionary<TopicPartition, int> leaders =
                 client.Leaders("describeProducers", partitions.Select(static partition => partition.Topic));

@@ -62,7 +62,7 @@ internal sealed class ConsoleListener
         {
             if (node.Https is { } https && https.Name == named)
             {
-                return https.Tls!.AsksForCertificates ? https : throw RefusedCallException.Forbidden(
+                return https.Tls!.RequestsCertificates ? https : throw RefusedCallException.Forbidden(
                     $"{ConsoleConfig.ListenerProperty}={named} needs listener.name.http.ssl.client.auth=requested or required.");
             }
 
@@ -72,7 +72,7 @@ internal sealed class ConsoleListener
 
         // Closed listeners count, too: one that is just being moved must not open the console for a moment.
         bool isSecured = node.Authorizer is not null
-            || node.Listeners.Any(static listener => listener.Sasl is not null || listener.Tls is { AsksForCertificates: true });
+            || node.Listeners.Any(static listener => listener.Sasl is not null || listener.Tls is { RequestsCertificates: true });
         ListenerIdentity? chosen = isSecured ? usable.Find(static listener => listener.Sasl is not null) : usable.LastOrDefault();
         return chosen ?? throw RefusedCallException.Forbidden(
             "This cluster is secured, and this broker has no listener where a password or a token is enough. Add one with SASL, or set "

@@ -29,9 +29,9 @@ internal static class Credentials
             {
                 // Not awaited: an issuer's new keys count from the next attempt on.
                 _ = listener.PrepareFor(client.Mechanism, message);
-                SaslStep step = exchange.Take(message);
-                if (step.Identity is not null || step.Refusal is not null) return step.Identity;
-                message = client.Next(step.Answer);
+                SaslStep step = exchange.Evaluate(message);
+                if (step.Identity is not null || step.ErrorMessage is not null) return step.Identity;
+                message = client.Next(step.Response);
             }
         }
         catch (FormatException)

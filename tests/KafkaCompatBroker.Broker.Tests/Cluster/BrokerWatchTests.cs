@@ -19,18 +19,18 @@ public sealed class BrokerWatchTests
     public async Task Only_a_broker_that_disconnected_and_stopped_listening_is_fenced()
     {
         await using TestBroker node = await TestBroker.StartAsync(LongSessions);
-        using PlayedFollower neverReached = await PlayedFollower.StartAsync(2, node);
-        using PlayedFollower listening = await PlayedFollower.StartAsync(3, node, listens: true);
-        using PlayedFollower connected = await PlayedFollower.StartAsync(4, node, listens: true);
-        using PlayedFollower dead = await PlayedFollower.StartAsync(5, node, listens: true);
-        using PlayedFollower proxied = await PlayedFollower.StartAsync(6, node, listens: true, isBehindProxy: true);
-        await Task.WhenAll(KnockAsync(listening), KnockAsync(connected), KnockAsync(dead));
+        using FakeFollower neverReached = await FakeFollower.StartAsync(2, node);
+        using FakeFollower listening = await FakeFollower.StartAsync(3, node, listens: true);
+        using FakeFollower connected = await FakeFollower.StartAsync(4, node, listens: true);
+        using FakeFollower dead = await FakeFollower.StartAsync(5, node, listens: true);
+        using FakeFollower proxied = await FakeFollower.StartAsync(6, node, listens: true, isBehindProxy: true);
+        await Task.WhenAll(AcceptProbeAsync(listening), AcceptProbeAsync(connected), AcceptProbeAsync(dead));
 
         proxied.Dispose();
-        neverReached.HangUp();
+        neverReached.Disconnect();
         connected.Listener.Dispose();
-        listening.HangUp();
-        for (int knock = 0; knock < 3; knock++) await KnockAsync(listening);
+        listening.Disconnect();
+        for (int knock = 0; knock < 3; knock++) await AcceptProbeAsync(listening);
         dead.Dispose();
 
         Assert.Equal((int[])[1, 2, 3, 4, 6], await BrokersWithoutAsync(node, dead.Id));
@@ -55,7 +55,7 @@ public sealed class BrokerWatchTests
     {
         await using TestBroker node = await TestBroker.StartAsync(
             new Dictionary<string, string> { ["broker.session.timeout.ms"] = "1500", ["broker.early.fencing.enable"] = "false" });
-        using PlayedFollower silent = await PlayedFollower.StartAsync(2, node, listens: true);
+        using FakeFollower silent = await FakeFollower.StartAsync(2, node, listens: true);
 
         await BrokersWithoutAsync(node, silent.Id);
 
@@ -65,7 +65,7 @@ public sealed class BrokerWatchTests
     [Fact]
     public async Task Next_controller_fences_a_broker_that_died_with_the_last_and_the_others_stop_without_quorum()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, PatientVoters.Properties(LongSessions));
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, LongTimeoutVoters.Properties(LongSessions));
         // The next controller watches only the brokers that it has seen alive.
         foreach (TestBroker node in quorum.Nodes) await UntilAsync(() => BrokersAsync(node), static ids => ids.Length == 3);
         using TestClient client = await quorum.Nodes[0].ConnectAsync();
@@ -86,8 +86,8 @@ public sealed class BrokerWatchTests
     public async Task A_just_fenced_broker_is_still_listed_for_librdkafka_producers(string software, bool isNamed)
     {
         await using TestBroker node = await TestBroker.StartAsync(LongSessions);
-        using PlayedFollower dead = await PlayedFollower.StartAsync(2, node, listens: true);
-        await KnockAsync(dead);
+        using FakeFollower dead = await FakeFollower.StartAsync(2, node, listens: true);
+        await AcceptProbeAsync(dead);
         using TestClient client = await node.ConnectAsync();
         await client.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
             new() { ClientSoftwareName = software, ClientSoftwareVersion = "2.15.1" }, 3);
@@ -102,7 +102,7 @@ public sealed class BrokerWatchTests
         Assert.Equal(1, Assert.Single(ofCluster.Brokers).NodeId);
     }
 
-    private static async Task KnockAsync(PlayedFollower broker) => (await broker.Listener.AcceptAsync().WaitAsync(Deadline)).Dispose();
+    private static async Task AcceptProbeAsync(FakeFollower broker) => (await broker.Listener.AcceptAsync().WaitAsync(Deadline)).Dispose();
 
     private static Task<int[]> BrokersWithoutAsync(TestBroker node, int gone) =>
         UntilAsync(() => BrokersAsync(node), ids => !ids.Contains(gone), _ => $"broker {gone} is not fenced");
@@ -110,7 +110,7 @@ public sealed class BrokerWatchTests
     private static async Task<int[]> BrokersAsync(TestBroker node)
     {
         using TestClient client = await node.ConnectAsync();
-        MetadataResponse answer = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 12);
-        return [.. answer.Brokers.Select(static broker => broker.NodeId)];
+        MetadataResponse response = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 12);
+        return [.. response.Brokers.Select(static broker => broker.NodeId)];
     }
 }

@@ -16,16 +16,16 @@ public sealed class ControllerChannelTests
     public async Task A_call_that_waits_for_a_leader_resumes_when_one_is_elected()
     {
         QuorumEndpoints endpoints = new(QuorumAddresses.ParseVoters([]), [], "CONTROLLER", NodeSecurity.None, link: null);
-        using ControllerChannel channel = new(endpoints, nodeId: 1, "test", new StandingTime());
-        BrokerHeartbeatResponse answer = new();
+        using ControllerChannel channel = new(endpoints, nodeId: 1, "test", new NeverFiringTimeProvider());
+        BrokerHeartbeatResponse response = new();
         Task<BrokerHeartbeatResponse> call = channel.CallAsync(
-            static () => new BrokerHeartbeatRequest(), () => Task.FromResult(answer), static one => one.ErrorCode, TimeSpan.FromHours(1),
+            static () => new BrokerHeartbeatRequest(), () => Task.FromResult(response), static one => one.ErrorCode, TimeSpan.FromHours(1),
             CancellationToken.None);
         Assert.False(call.IsCompleted);
 
         endpoints.LeaderIs(1);
 
-        Assert.Same(answer, await call.WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.Same(response, await call.WaitAsync(TimeSpan.FromMinutes(1)));
     }
 
     [Fact]

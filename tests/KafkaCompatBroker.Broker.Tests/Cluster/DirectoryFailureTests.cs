@@ -18,7 +18,7 @@ public sealed class DirectoryFailureTests
     [Fact]
     public async Task Replicas_of_a_failed_directory_get_other_leaders_and_the_rest_stay()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(2, isDynamic: true, PatientVoters.Properties(TwoDirectories));
+        await using TestQuorum quorum = await TestQuorum.StartAsync(2, isDynamic: true, LongTimeoutVoters.Properties(TwoDirectories));
         TestBroker first = quorum.Nodes[0];
         await CreateAsync(first, "t", [.. Enumerable.Range(0, Partitions).Select(static _ => (int[])[1, 2])]);
         using TestClient other = await quorum.Nodes[1].ConnectAsync();
@@ -174,8 +174,8 @@ public sealed class DirectoryFailureTests
     {
         await UntilAsync(
             () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = topic }] }, 9),
-            answer => answer.Topics[0].Partitions is { Length: Partitions } partitions && partitions.All(isRight),
-            static answer => string.Join(" | ", answer.Topics[0].Partitions.Select(static one =>
+            response => response.Topics[0].Partitions is { Length: Partitions } partitions && partitions.All(isRight),
+            static response => string.Join(" | ", response.Topics[0].Partitions.Select(static one =>
                 $"{one.PartitionIndex}: leader {one.LeaderId}, in sync {string.Join(',', one.IsrNodes)}, offline "
                 + $"{string.Join(',', one.OfflineReplicas)}")));
     }

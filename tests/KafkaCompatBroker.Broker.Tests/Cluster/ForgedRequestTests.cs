@@ -16,17 +16,17 @@ public class ForgedRequestTests
     [Fact]
     public async Task Forged_requests_neither_stop_a_node_nor_change_the_quorum()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, PatientVoters.Properties());
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, LongTimeoutVoters.Properties());
         await quorum.Nodes[0].CreateTopicAsync("before");
         DescribeQuorumResponse.PartitionData before = await DescribeAsync(quorum.Nodes[0]);
         foreach (TestBroker node in quorum.Nodes)
         {
             using TestClient client = await TestClient.ConnectAsync(node.Server.Endpoints["CONTROLLER"].Port);
-            await AskForVotesAsync(client, quorum.ClusterId, before);
-            await AskForSnapshotsAsync(client, quorum.ClusterId, before.LeaderEpoch);
+            await SendVoteRequestsAsync(client, quorum.ClusterId, before);
+            await SendSnapshotRequestsAsync(client, quorum.ClusterId, before.LeaderEpoch);
             await FollowAsync(client, quorum.ClusterId, before.LeaderEpoch);
-            await AskForVotersAsync(client, quorum.ClusterId, before);
-            await KnockAtClientsDoorAsync(node, quorum.ClusterId);
+            await SendVoterChangesAsync(client, quorum.ClusterId, before);
+            await AssertClientListenerRefusesAsync(node, quorum.ClusterId);
         }
 
         DescribeQuorumResponse.PartitionData after = await DescribeAsync(quorum.Nodes[0]);
@@ -38,11 +38,11 @@ public class ForgedRequestTests
         await quorum.Nodes[2].CreateTopicAsync("after");
     }
 
-    private static async Task AskForVotesAsync(TestClient client, string clusterId, DescribeQuorumResponse.PartitionData quorum)
+    private static async Task SendVoteRequestsAsync(TestClient client, string clusterId, DescribeQuorumResponse.PartitionData quorum)
     {
         foreach (bool isPreVote in (bool[])[false, true])
         {
-            VoteResponse answer = await client.CallAsync<VoteRequest, VoteResponse>(
+            VoteResponse response = await client.CallAsync<VoteRequest, VoteResponse>(
                 new()
                 {
                     ClusterId = clusterId,
@@ -67,8 +67,8 @@ public class ForgedRequestTests
                     ],
                 },
                 2);
-            Assert.False(answer.Topics[0].Partitions[0].VoteGranted);
-            Assert.Equal(quorum.LeaderEpoch, answer.Topics[0].Partitions[0].LeaderEpoch);
+            Assert.False(response.Topics[0].Partitions[0].VoteGranted);
+            Assert.Equal(quorum.LeaderEpoch, response.Topics[0].Partitions[0].LeaderEpoch);
         }
 
         VoteRequest.TopicData[] many =
@@ -89,7 +89,7 @@ public class ForgedRequestTests
         }
     }
 
-    private static async Task AskForSnapshotsAsync(TestClient client, string clusterId, int epoch)
+    private static async Task SendSnapshotRequestsAsync(TestClient client, string clusterId, int epoch)
     {
         FetchSnapshotRequest.TopicSnapshot[][] odd =
             [[], [new() { Name = Log }], [new() { Name = "other", Partitions = [new()] }],
@@ -105,7 +105,7 @@ public class ForgedRequestTests
         foreach ((long offset, long position, int bytesMax) in ((long, long, int)[])[(-1, 0, 1), (long.MaxValue, 0, int.MaxValue),
             (0, -1, int.MinValue), (0, long.MaxValue, 0)])
         {
-            FetchSnapshotResponse answer = await client.CallAsync<FetchSnapshotRequest, FetchSnapshotResponse>(
+            FetchSnapshotResponse response = await client.CallAsync<FetchSnapshotRequest, FetchSnapshotResponse>(
                 new()
                 {
                     ClusterId = clusterId,
@@ -118,7 +118,7 @@ public class ForgedRequestTests
                         }] }],
                 },
                 1);
-            Assert.NotEqual(ErrorCode.None, answer.Topics[0].Partitions[0].ErrorCode);
+            Assert.NotEqual(ErrorCode.None, response.Topics[0].Partitions[0].ErrorCode);
         }
     }
 
@@ -127,7 +127,7 @@ public class ForgedRequestTests
         foreach ((int ofLeader, long offset, int lastEpoch) in ((int, long, int)[])[(int.MaxValue, 0, 0), (-1, 0, 0), (epoch, -1, 0),
             (epoch, long.MinValue, epoch), (epoch, 5, int.MaxValue)])
         {
-            FetchResponse answer = await client.CallAsync<FetchRequest, FetchResponse>(
+            FetchResponse response = await client.CallAsync<FetchRequest, FetchResponse>(
                 new()
                 {
                     ClusterId = clusterId,
@@ -141,7 +141,7 @@ public class ForgedRequestTests
                         }],
                 },
                 17);
-            Assert.NotEqual(ErrorCode.None, answer.Responses[0].Partitions[0].ErrorCode);
+            Assert.NotEqual(ErrorCode.None, response.Responses[0].Partitions[0].ErrorCode);
         }
 
         Assert.Equal(
@@ -151,7 +151,7 @@ public class ForgedRequestTests
             (await client.CallAsync<FetchRequest, FetchResponse>(new() { ClusterId = "another" }, 17)).ErrorCode);
     }
 
-    private static async Task AskForVotersAsync(TestClient client, string clusterId, DescribeQuorumResponse.PartitionData quorum)
+    private static async Task SendVoterChangesAsync(TestClient client, string clusterId, DescribeQuorumResponse.PartitionData quorum)
     {
         UpdateRaftVoterRequest update = new()
         {
@@ -170,7 +170,7 @@ public class ForgedRequestTests
     }
 
     /// <summary>A client listener does not serve quorum requests: it closes the connection.</summary>
-    private static async Task KnockAtClientsDoorAsync(TestBroker node, string clusterId)
+    private static async Task AssertClientListenerRefusesAsync(TestBroker node, string clusterId)
     {
         await RefusedAsync(new VoteRequest { ClusterId = clusterId }, 2);
         await RefusedAsync(new BeginQuorumEpochRequest { ClusterId = clusterId }, 1);
@@ -190,8 +190,8 @@ public class ForgedRequestTests
     private static async Task<DescribeQuorumResponse.PartitionData> DescribeAsync(TestBroker node)
     {
         using TestClient client = await node.ConnectAsync();
-        DescribeQuorumResponse answer = await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
+        DescribeQuorumResponse response = await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
             new() { Topics = [new() { TopicName = Log, Partitions = [new() { PartitionIndex = 0 }] }] }, 2);
-        return answer.Topics[0].Partitions[0];
+        return response.Topics[0].Partitions[0];
     }
 }

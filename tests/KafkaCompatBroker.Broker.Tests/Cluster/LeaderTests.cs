@@ -16,7 +16,7 @@ public sealed class LeaderTests : IAsyncLifetime
     private readonly LineLog _log = new();
     private TestBroker _node = null!;
     private TestClient _client = null!;
-    private PlayedFollower _follower = null!;
+    private FakeFollower _follower = null!;
     private Uuid _topic;
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -103,12 +103,12 @@ public sealed class LeaderTests : IAsyncLifetime
     public async Task Fenced_broker_replicates_but_does_not_join_the_ISR()
     {
         await StartAsync();
-        await _follower.BeatAsync(wantsFence: true);
+        await _follower.HeartbeatAsync(wantsFence: true);
         Assert.Equal("1", await UntilIsrAsync(1));
 
         Assert.Equal(ErrorCode.None, (await _follower.FetchAsync(_topic, 0)).ErrorCode);
         Assert.Equal("1", await IsrAsync());
-        await _follower.BeatAsync();
+        await _follower.HeartbeatAsync();
         await _follower.FetchAsync(_topic, 0);
 
         Assert.Equal("1,2", await UntilIsrAsync(2));
@@ -126,8 +126,8 @@ public sealed class LeaderTests : IAsyncLifetime
         Task<DeleteRecordsResponse.DeleteRecordsPartitionResult> deletion = DeleteAsync(2, timeoutMs: 60_000);
         while (!deletion.IsCompleted)
         {
-            FetchResponse.PartitionData answer = await _follower.FetchAsync(_topic, 3, logStart: 0);
-            await _follower.FetchAsync(_topic, 3, logStart: answer.LogStartOffset);
+            FetchResponse.PartitionData response = await _follower.FetchAsync(_topic, 3, logStart: 0);
+            await _follower.FetchAsync(_topic, 3, logStart: response.LogStartOffset);
         }
 
         Assert.Equal((ErrorCode.None, 2), ((await deletion).ErrorCode, (await deletion).LowWatermark));
@@ -143,7 +143,7 @@ public sealed class LeaderTests : IAsyncLifetime
         Assert.NotEqual(0, Size(await _follower.FetchAsync(_topic, 0)));
         Assert.NotEqual(0, Size(await _follower.FetchAsync(_topic, 0)));
 
-        await _follower.BeatAsync(wantsFence: true);
+        await _follower.HeartbeatAsync(wantsFence: true);
         await UntilIsrAsync(1);
         Assert.Equal(0, Size(await _follower.FetchAsync(_topic, 0)));
 
@@ -155,10 +155,10 @@ public sealed class LeaderTests : IAsyncLifetime
         Assert.NotEqual(0, Size(await _follower.FetchAsync(_topic, 0)));
     }
 
-    private static int Size(FetchResponse.PartitionData answer)
+    private static int Size(FetchResponse.PartitionData response)
     {
-        Assert.Equal(ErrorCode.None, answer.ErrorCode);
-        return answer.Records?.Length ?? 0;
+        Assert.Equal(ErrorCode.None, response.ErrorCode);
+        return response.Records?.Length ?? 0;
     }
 
     private async Task ConfigureAsync(sbyte resourceType, string name, string property, string? value)
@@ -227,7 +227,7 @@ public sealed class LeaderTests : IAsyncLifetime
             ["http.listener"] = "127.0.0.1:0",
         }, _log);
         _client = await _node.ConnectAsync();
-        _follower = await PlayedFollower.StartAsync(FollowerId, _node);
+        _follower = await FakeFollower.StartAsync(FollowerId, _node);
         CreateTopicsResponse created = await _client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
             new()
             {

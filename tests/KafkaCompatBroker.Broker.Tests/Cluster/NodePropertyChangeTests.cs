@@ -57,7 +57,7 @@ public sealed class NodePropertyChangeTests : IAsyncLifetime
         DescribeConfigsResponse described = await UntilAsync(
             () => client.CallAsync<DescribeConfigsRequest, DescribeConfigsResponse>(
                 new() { Resources = [new() { ResourceType = BrokerResource, ResourceName = node, ConfigurationKeys = [name] }] }, 4),
-            answer => answer.Results[0].Configs.Any(one => one.Value == value));
+            response => response.Results[0].Configs.Any(one => one.Value == value));
         return described.Results[0].Configs[0];
     }
 }

@@ -10,7 +10,7 @@ public class QuorumTests
     [InlineData(true)]
     public async Task Three_voters_form_one_cluster_that_survives_the_loss_of_each_leader(bool isDynamic)
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic, PatientVoters.Properties());
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic, LongTimeoutVoters.Properties());
         for (int round = 0; round < 3; round++)
         {
             foreach (TestBroker node in quorum.Nodes) await node.CreateTopicAsync($"topic-{round}-{node.Server.NodeId}", partitions: 3);
@@ -30,8 +30,8 @@ public class QuorumTests
     [Fact]
     public async Task Controllers_are_added_and_removed_as_voters()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, PatientVoters.Properties());
-        TestBroker second = quorum.Prepare(PatientVoters.Properties());
+        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, LongTimeoutVoters.Properties());
+        TestBroker second = quorum.Prepare(LongTimeoutVoters.Properties());
         await second.RunAsync();
         DescribeQuorumResponse.ReplicaState joining = await ObserverAsync(quorum.Nodes[0], 2);
         using TestClient client = await second.ConnectAsync();
@@ -101,7 +101,7 @@ public class QuorumTests
     [Fact]
     public async Task Requests_from_unknown_nodes_neither_stop_a_node_nor_depose_the_leader()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, PatientVoters.Properties());
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, LongTimeoutVoters.Properties());
         DescribeQuorumResponse.PartitionData before = await DescribeAsync(quorum.Nodes[0]);
         foreach (TestBroker node in quorum.Nodes)
         {
@@ -161,8 +161,8 @@ public class QuorumTests
     private static async Task<DescribeQuorumResponse.PartitionData> DescribeAsync(TestBroker node)
     {
         using TestClient client = await node.ConnectAsync();
-        DescribeQuorumResponse answer = await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
+        DescribeQuorumResponse response = await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
             new() { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new() { PartitionIndex = 0 }] }] }, 2);
-        return answer.Topics[0].Partitions[0];
+        return response.Topics[0].Partitions[0];
     }
 }

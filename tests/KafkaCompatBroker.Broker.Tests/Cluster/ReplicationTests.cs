@@ -338,9 +338,9 @@ public sealed class ReplicationTests
         using TestClient client = await broker.ConnectAsync();
         await UntilAsync(async () =>
         {
-            MetadataResponse answer = await client.CallAsync<MetadataRequest, MetadataResponse>(
+            MetadataResponse response = await client.CallAsync<MetadataRequest, MetadataResponse>(
                 new() { Topics = [new() { Name = topic }] }, 12);
-            return answer.Topics[0].Partitions.Single(one => one.PartitionIndex == partition).IsrNodes.Length == count;
+            return response.Topics[0].Partitions.Single(one => one.PartitionIndex == partition).IsrNodes.Length == count;
         });
     }
 

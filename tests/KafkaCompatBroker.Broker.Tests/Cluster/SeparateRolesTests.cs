@@ -51,10 +51,10 @@ public class SeparateRolesTests
         foreach (TestBroker broker in cluster.Brokers)
         {
             using TestClient client = await broker.ConnectAsync();
-            InitProducerIdResponse answer = await client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(
+            InitProducerIdResponse response = await client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(
                 new() { TransactionalId = null, TransactionTimeoutMs = 1000 }, 4);
-            Assert.Equal(ErrorCode.None, answer.ErrorCode);
-            producerIds.Add(answer.ProducerId);
+            Assert.Equal(ErrorCode.None, response.ErrorCode);
+            producerIds.Add(response.ProducerId);
         }
 
         Assert.Equal(2, producerIds.Distinct().Count());
@@ -83,11 +83,11 @@ public class SeparateRolesTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(0);
         using TestClient client = await TestClient.ConnectAsync(cluster.ControllerPort);
-        FetchResponse answer = await client.CallAsync<FetchRequest, FetchResponse>(
+        FetchResponse response = await client.CallAsync<FetchRequest, FetchResponse>(
             new() { ClusterId = "another", Topics = [new() { TopicId = Uuid.One, Partitions = [new()] }] }, 17);
-        Assert.Equal(ErrorCode.InconsistentClusterId, answer.ErrorCode);
-        answer = await client.CallAsync<FetchRequest, FetchResponse>(new(), 17);
-        Assert.Equal(ErrorCode.InvalidRequest, answer.ErrorCode);
+        Assert.Equal(ErrorCode.InconsistentClusterId, response.ErrorCode);
+        response = await client.CallAsync<FetchRequest, FetchResponse>(new(), 17);
+        Assert.Equal(ErrorCode.InvalidRequest, response.ErrorCode);
     }
 
     [Fact]
@@ -95,28 +95,28 @@ public class SeparateRolesTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(0);
         using TestClient client = await TestClient.ConnectAsync(cluster.ControllerPort);
-        EnvelopeResponse answer = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
+        EnvelopeResponse response = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
             new() { RequestData = new byte[] { 0, 19, 0 }, RequestPrincipal = null }, 0);
-        Assert.Equal(ErrorCode.InvalidRequest, answer.ErrorCode);
-        answer = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
+        Assert.Equal(ErrorCode.InvalidRequest, response.ErrorCode);
+        response = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
             new() { RequestData = new byte[] { 0, 19, 0, 99, 0, 0, 0, 1 }, RequestPrincipal = null }, 0);
-        Assert.Equal(ErrorCode.UnsupportedVersion, answer.ErrorCode);
-        answer = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
+        Assert.Equal(ErrorCode.UnsupportedVersion, response.ErrorCode);
+        response = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
             new() { RequestData = new byte[] { 0, 3, 0, 12, 0, 0, 0, 1 }, RequestPrincipal = null }, 0);
-        Assert.Equal(ErrorCode.InvalidRequest, answer.ErrorCode);
-        answer = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
+        Assert.Equal(ErrorCode.InvalidRequest, response.ErrorCode);
+        response = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
             new() { RequestData = new byte[] { 0, 19, 0, 7, 0, 0, 0, 1 }, RequestPrincipal = new byte[] { 0, 9 } }, 0);
-        Assert.Equal(ErrorCode.PrincipalDeserializationFailure, answer.ErrorCode);
+        Assert.Equal(ErrorCode.PrincipalDeserializationFailure, response.ErrorCode);
     }
 
     /// <summary>The topic's partitions, once this broker knows a leader for each.</summary>
     private static async Task<MetadataResponse.MetadataResponsePartition[]> LedAsync(TestBroker broker)
     {
         using TestClient client = await broker.ConnectAsync();
-        MetadataResponse answer = await UntilAsync(
+        MetadataResponse response = await UntilAsync(
             () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = Topic }] }, MetadataVersion),
-            static answer => answer.Topics[0].Partitions is { Length: Partitions } all && all.All(static one => one.LeaderId > 0));
-        return answer.Topics[0].Partitions;
+            static response => response.Topics[0].Partitions is { Length: Partitions } all && all.All(static one => one.LeaderId > 0));
+        return response.Topics[0].Partitions;
     }
 
     private static async Task ProduceAsync(TestCluster cluster, MetadataResponse.MetadataResponsePartition partition, string value)
@@ -124,7 +124,7 @@ public class SeparateRolesTests
         using TestClient client = await cluster.Brokers[partition.LeaderId - 1].ConnectAsync();
         await UntilAsync(async () =>
         {
-            ProduceResponse answer = await client.CallAsync<ProduceRequest, ProduceResponse>(
+            ProduceResponse response = await client.CallAsync<ProduceRequest, ProduceResponse>(
                 new()
                 {
                     Acks = -1,
@@ -133,7 +133,7 @@ public class SeparateRolesTests
                         [new() { Name = Topic, PartitionData = [new() { Index = partition.PartitionIndex, Records = Batches.Of(value) }] }],
                 },
                 9);
-            ErrorCode error = answer.Responses[0].PartitionResponses[0].ErrorCode;
+            ErrorCode error = response.Responses[0].PartitionResponses[0].ErrorCode;
             // Brokers learn of a topic one after the other.
             Assert.Contains(error, (ErrorCode[])[ErrorCode.None, ErrorCode.UnknownTopicOrPartition, ErrorCode.NotLeaderOrFollower]);
             return error == ErrorCode.None;

@@ -30,7 +30,7 @@ public class UpgradeTests
         await node.CreateTopicAsync("after", 2);
 
         // The broker registers its directory, and then assigns all four replicas to it.
-        Uuid directory = MetaProperties.Read(new MappedFileStore(Path.Combine(node.Directory, "data")))!.DirectoryId!.Value;
+        Uuid directory = MetaProperties.Read(new LocalFileStore(Path.Combine(node.Directory, "data")))!.DirectoryId!.Value;
         await UntilAsync(() => Mentions(log, directory) >= 5);
         MetadataResponse metadata = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);
         Assert.Equal(2, metadata.Topics.Length);

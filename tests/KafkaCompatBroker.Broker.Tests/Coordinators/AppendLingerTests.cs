@@ -27,7 +27,7 @@ public sealed class AppendLingerTests : CoordinatorTests
 
         await CommitOfTransactionAsync();
 
-        Assert.Equal(new long[] { 1, 2, 2 }, await Task.WhenAll(first, second, read).WaitAsync(PatienceMax));
+        Assert.Equal(new long[] { 1, 2, 2 }, await Task.WhenAll(first, second, read).WaitAsync(WaitTimeout));
         Assert.Equal([2, 1], RecordsOfBatches());
     }
 
@@ -37,7 +37,7 @@ public sealed class AppendLingerTests : CoordinatorTests
         AppendLingerMs = 20;
         await LeadAsync();
 
-        Assert.Equal(new long[] { 1, 2 }, await Task.WhenAll(CommitAsync("g", 1), CommitAsync("h", 2)).WaitAsync(PatienceMax));
+        Assert.Equal(new long[] { 1, 2 }, await Task.WhenAll(CommitAsync("g", 1), CommitAsync("h", 2)).WaitAsync(WaitTimeout));
         Assert.Equal(2, Log.LogEndOffset);
     }
 
@@ -49,19 +49,19 @@ public sealed class AppendLingerTests : CoordinatorTests
         await LeadAsync();
         using ManualResetEventSlim isFull = new();
         using ManualResetEventSlim isInside = new();
-        Task<ShardAnswer<Seen>> held = Task.Run(() => AskAsync((shard, step, reply) =>
+        Task<ShardResult<Seen>> held = Task.Run(() => SubmitAsync((shard, step, reply) =>
         {
             isInside.Set();
-            isFull.Wait(PatienceMax);
+            isFull.Wait(WaitTimeout);
             shard.Fetch(step, "g", reply);
         }));
-        Assert.True(isInside.Wait(PatienceMax));
+        Assert.True(isInside.Wait(WaitTimeout));
 
         Task<long>[] commits = [.. Enumerable.Range(1, Count).Select(offset => CommitAsync("g", offset))];
         isFull.Set();
 
-        Assert.Equal(Enumerable.Range(1, Count).Select(offset => (long)offset), await Task.WhenAll(commits).WaitAsync(PatienceMax));
-        Assert.Equal(-1, (await held.WaitAsync(PatienceMax)).Response!.Offset);
+        Assert.Equal(Enumerable.Range(1, Count).Select(offset => (long)offset), await Task.WhenAll(commits).WaitAsync(WaitTimeout));
+        Assert.Equal(-1, (await held.WaitAsync(WaitTimeout)).Response!.Offset);
         Assert.Equal([Count], RecordsOfBatches());
         Assert.Equal(Count, await OffsetAsync("g"));
     }
@@ -89,9 +89,9 @@ public sealed class AppendLingerTests : CoordinatorTests
         await LeadAsync();
         Task<long> kept = CommitAsync("kept", 5);
         Task<long> replaced = CommitAsync("kept", 6);
-        Task<ShardAnswer<Seen>> gone = AskAsync((_, step, reply) => OffsetsShard.Delete(step, "gone", reply));
+        Task<ShardResult<Seen>> gone = SubmitAsync((_, step, reply) => OffsetsShard.Delete(step, "gone", reply));
         await CommitOfTransactionAsync();
-        await Task.WhenAll(kept, replaced, gone).WaitAsync(PatienceMax);
+        await Task.WhenAll(kept, replaced, gone).WaitAsync(WaitTimeout);
 
         Images.Publish(Partition(Local, epoch: 1));
 
@@ -110,7 +110,7 @@ public sealed class AppendLingerTests : CoordinatorTests
 
         Assert.Equal(ErrorCode.None, await Runtime!.WriteMarkerAsync(0, new TransactionMarker(1, 0, 4, IsCommit: true)));
 
-        Assert.Equal(5, await commit.WaitAsync(PatienceMax));
+        Assert.Equal(5, await commit.WaitAsync(WaitTimeout));
         Assert.Equal([1, 1, 1], RecordsOfBatches());
     }
 
@@ -122,12 +122,12 @@ public sealed class AppendLingerTests : CoordinatorTests
         await LeadAsync();
         Task<long>[] commits = [.. Enumerable.Range(0, 4).Select(number => CommitAsync(new string((char)('a' + number), 2_000), number))];
 
-        Assert.Equal(new long[] { 0, 1 }, await Task.WhenAll(commits[..2]).WaitAsync(PatienceMax));
+        Assert.Equal(new long[] { 0, 1 }, await Task.WhenAll(commits[..2]).WaitAsync(WaitTimeout));
         Assert.False(commits[2].IsCompleted || commits[3].IsCompleted);
         Assert.Equal(
             ErrorCode.UnknownServerError,
-            (await AskAsync((_, step, reply) => OffsetsShard.Commit(step, new string('n', 6_000), 5, reply))).Error);
-        Assert.Equal(new long[] { 2, 3 }, await Task.WhenAll(commits[2..]).WaitAsync(PatienceMax));
+            (await SubmitAsync((_, step, reply) => OffsetsShard.Commit(step, new string('n', 6_000), 5, reply))).Error);
+        Assert.Equal(new long[] { 2, 3 }, await Task.WhenAll(commits[2..]).WaitAsync(WaitTimeout));
         Assert.Equal([2, 2], RecordsOfBatches());
     }
 
@@ -137,15 +137,15 @@ public sealed class AppendLingerTests : CoordinatorTests
         AppendLingerMs = LongMs;
         Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other), MinInSync(2));
         await LeadAsync();
-        Task<ShardAnswer<Seen>> commit = AskAsync((_, step, reply) => OffsetsShard.Commit(step, "g", 5, reply));
-        Task<ShardAnswer<Seen>> read = FetchAsync("g");
+        Task<ShardResult<Seen>> commit = SubmitAsync((_, step, reply) => OffsetsShard.Commit(step, "g", 5, reply));
+        Task<ShardResult<Seen>> read = FetchAsync("g");
         Images.Publish(Partition(Local, epoch: 0, partitionEpoch: 1, isr: [Local], Local, Other));
 
         Assert.NotEqual(
-            ErrorCode.None, (await AskAsync((_, step, reply) => OffsetsShard.Commit(step, "g", 9, reply, producerId: 1))).Error);
+            ErrorCode.None, (await SubmitAsync((_, step, reply) => OffsetsShard.Commit(step, "g", 9, reply, producerId: 1))).Error);
 
-        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await commit.WaitAsync(PatienceMax)).Error);
-        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await read.WaitAsync(PatienceMax)).Error);
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await commit.WaitAsync(WaitTimeout)).Error);
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await read.WaitAsync(WaitTimeout)).Error);
         Assert.Equal(-1, await OffsetAsync("g"));
         Assert.Equal(2, Shards.Count);
         Assert.Empty(RecordsOfBatches());
@@ -160,7 +160,7 @@ public sealed class AppendLingerTests : CoordinatorTests
         Images.Publish(Partition(Local, epoch: 0, partitionEpoch: 1, isr: [Local], Local, Other));
 
         Assert.Equal(
-            ErrorCode.CoordinatorNotAvailable, (await AskAsync((_, step, reply) => OffsetsShard.Commit(step, "g", 5, reply))).Error);
+            ErrorCode.CoordinatorNotAvailable, (await SubmitAsync((_, step, reply) => OffsetsShard.Commit(step, "g", 5, reply))).Error);
         Assert.Equal(-1, await OffsetAsync("g"));
         Assert.Single(Shards);
     }
@@ -170,11 +170,11 @@ public sealed class AppendLingerTests : CoordinatorTests
     {
         AppendLingerMs = LongMs;
         await LeadAsync();
-        Task<ShardAnswer<Seen>> commit = AskAsync((_, step, reply) => OffsetsShard.Commit(step, "g", 5, reply));
+        Task<ShardResult<Seen>> commit = SubmitAsync((_, step, reply) => OffsetsShard.Commit(step, "g", 5, reply));
 
         Images.Publish(Partition(Other, epoch: 1, Local, Other));
 
-        Assert.Equal(ErrorCode.NotCoordinator, (await commit.WaitAsync(PatienceMax)).Error);
+        Assert.Equal(ErrorCode.NotCoordinator, (await commit.WaitAsync(WaitTimeout)).Error);
         Assert.Empty(RecordsOfBatches());
         Assert.Equal(0, Timers.Count);
     }
@@ -185,7 +185,8 @@ public sealed class AppendLingerTests : CoordinatorTests
     private async Task CommitOfTransactionAsync() =>
         Assert.Equal(
             ErrorCode.None,
-            (await AskAsync((_, step, reply) => OffsetsShard.Commit(step, "open", 9, reply, producerId: 1)).WaitAsync(PatienceMax)).Error);
+            (await SubmitAsync((_, step, reply) => OffsetsShard.Commit(step, "open", 9, reply, producerId: 1)).WaitAsync(WaitTimeout))
+                .Error);
 
     private int[] RecordsOfBatches()
     {

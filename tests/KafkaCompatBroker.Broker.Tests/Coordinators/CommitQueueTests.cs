@@ -19,8 +19,8 @@ public sealed class CommitQueueTests
 
         _queue.Committed(1);
         Assert.Equal([first], _carriedOut);
-        Assert.Equal(ErrorCode.None, (await firstReply.Answer).Error);
-        Assert.False(secondReply.Answer.IsCompleted);
+        Assert.Equal(ErrorCode.None, (await firstReply.Completion).Error);
+        Assert.False(secondReply.Completion.IsCompleted);
 
         _queue.Committed(2);
         Assert.Equal([first, second], _carriedOut);
@@ -34,14 +34,14 @@ public sealed class CommitQueueTests
         (ShardStep next, WaitingReply<Seen> nextReply) = Add(endOffset: 2, deadlineMs: 20);
 
         _queue.Expire(nowMs: 10);
-        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await lateReply.Answer).Error);
-        Assert.False(nextReply.Answer.IsCompleted);
+        Assert.Equal(ErrorCode.CoordinatorNotAvailable, (await lateReply.Completion).Error);
+        Assert.False(nextReply.Completion.IsCompleted);
         Assert.Empty(_carriedOut);
         Assert.Equal((1, 20), (_queue.FirstEndOffset, _queue.DeadlineMs));
 
         _queue.Committed(2);
         Assert.Equal([late, next], _carriedOut);
-        Assert.Equal(ErrorCode.None, (await nextReply.Answer).Error);
+        Assert.Equal(ErrorCode.None, (await nextReply.Completion).Error);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class CommitQueueTests
         _queue.Expire(nowMs: 10);
 
         _queue.FailAll(ErrorCode.NotCoordinator);
-        Assert.Equal(ErrorCode.NotCoordinator, (await reply.Answer).Error);
+        Assert.Equal(ErrorCode.NotCoordinator, (await reply.Completion).Error);
         Assert.True(_queue.IsEmpty);
         Assert.Empty(_carriedOut);
     }
@@ -61,8 +61,8 @@ public sealed class CommitQueueTests
     {
         ShardStep step = new(nowMs: 0, wallClockMs: 0);
         WaitingReply<Seen> reply = new();
-        step.Answer(reply, new Seen(endOffset));
-        step.Then(new Wanted());
+        step.Respond(reply, new Seen(endOffset));
+        step.AddEffect(new Wanted());
         _queue.Add(step, endOffset, deadlineMs);
         return (step, reply);
     }

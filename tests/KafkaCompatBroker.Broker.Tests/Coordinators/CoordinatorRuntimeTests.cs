@@ -48,7 +48,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         await CommitAsync("kept", 5);
         await CommitAsync("kept", 6);
         await CommitAsync("gone", 7);
-        await AskAsync((shard, step, reply) => OffsetsShard.Delete(step, "gone", reply));
+        await SubmitAsync((shard, step, reply) => OffsetsShard.Delete(step, "gone", reply));
 
         Images.Publish(Partition(Local, epoch: 1));
 
@@ -62,7 +62,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     {
         await LeadAsync();
         foreach ((string group, long producerId) in ((string, long)[])[("committed", 1), ("aborted", 2), ("open", 3)])
-            await AskAsync((shard, step, reply) => OffsetsShard.Commit(step, group, 9, reply, producerId));
+            await SubmitAsync((shard, step, reply) => OffsetsShard.Commit(step, group, 9, reply, producerId));
         Assert.Equal(-1, await OffsetAsync("committed"));
 
         Assert.Equal(ErrorCode.None, await Runtime!.WriteMarkerAsync(0, new TransactionMarker(1, 0, 4, IsCommit: true)));
@@ -81,7 +81,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     public async Task Marker_of_an_older_coordinator_is_fenced()
     {
         await LeadAsync();
-        await AskAsync((shard, step, reply) => OffsetsShard.Commit(step, "g", 9, reply, producerId: 1));
+        await SubmitAsync((shard, step, reply) => OffsetsShard.Commit(step, "g", 9, reply, producerId: 1));
         await Runtime!.WriteMarkerAsync(0, new TransactionMarker(1, 0, 4, IsCommit: true));
 
         Assert.Equal(
@@ -117,8 +117,8 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         Host.Find(TopicId, 0, out Partition? partition);
         partition!.FollowerFetched(new(Other, 1, 0, 1), out _);
 
-        Assert.Equal(5, await commit.WaitAsync(PatienceMax));
-        Assert.Equal(5, await fetch.WaitAsync(PatienceMax));
+        Assert.Equal(5, await commit.WaitAsync(WaitTimeout));
+        Assert.Equal(5, await fetch.WaitAsync(WaitTimeout));
     }
 
     [Fact]
@@ -129,18 +129,18 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         Host.Find(TopicId, 0, out Partition? partition);
         Task<long> first = CommitAsync("g", 5);
         partition!.FollowerFetched(new(Other, 1, 0, 1), out _);
-        Assert.Equal(5, await first.WaitAsync(PatienceMax));
+        Assert.Equal(5, await first.WaitAsync(WaitTimeout));
         Task<long> second = CommitAsync("g", 6);
 
         Assert.Equal(5, await ReadAsync());
         Assert.False(second.IsCompleted);
         partition.FollowerFetched(new(Other, 2, 0, 1), out _);
 
-        Assert.Equal(6, await second.WaitAsync(PatienceMax));
+        Assert.Equal(6, await second.WaitAsync(WaitTimeout));
         Assert.Equal(6, await ReadAsync());
 
         async Task<long> ReadAsync() => (await Runtime!.ReadAsync<Seen>("g", static (shard, step, reply) =>
-            shard.Fetch(step, "g", reply)).WaitAsync(PatienceMax)).Response!.Offset;
+            shard.Fetch(step, "g", reply)).WaitAsync(WaitTimeout)).Response!.Offset;
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         await LeadAsync();
 
         Assert.Equal(
-            ErrorCode.CoordinatorNotAvailable, (await AskAsync((shard, step, reply) => OffsetsShard.Commit(step, "g", 5, reply))).Error);
+            ErrorCode.CoordinatorNotAvailable, (await SubmitAsync((shard, step, reply) => OffsetsShard.Commit(step, "g", 5, reply))).Error);
     }
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         Images.Publish(Partition(Local, epoch: 0, partitionEpoch: 1, isr: [Local], Local, Other));
 
         Assert.Equal(
-            ErrorCode.CoordinatorNotAvailable, (await AskAsync((shard, step, reply) => OffsetsShard.Commit(step, "g", 5, reply))).Error);
+            ErrorCode.CoordinatorNotAvailable, (await SubmitAsync((shard, step, reply) => OffsetsShard.Commit(step, "g", 5, reply))).Error);
         Assert.Equal(-1, await OffsetAsync("g"));
     }
 
@@ -171,16 +171,16 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     {
         Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other));
         await LeadAsync();
-        Task<ShardAnswer<Seen>> kept = AskAsync((shard, _, reply) => shard.Keep(reply));
-        Task<ShardAnswer<Seen>> forgotten = AskAsync((_, _, _) => { });
-        Task<ShardAnswer<Seen>> uncommitted = AskAsync((shard, step, reply) => OffsetsShard.Commit(step, "g", 5, reply));
+        Task<ShardResult<Seen>> kept = SubmitAsync((shard, _, reply) => shard.Keep(reply));
+        Task<ShardResult<Seen>> forgotten = SubmitAsync((_, _, _) => { });
+        Task<ShardResult<Seen>> uncommitted = SubmitAsync((shard, step, reply) => OffsetsShard.Commit(step, "g", 5, reply));
         Assert.False(kept.IsCompleted || forgotten.IsCompleted || uncommitted.IsCompleted);
 
         Images.Publish(Partition(Other, epoch: 1, Local, Other));
 
-        Assert.Equal(-2, (await kept.WaitAsync(PatienceMax)).Response!.Offset);
-        Assert.Equal(ErrorCode.NotCoordinator, (await forgotten.WaitAsync(PatienceMax)).Error);
-        Assert.Equal(ErrorCode.NotCoordinator, (await uncommitted.WaitAsync(PatienceMax)).Error);
+        Assert.Equal(-2, (await kept.WaitAsync(WaitTimeout)).Response!.Offset);
+        Assert.Equal(ErrorCode.NotCoordinator, (await forgotten.WaitAsync(WaitTimeout)).Error);
+        Assert.Equal(ErrorCode.NotCoordinator, (await uncommitted.WaitAsync(WaitTimeout)).Error);
         Assert.Equal(ErrorCode.NotCoordinator, (await FetchAsync("g")).Error);
         Assert.Equal(0, Timers.Count);
     }
@@ -190,10 +190,10 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     {
         await LeadAsync();
         await CommitAsync("g", 5);
-        Task<ShardAnswer<Seen>> kept = AskAsync((shard, _, reply) => shard.Keep(reply));
+        Task<ShardResult<Seen>> kept = SubmitAsync((shard, _, reply) => shard.Keep(reply));
 
         Images.Publish(new RemoveTopicRecord { TopicId = TopicId });
-        Assert.Equal(-2, (await kept.WaitAsync(PatienceMax)).Response!.Offset);
+        Assert.Equal(-2, (await kept.WaitAsync(WaitTimeout)).Response!.Offset);
         Assert.Equal(ErrorCode.NotCoordinator, (await FetchAsync("g")).Error);
 
         Uuid next = new(8, 8);
@@ -205,7 +205,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     public async Task Shard_ticks_at_its_deadline()
     {
         await LeadAsync();
-        await AskAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));
+        await SubmitAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));
 
         await UntilAsync(() => Shards[0].Ticks > 0);
         Assert.Equal(0, Timers.Count);
@@ -218,11 +218,11 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         await LeadAsync();
         string longName = new('n', 6_000);
         Assert.Equal(
-            ErrorCode.UnknownServerError, (await AskAsync((shard, step, reply) => OffsetsShard.Commit(step, longName, 5, reply))).Error);
+            ErrorCode.UnknownServerError, (await SubmitAsync((shard, step, reply) => OffsetsShard.Commit(step, longName, 5, reply))).Error);
         Assert.Equal(-1, await OffsetAsync(longName));
 
         Shards[0].RecordsOfTick = 100;
-        await AskAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));
+        await SubmitAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));
 
         string last = new string('t', 100) + "-99";
         await UntilAsync(async () => await OffsetAsync(last) == 99);
@@ -233,13 +233,13 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     {
         await LeadAsync();
         await CommitAsync("g", 5);
-        Task<ShardAnswer<Seen>> kept = AskAsync((shard, _, reply) => shard.Keep(reply));
-        Shards[0].Unbearable = "h";
+        Task<ShardResult<Seen>> kept = SubmitAsync((shard, _, reply) => shard.Keep(reply));
+        Shards[0].FailingGroup = "h";
 
         Assert.Equal(
-            ErrorCode.UnknownServerError, (await AskAsync((_, step, reply) => OffsetsShard.Commit(step, "h", 6, reply))).Error);
+            ErrorCode.UnknownServerError, (await SubmitAsync((_, step, reply) => OffsetsShard.Commit(step, "h", 6, reply))).Error);
 
-        Assert.Equal(ErrorCode.NotCoordinator, (await kept.WaitAsync(PatienceMax)).Error);
+        Assert.Equal(ErrorCode.NotCoordinator, (await kept.WaitAsync(WaitTimeout)).Error);
         Assert.Equal(5, await OffsetAsync("g"));
         Assert.Equal(6, await OffsetAsync("h"));
         Assert.Equal(2, Shards.Count);
@@ -249,14 +249,14 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     public async Task Failing_command_does_not_affect_other_commands()
     {
         await LeadAsync();
-        Task<ShardAnswer<Seen>> kept = AskAsync((shard, _, reply) => shard.Keep(reply));
-        Task<ShardAnswer<Seen>> failed = AskAsync((_, step, reply) =>
+        Task<ShardResult<Seen>> kept = SubmitAsync((shard, _, reply) => shard.Keep(reply));
+        Task<ShardResult<Seen>> failed = SubmitAsync((_, step, reply) =>
         {
             OffsetsShard.Commit(step, "g", 9, reply);
             throw new InvalidOperationException("broken");
         });
 
-        Assert.Equal(ErrorCode.UnknownServerError, (await failed.WaitAsync(PatienceMax)).Error);
+        Assert.Equal(ErrorCode.UnknownServerError, (await failed.WaitAsync(WaitTimeout)).Error);
         Assert.Equal(-1, await OffsetAsync("g"));
         Assert.Equal(5, await CommitAsync("g", 5));
         Assert.False(kept.IsCompleted);
@@ -270,8 +270,8 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         await LeadAsync();
         Images.Publish(Partition(Local, epoch: 0, partitionEpoch: 1, isr: [Local], Local, Other));
         Shards[0].RecordsOfTick = 1;
-        Task<ShardAnswer<Seen>> kept = AskAsync((shard, _, reply) => shard.Keep(reply));
-        await AskAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));
+        Task<ShardResult<Seen>> kept = SubmitAsync((shard, _, reply) => shard.Keep(reply));
+        await SubmitAsync((shard, step, reply) => shard.TickAt(step, step.NowMs + 1, reply));
         await UntilAsync(() => Shards[0].Ticks > 0);
 
         Images.Publish(MinInSync(1));
@@ -291,7 +291,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         Task<long>? between = null;
         Images.Publisher.Follow(static _ => { }, (_, _, _) => between ??= Runtime is null ? null : CommitAsync("h", 6));
         await LeadAsync();
-        Task<ShardAnswer<Seen>> kept = AskAsync((shard, _, reply) => shard.Keep(reply));
+        Task<ShardResult<Seen>> kept = SubmitAsync((shard, _, reply) => shard.Keep(reply));
         Task<long> commit = CommitAsync("g", 5);
 
         Images.Publish(Partition(Local, epoch: 1, Local, Other));
@@ -300,7 +300,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         await UntilAsync(() => partition!.Log.LogEndOffset == 3);
         partition!.FollowerFetched(new(Other, 3, 0, 1), out _);
 
-        Assert.Equal(new long[] { 5, 6, 7 }, await Task.WhenAll(commit, between!, after).WaitAsync(PatienceMax));
+        Assert.Equal(new long[] { 5, 6, 7 }, await Task.WhenAll(commit, between!, after).WaitAsync(WaitTimeout));
         Assert.False(kept.IsCompleted);
         Assert.Single(Shards);
     }
@@ -317,7 +317,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         {
             for (int i = 1; i <= Each; i++)
             {
-                await AskAsync((shard, step, reply) =>
+                await SubmitAsync((shard, step, reply) =>
                 {
                     overlaps += Interlocked.Exchange(ref inside, 1);
                     OffsetsShard.Commit(step, $"g{writer}", i, reply);

@@ -18,7 +18,7 @@ public abstract class CoordinatorTests : IDisposable
     private protected const int Other = 2;
 
     private protected static readonly Uuid TopicId = new(7, 7);
-    private protected static readonly TimeSpan PatienceMax = TimeSpan.FromSeconds(20);
+    private protected static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("coordinator-").FullName;
     private readonly LogStore _logs;
@@ -92,23 +92,24 @@ public abstract class CoordinatorTests : IDisposable
         await UntilAsync(() =>
         {
             Thread? runner = null;
-            _ = AskAsync((_, _, _) => runner = Thread.CurrentThread);
+            _ = SubmitAsync((_, _, _) => runner = Thread.CurrentThread);
             return runner == Thread.CurrentThread;
         });
     }
 
-    private protected Task<ShardAnswer<Seen>> AskAsync(Action<OffsetsShard, ShardStep, Reply<Seen>> command) =>
-        Runtime!.AskAsync("g", command).AsTask();
+    private protected Task<ShardResult<Seen>> SubmitAsync(Action<OffsetsShard, ShardStep, Reply<Seen>> command) =>
+        Runtime!.ExecuteAsync("g", command).AsTask();
 
-    private protected Task<ShardAnswer<Seen>> FetchAsync(string group) => AskAsync((shard, step, reply) => shard.Fetch(step, group, reply));
+    private protected Task<ShardResult<Seen>> FetchAsync(string group) =>
+        SubmitAsync((shard, step, reply) => shard.Fetch(step, group, reply));
 
     private protected async Task<long> CommitAsync(string group, long offset) =>
-        (await AskAsync((shard, step, reply) => OffsetsShard.Commit(step, group, offset, reply))).Response!.Offset;
+        (await SubmitAsync((shard, step, reply) => OffsetsShard.Commit(step, group, offset, reply))).Response!.Offset;
 
     private protected async Task<long> OffsetAsync(string group)
     {
-        ShardAnswer<Seen> answer = await UntilAsync(() => FetchAsync(group), one => one.Error != ErrorCode.CoordinatorLoadInProgress);
-        return answer.Response!.Offset;
+        ShardResult<Seen> response = await UntilAsync(() => FetchAsync(group), one => one.Error != ErrorCode.CoordinatorLoadInProgress);
+        return response.Response!.Offset;
     }
 
     private protected static TopicRecord Topic(Uuid? id = null) => new() { Name = TopicName.GroupMetadata, TopicId = id ?? TopicId };

@@ -13,7 +13,8 @@ internal static class LoadedCoordinators
     {
         await FindAsync(client, keyType: 0);
         await UntilAsync(
-            () => client.CallAsync<ListGroupsRequest, ListGroupsResponse>(new(), 5), static answer => answer.ErrorCode == ErrorCode.None);
+            () => client.CallAsync<ListGroupsRequest, ListGroupsResponse>(new(), 5),
+            static response => response.ErrorCode == ErrorCode.None);
     }
 
     public static async Task LoadTransactionsAsync(this TestClient client)
@@ -21,10 +22,10 @@ internal static class LoadedCoordinators
         await FindAsync(client, keyType: 1);
         await UntilAsync(
             () => client.CallAsync<ListTransactionsRequest, ListTransactionsResponse>(new(), 0),
-            static answer => answer.ErrorCode == ErrorCode.None);
+            static response => response.ErrorCode == ErrorCode.None);
     }
 
     private static Task<FindCoordinatorResponse> FindAsync(TestClient client, sbyte keyType) => UntilAsync(
         () => client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "any", KeyType = keyType }, 3),
-        static answer => answer.ErrorCode == ErrorCode.None);
+        static response => response.ErrorCode == ErrorCode.None);
 }

@@ -19,11 +19,11 @@ internal sealed class OffsetsShard : ICoordinatorShard
     public int RecordsOfTick { get; set; }
 
     /// <summary>A group whose records this shard cannot apply.</summary>
-    public string? Unbearable { get; set; }
+    public string? FailingGroup { get; set; }
 
     public void Apply(in CoordinatorRecord record, in RecordOrigin origin)
     {
-        if (record.Key is OffsetCommitKey { Group: var group } && group == Unbearable)
+        if (record.Key is OffsetCommitKey { Group: var group } && group == FailingGroup)
             throw new InvalidOperationException("broken");
         if (record.Key is not OffsetCommitKey key)
             return;
@@ -72,32 +72,32 @@ internal sealed class OffsetsShard : ICoordinatorShard
     public void Unload(ShardStep step)
     {
         foreach (Reply<Seen> reply in _kept)
-            step.Answer(reply, new Seen(-2));
+            step.Respond(reply, new Seen(-2));
     }
 
     public static void Commit(ShardStep step, string group, long offset, Reply<Seen> reply, long producerId = -1)
     {
         if (producerId >= 0)
-            step.BelongTo(producerId, 0);
+            step.MarkTransactional(producerId, 0);
         step.Write(Record(group, offset));
-        step.Answer(reply, new Seen(offset));
+        step.Respond(reply, new Seen(offset));
     }
 
     public static void Delete(ShardStep step, string group, Reply<Seen> reply)
     {
         step.Write(CoordinatorRecord.Tombstone(new OffsetCommitKey { Group = group, Topic = "t" }));
-        step.Answer(reply, new Seen(-1));
+        step.Respond(reply, new Seen(-1));
     }
 
     public void Fetch(ShardStep step, string group, Reply<Seen> reply) =>
-        step.Answer(reply, new Seen(_offsets.GetValueOrDefault(group, -1)));
+        step.Respond(reply, new Seen(_offsets.GetValueOrDefault(group, -1)));
 
     public void Keep(Reply<Seen> reply) => _kept.Add(reply);
 
     public void TickAt(ShardStep step, long deadlineMs, Reply<Seen> reply)
     {
         DeadlineMs = deadlineMs;
-        step.Answer(reply, new Seen(deadlineMs));
+        step.Respond(reply, new Seen(deadlineMs));
     }
 
     private static CoordinatorRecord Record(string group, long offset) =>

@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Broker.Tests.Coordinators;
 
 public sealed class TimerQueueTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ManualClock _clock = new();
     private readonly BlockingCollection<int> _due = [];
@@ -98,7 +98,7 @@ public sealed class TimerQueueTests : IDisposable
         List<int> taken = [];
         while (taken.Count < count)
         {
-            Assert.True(_due.TryTake(out int id, Patience));
+            Assert.True(_due.TryTake(out int id, WaitTimeout));
             taken.Add(id);
         }
 

@@ -23,16 +23,16 @@ public sealed class ShareGroupTests
         using TestClient client = await broker.ConnectAsync();
         await client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = ["g"], KeyType = 0 }, 5);
 
-        ShareGroupHeartbeatResponse answer = await BeatAsync(0, "t");
+        ShareGroupHeartbeatResponse response = await BeatAsync(0, "t");
         // The state of one partition may be initialized before that of the other.
         await UntilAsync(async () =>
         {
-            if (answer.Assignment?.TopicPartitions is [{ Partitions.Length: 2 }]) return true;
-            answer = answer.ErrorCode == ErrorCode.None ? await BeatAsync(answer.MemberEpoch) : await BeatAsync(0, "t");
+            if (response.Assignment?.TopicPartitions is [{ Partitions.Length: 2 }]) return true;
+            response = response.ErrorCode == ErrorCode.None ? await BeatAsync(response.MemberEpoch) : await BeatAsync(0, "t");
             return false;
         });
 
-        ShareGroupHeartbeatResponse.TopicPartitionsData assigned = Assert.Single(answer.Assignment!.TopicPartitions);
+        ShareGroupHeartbeatResponse.TopicPartitionsData assigned = Assert.Single(response.Assignment!.TopicPartitions);
         Assert.Equal(topic, assigned.TopicId);
         Assert.Equal([0, 1], assigned.Partitions);
         Assert.Equal(-1, (await BeatAsync(-1)).MemberEpoch);

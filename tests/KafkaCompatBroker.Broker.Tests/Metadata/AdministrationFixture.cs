@@ -37,7 +37,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         Cluster = new ClusterView(1, ClusterId, resolver, Publisher, this);
         _machine = new MetadataStateMachine(Shell.Publish, static _ => { }, allowsUnstable: true);
         Controller = new LocalController(Shell);
-        StandingTime time = new();
+        NeverFiringTimeProvider time = new();
         TopicCreation creation = new(Controller, Cluster, handlers: null, time, NullLogger.Instance);
         Handlers = new AdministrationHandlers(Cluster, Controller, creation, Loggers, new ClientMetrics(time), time);
     }

@@ -55,7 +55,7 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
         Task writing = _shell.ExecuteAsync(static (_, _) => new Decision<int>([new NoOpRecord()], 0), default);
         _time.Pass(TimeSpan.FromSeconds(8));
         Task<int> fencing = FenceAsync();
-        Task<BrokerHeartbeatResponse> heartbeat = BeatAsync();
+        Task<BrokerHeartbeatResponse> heartbeat = SendHeartbeatAsync();
         _time.Pass(TimeSpan.FromSeconds(8));
         _disk.SetResult();
         await Task.WhenAll(writing, fencing, heartbeat);
@@ -107,10 +107,10 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
                     })],
             },
             default);
-        Assert.False((await BeatAsync()).IsFenced);
+        Assert.False((await SendHeartbeatAsync()).IsFenced);
     }
 
-    private Task<BrokerHeartbeatResponse> BeatAsync() => _controller.HeartbeatAsync(
+    private Task<BrokerHeartbeatResponse> SendHeartbeatAsync() => _controller.HeartbeatAsync(
         new BrokerHeartbeatRequest
         {
             BrokerId = Broker,
@@ -121,7 +121,7 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
 
     /// <summary>Returns the number of records that fencing wrote.</summary>
     private Task<int> FenceAsync() => _shell.ExecuteAsync(
-        static (active, nowMs) => active.FenceSilentBroker(nowMs) is var records ? new Decision<int>(records, records.Count) : null!,
+        static (active, nowMs) => active.FenceExpiredBroker(nowMs) is var records ? new Decision<int>(records, records.Count) : null!,
         default);
 
     /// <summary>A wall clock that can be set without advancing monotonic time.</summary>

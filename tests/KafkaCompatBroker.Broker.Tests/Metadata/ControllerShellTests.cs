@@ -43,7 +43,7 @@ public class ControllerShellTests
         Assert.False(shell.IsActive);
         await shell.ActivateAsync(2, []);
         await Assert.ThrowsAsync<IOException>(() => shell.ExecuteAsync((_, _) => new Decision<int>(BootstrapRecords.For(33), 4), default));
-        Assert.Equal(5, await shell.ExecuteAsync((_, _) => Decision<int>.Answer(5), default));
+        Assert.Equal(5, await shell.ExecuteAsync((_, _) => Decision<int>.WithoutRecords(5), default));
         Assert.Equal(0, controller.Image.MetadataVersion);
     }
 
@@ -77,15 +77,15 @@ public class ControllerShellTests
         HandlerTable table = new(ApiListeners.Controller, Authorizer.Off);
         new ControllerHandlers(fixture.Shell, fixture.Cluster, fixture).AddTo(table);
         string[] names = [.. Enumerable.Range(0, 5_001).Select(static i => $"t{i}")];
-        CreateTopicsResponse answer = Assert.IsType<CreateTopicsResponse>(await CallAsync(table, new CreateTopicsRequest
+        CreateTopicsResponse response = Assert.IsType<CreateTopicsResponse>(await CallAsync(table, new CreateTopicsRequest
         {
             Topics =
                 [.. names.Select(static name =>
                     new CreateTopicsRequest.CreatableTopic { Name = name, NumPartitions = 1, ReplicationFactor = 1 })],
         }));
-        Assert.Equal(names, answer.Topics.Select(static topic => topic.Name));
-        Assert.All(answer.Topics, static topic => Assert.Equal(ErrorCode.PolicyViolation, topic.ErrorCode));
-        Assert.All(answer.Topics, static topic => Assert.Contains("10002 records", topic.ErrorMessage, StringComparison.Ordinal));
+        Assert.Equal(names, response.Topics.Select(static topic => topic.Name));
+        Assert.All(response.Topics, static topic => Assert.Equal(ErrorCode.PolicyViolation, topic.ErrorCode));
+        Assert.All(response.Topics, static topic => Assert.Contains("10002 records", topic.ErrorMessage, StringComparison.Ordinal));
         Assert.Equal(before, fixture.Log.Count);
     }
 
@@ -96,7 +96,7 @@ public class ControllerShellTests
         for (int topic = 0; topic < 3; topic++) await fixture.CreateAsync($"t{topic}", 9_000);
         foreach (bool wantsFence in (bool[])[true, false])
         {
-            BrokerHeartbeatResponse answer = await fixture.Controller.HeartbeatAsync(
+            BrokerHeartbeatResponse response = await fixture.Controller.HeartbeatAsync(
                 new BrokerHeartbeatRequest
                 {
                     BrokerId = 1,
@@ -105,7 +105,7 @@ public class ControllerShellTests
                     WantFence = wantsFence,
                 },
                 default);
-            Assert.Equal((ErrorCode.None, wantsFence), (answer.ErrorCode, answer.IsFenced));
+            Assert.Equal((ErrorCode.None, wantsFence), (response.ErrorCode, response.IsFenced));
             Assert.Equal((27_001, false), fixture.Appends[^1]);
             Assert.All(
                 fixture.Cluster.Image.TopicsById.Values.SelectMany(static topic => topic.Partitions),

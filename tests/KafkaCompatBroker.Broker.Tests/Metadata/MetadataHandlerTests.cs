@@ -6,7 +6,8 @@ namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
 public class MetadataHandlerTests
 {
-    private static async Task<MetadataResponse> AskAsync(AdministrationFixture fixture, short version, MetadataRequest request) =>
+    private static async Task<MetadataResponse> RequestMetadataAsync(
+        AdministrationFixture fixture, short version, MetadataRequest request) =>
         await new MetadataHandler(fixture.Cluster, fixture.Handlers.Creation, fixture.Handlers.RecentlyFenced)
             .HandleAsync(AdministrationFixture.Context(ApiKey.Metadata, version), request, default);
 
@@ -25,7 +26,7 @@ public class MetadataHandlerTests
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         await fixture.CreateAsync("t");
-        MetadataResponse response = await AskAsync(fixture, version, new MetadataRequest { Topics = isEmpty ? [] : null });
+        MetadataResponse response = await RequestMetadataAsync(fixture, version, new MetadataRequest { Topics = isEmpty ? [] : null });
         Assert.Equal(expected, response.Topics.Length);
         Assert.Equal((1, "localhost", 9092), (response.Brokers[0].NodeId, response.Brokers[0].Host, response.Brokers[0].Port));
         Assert.Equal((1, AdministrationFixture.ClusterId), (response.ControllerId, response.ClusterId));
@@ -35,14 +36,15 @@ public class MetadataHandlerTests
     public async Task Unknown_topics_are_auto_created_when_both_sides_allow_it_and_exist_on_the_next_request()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync(("num.partitions", "3"));
-        MetadataResponse response = await AskAsync(fixture, 9, Named(true, "new", "bad name"));
+        MetadataResponse response = await RequestMetadataAsync(fixture, 9, Named(true, "new", "bad name"));
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, response.Topics.Single(topic => topic.Name == "new").ErrorCode);
-        MetadataResponse.MetadataResponseTopic created = Assert.Single((await AskAsync(fixture, 9, Named(true, "new"))).Topics);
+        MetadataResponse.MetadataResponseTopic created = Assert.Single((await RequestMetadataAsync(fixture, 9, Named(true, "new"))).Topics);
         Assert.Equal((ErrorCode.None, 3), (created.ErrorCode, created.Partitions.Length));
         Assert.Equal(ErrorCode.InvalidTopicException, response.Topics.Single(topic => topic.Name == "bad name").ErrorCode);
-        Assert.Equal(ErrorCode.UnknownTopicOrPartition, (await AskAsync(fixture, 9, Named(false, "other"))).Topics[0].ErrorCode);
+        Assert.Equal(
+            ErrorCode.UnknownTopicOrPartition, (await RequestMetadataAsync(fixture, 9, Named(false, "other"))).Topics[0].ErrorCode);
         using AdministrationFixture strict = await AdministrationFixture.StartAsync(("auto.create.topics.enable", "false"));
-        Assert.Equal(ErrorCode.UnknownTopicOrPartition, (await AskAsync(strict, 9, Named(true, "new"))).Topics[0].ErrorCode);
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, (await RequestMetadataAsync(strict, 9, Named(true, "new"))).Topics[0].ErrorCode);
     }
 
     [Fact]
@@ -59,10 +61,11 @@ public class MetadataHandlerTests
                 new MetadataRequest.MetadataRequestTopic { TopicId = new Uuid(8, 8), Name = null },
             ],
         };
-        MetadataResponse response = await AskAsync(fixture, 12, request);
+        MetadataResponse response = await RequestMetadataAsync(fixture, 12, request);
         Assert.Equal(
             [("t", ErrorCode.None), (null, ErrorCode.UnknownTopicId)], response.Topics.Select(topic => (topic.Name, topic.ErrorCode)));
-        Assert.All((await AskAsync(fixture, 11, request)).Topics, topic => Assert.Equal(ErrorCode.InvalidRequest, topic.ErrorCode));
+        Assert.All(
+            (await RequestMetadataAsync(fixture, 11, request)).Topics, topic => Assert.Equal(ErrorCode.InvalidRequest, topic.ErrorCode));
     }
 
     [Fact]
@@ -71,10 +74,10 @@ public class MetadataHandlerTests
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         await fixture.CreateAsync("t");
         MetadataRequest request = Named(false, "t");
-        Assert.Equal(int.MinValue, (await AskAsync(fixture, 8, request)).Topics[0].TopicAuthorizedOperations);
+        Assert.Equal(int.MinValue, (await RequestMetadataAsync(fixture, 8, request)).Topics[0].TopicAuthorizedOperations);
         request.IncludeTopicAuthorizedOperations = true;
         request.IncludeClusterAuthorizedOperations = true;
-        MetadataResponse response = await AskAsync(fixture, 8, request);
+        MetadataResponse response = await RequestMetadataAsync(fixture, 8, request);
         Assert.Equal((3576, 8096), (response.Topics[0].TopicAuthorizedOperations, response.ClusterAuthorizedOperations));
     }
 
@@ -82,16 +85,16 @@ public class MetadataHandlerTests
     public async Task After_a_leader_is_lost_the_response_waits_a_limited_time_for_the_controller()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
-        fixture.Cluster.LostTouchWith(1, TimeProvider.System);
-        Assert.Single((await AskAsync(fixture, 12, Named(false))).Brokers);
+        fixture.Cluster.OnLeaderDisconnected(1, TimeProvider.System);
+        Assert.Single((await RequestMetadataAsync(fixture, 12, Named(false))).Brokers);
 
-        fixture.Cluster.LostTouchWith(1, new StandingTime());
-        Task<MetadataResponse> answer = AskAsync(fixture, 12, Named(false));
+        fixture.Cluster.OnLeaderDisconnected(1, new NeverFiringTimeProvider());
+        Task<MetadataResponse> response = RequestMetadataAsync(fixture, 12, Named(false));
         await fixture.Shell.ExecuteAsync(
             static (active, nowMs) => active.BrokerHeartbeat(
                 new() { BrokerId = 1, BrokerEpoch = active.Image.Brokers[1].Epoch, WantFence = true }, nowMs),
             default);
 
-        Assert.Empty((await answer.WaitAsync(TimeSpan.FromMinutes(1))).Brokers);
+        Assert.Empty((await response.WaitAsync(TimeSpan.FromMinutes(1))).Brokers);
     }
 }

@@ -17,16 +17,16 @@ public sealed class TopicCreationTests
         var creation = new TopicCreation(controller, fixture.Cluster, handlers: null, TimeProvider.System, NullLogger.Instance);
 
         await creation.CreateAsync(["orders"], default);
-        await UntilAsync(() => !controller.Asked.IsEmpty);
+        await UntilAsync(() => !controller.RequestedTopics.IsEmpty);
         await creation.CreateAsync(["orders", "payments"], default);
-        await UntilAsync(() => controller.Asked.Contains("payments"));
-        Assert.Equal(["orders", "payments"], controller.Asked);
+        await UntilAsync(() => controller.RequestedTopics.Contains("payments"));
+        Assert.Equal(["orders", "payments"], controller.RequestedTopics);
 
-        controller.Answer.SetResult(new CreateTopicsResponse());
+        controller.PendingResponse.SetResult(new CreateTopicsResponse());
         // The first requests may still be completing.
         do await creation.CreateAsync(["orders"], default);
-        while (controller.Asked.Count == 2);
-        Assert.Equal(["orders", "payments", "orders"], controller.Asked);
+        while (controller.RequestedTopics.Count == 2);
+        Assert.Equal(["orders", "payments", "orders"], controller.RequestedTopics);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class TopicCreationTests
     {
         using var fixture = await AdministrationFixture.StartAsync();
         var log = new ListLogger();
-        var creation = new TopicCreation(fixture.Controller, fixture.Cluster, handlers: null, new StandingTime(), log);
+        var creation = new TopicCreation(fixture.Controller, fixture.Cluster, handlers: null, new NeverFiringTimeProvider(), log);
 
         for (int i = 0; i < 3; i++) await creation.CreateAsync(["__consumer_offsets"], default);
 
@@ -61,16 +61,16 @@ public sealed class TopicCreationTests
 
     private sealed class SilentController : IActiveController
     {
-        public TaskCompletionSource<CreateTopicsResponse> Answer { get; } = new();
+        public TaskCompletionSource<CreateTopicsResponse> PendingResponse { get; } = new();
 
-        public ConcurrentQueue<string> Asked { get; } = [];
+        public ConcurrentQueue<string> RequestedTopics { get; } = [];
 
-        public Task<TResponse> AskAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)
+        public Task<TResponse> SendAsync<TRequest, TResponse>(TRequest request, ControllerCall<TResponse> call, CancellationToken token)
             where TRequest : IRequest<TRequest>
             where TResponse : IMessage<TResponse>
         {
-            foreach (var topic in Assert.IsType<CreateTopicsRequest>(request).Topics) Asked.Enqueue(topic.Name);
-            return Assert.IsType<Task<TResponse>>(Answer.Task);
+            foreach (var topic in Assert.IsType<CreateTopicsRequest>(request).Topics) RequestedTopics.Enqueue(topic.Name);
+            return Assert.IsType<Task<TResponse>>(PendingResponse.Task);
         }
     }
 }

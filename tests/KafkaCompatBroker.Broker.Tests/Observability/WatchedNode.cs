@@ -27,17 +27,18 @@ internal static class WatchedNode
     /// <summary>The name of the series that counts an API's delayed requests (its purgatory size).</summary>
     public static string Waiting(string api) => $$"""kafka_server_delayedoperationpurgatory_purgatorysize{delayedOperation="{{api}}"}""";
 
-    public static async Task<string> AskAsync(this TestBroker node, string path, string? body = null)
+    public static async Task<string> HttpRequestAsync(this TestBroker node, string path, string? body = null)
     {
         string address = $"http://{node.Server.HttpEndpoint}{path}";
-        using HttpResponseMessage answer = await (body is null ? Http.GetAsync(address) : Http.PostAsync(address, new StringContent(body)));
-        return await answer.Content.ReadAsStringAsync();
+        using HttpResponseMessage response = await (body is null ? Http.GetAsync(address)
+            : Http.PostAsync(address, new StringContent(body)));
+        return await response.Content.ReadAsStringAsync();
     }
 
     /// <summary>Returns every series with its value. Fails if a series appears twice or the lines of a metric are not contiguous.</summary>
     public static async Task<Dictionary<string, double>> ScrapeAsync(this TestBroker node, string path = "/metrics")
     {
-        string[] lines = (await node.AskAsync(path)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        string[] lines = (await node.HttpRequestAsync(path)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Distinct(lines.Where(static line => line[0] == '#'));
         return lines.Where(static line => line[0] != '#').ToDictionary(
             static line => line[..line.LastIndexOf(' ')],

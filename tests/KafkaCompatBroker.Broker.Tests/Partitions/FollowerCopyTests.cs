@@ -57,7 +57,7 @@ public sealed class FollowerCopyTests : IDisposable
         FollowerCopy old = Follow(epoch: 0);
         Append(old, Batch(0, 0, "a"), highWatermark: 1);
 
-        FollowerCopy next = old.Again();
+        FollowerCopy next = old.CloneForNewFetcher();
         old.Retire();
         Assert.Equal(ErrorCode.FencedLeaderEpoch, Append(old, Batch(1, 0, "b"), highWatermark: 2));
         Assert.Equal(1, next.Position.LogEndOffset);
@@ -70,14 +70,14 @@ public sealed class FollowerCopyTests : IDisposable
         FollowerCopy copy = Follow(epoch: 0);
         _throttle.BytesPerSecondMax = 0;
         Append(copy, Batch(0, 0, "a"), highWatermark: 2);
-        Assert.False(copy.IsHeldBack);
+        Assert.False(copy.IsThrottled);
 
         _partition.Throttled = ThrottledRoles.Follower;
-        Assert.False(copy.IsHeldBack);
+        Assert.False(copy.IsThrottled);
         Append(copy, Batch(1, 0, "b"), highWatermark: 3);
-        Assert.True(copy.IsHeldBack);
+        Assert.True(copy.IsThrottled);
         Append(copy, Batch(2, 0, "c"), highWatermark: 3);
-        Assert.False(copy.IsHeldBack);
+        Assert.False(copy.IsThrottled);
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class FollowerCopyTests : IDisposable
 
         FollowerCopy last = Follow(epoch: 3);
         _partition.Abandon(ErrorCode.UnknownTopicOrPartition);
-        Assert.Equal(ErrorCode.FencedLeaderEpoch, last.MoveInside(0, 0, NowMs));
+        Assert.Equal(ErrorCode.FencedLeaderEpoch, last.TruncateToLeaderRange(0, 0, NowMs));
         Assert.Equal(1, _partition.Log.LogEndOffset);
     }
 
@@ -154,7 +154,7 @@ public sealed class FollowerCopyTests : IDisposable
         FollowerCopy copy = Follow(epoch: 0);
         Append(copy, Batch(0, 0, "a"));
 
-        Assert.Equal(ErrorCode.None, copy.MoveInside(leaderStartOffset: 11, leaderEndOffset: 20, NowMs));
+        Assert.Equal(ErrorCode.None, copy.TruncateToLeaderRange(leaderStartOffset: 11, leaderEndOffset: 20, NowMs));
         Assert.Equal(new FollowerPosition(11, 11, -1), copy.Position);
 
         // DeleteRecords left the leader's log to start inside of a batch.

@@ -40,10 +40,10 @@ public sealed class GoldenProduceTests : OneBrokerTests
         for (int partition = 0; partition < cases.Length; partition++)
         {
             JsonElement line = cases[partition];
-            ProduceResponse.PartitionProduceResponse answer = await ProduceAsync(ProduceVersion, topic, partition, batches[line.Case()]);
-            if (Difference(line, answer) is { } difference)
+            ProduceResponse.PartitionProduceResponse response = await ProduceAsync(ProduceVersion, topic, partition, batches[line.Case()]);
+            if (Difference(line, response) is { } difference)
                 wrong.Add($"{line.Case()}: {difference}");
-            else if (!await IsStoredAsync(line, topic, partition, answer))
+            else if (!await IsStoredAsync(line, topic, partition, response))
                 wrong.Add($"{line.Case()}: other bytes are stored");
         }
 
@@ -73,34 +73,34 @@ public sealed class GoldenProduceTests : OneBrokerTests
         Assert.True(compared > 25, $"{compared} compared");
     }
 
-    private static string? Difference(JsonElement line, ProduceResponse.PartitionProduceResponse answer)
+    private static string? Difference(JsonElement line, ProduceResponse.PartitionProduceResponse response)
     {
         JsonElement expected = line.GetProperty("answer");
         if (RefusedThoughKafkaAccepts.Contains(line.Case()))
-            return answer.ErrorCode == ErrorCode.None ? "accepted" : null;
+            return response.ErrorCode == ErrorCode.None ? "accepted" : null;
         if (!expected.TryGetProperty("error", out JsonElement error) || error.GetString() == "UNKNOWN_SERVER_ERROR")
-            return answer.ErrorCode is ErrorCode.InvalidRecord or ErrorCode.CorruptMessage ? null : $"{answer.ErrorCode}";
-        if ((short)answer.ErrorCode != expected.GetProperty("errorCode").GetInt16())
-            return $"{answer.ErrorCode} instead of {error}";
+            return response.ErrorCode is ErrorCode.InvalidRecord or ErrorCode.CorruptMessage ? null : $"{response.ErrorCode}";
+        if ((short)response.ErrorCode != expected.GetProperty("errorCode").GetInt16())
+            return $"{response.ErrorCode} instead of {error}";
         if (expected.GetProperty("baseOffset") is { ValueKind: JsonValueKind.Number } baseOffset
-            && baseOffset.GetInt64() != answer.BaseOffset)
+            && baseOffset.GetInt64() != response.BaseOffset)
         {
-            return $"base offset {answer.BaseOffset}";
+            return $"base offset {response.BaseOffset}";
         }
 
-        if (expected.TryGetProperty("logStartOffset", out JsonElement logStart) && logStart.GetInt64() != answer.LogStartOffset)
-            return $"log start offset {answer.LogStartOffset} instead of {logStart}";
+        if (expected.TryGetProperty("logStartOffset", out JsonElement logStart) && logStart.GetInt64() != response.LogStartOffset)
+            return $"log start offset {response.LogStartOffset} instead of {logStart}";
         if (expected.TryGetProperty("errorMessage", out JsonElement message)
-            && message.ValueKind == JsonValueKind.Null != (answer.ErrorMessage is null))
+            && message.ValueKind == JsonValueKind.Null != (response.ErrorMessage is null))
         {
-            return $"message {answer.ErrorMessage}";
+            return $"message {response.ErrorMessage}";
         }
 
-        if (expected.GetProperty("logAppendTime").GetString() == "none" != (answer.LogAppendTimeMs == -1))
-            return $"append time {answer.LogAppendTimeMs}";
+        if (expected.GetProperty("logAppendTime").GetString() == "none" != (response.LogAppendTimeMs == -1))
+            return $"append time {response.LogAppendTimeMs}";
         return !expected.TryGetProperty("recordErrors", out JsonElement recordErrors)
             || recordErrors.EnumerateArray().Select(one => one.GetProperty("batchIndex").GetInt32())
-            .SequenceEqual(answer.RecordErrors.Select(one => one.BatchIndex))
+            .SequenceEqual(response.RecordErrors.Select(one => one.BatchIndex))
                 ? null
                 : "other record errors";
     }

@@ -96,13 +96,13 @@ public sealed class GroupCommitTests : IDisposable
         Partition partition = Open("t", Other, [Local, Other]);
         FollowerCopy copy = new(partition, Other, 0, new(new ByteRate(windows: 1, windowMs: 1_000), TimeProvider.System));
         Assert.Equal(ErrorCode.None, copy.Append(new() { Records = Batches.Of("a") }, Batches.TimestampMs, out _));
-        Assert.True(copy.IsHeldBack);
+        Assert.True(copy.IsThrottled);
         partition.Assign(new(Local, 1, 1, [Local, Other], [Local]), 1, 0);
         Assert.Equal(0, partition.HighWatermark);
 
         _mayEnd.Release();
         await partition.Synced;
-        Assert.Equal((false, 1), (copy.IsHeldBack, partition.HighWatermark));
+        Assert.Equal((false, 1), (copy.IsThrottled, partition.HighWatermark));
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class GroupCommitTests : IDisposable
         Assert.Equal((ErrorCode.KafkaStorageError, 0), (response.ErrorCode, partition.HighWatermark));
 
         _disk.IsFull = false;
-        partition.LeaveLaggards(0);
+        partition.MaybeShrinkIsr(0);
         await UntilAsync(() => partition.HighWatermark == 1);
     }
 

@@ -51,7 +51,7 @@ public sealed class HangingAppendTests : IDisposable
             Assert.True(_partition.Report().IsLeader);
             Assert.Equal(ErrorCode.None, _partition.FollowerFetched(new(Other, 0, 0, 1), out _));
             Assert.Empty(_partition.Log.Producers.Active());
-            _partition.LeaveLaggards(0);
+            _partition.MaybeShrinkIsr(0);
             _partition.Configure(LogConfig.Default, 1);
             _partition.Assign(new(Local, 0, PartitionEpoch: 7, [Local, Other], [Local]), 1, 0);
         }).WaitAsync(HangLimit);
@@ -81,11 +81,11 @@ public sealed class HangingAppendTests : IDisposable
 
         await Task.Run(() => Assign(Other, epoch: 1)).WaitAsync(HangLimit);
         FollowerCopy copy = new(_partition, Other, 1, new(new ByteRate(windows: 1, windowMs: 1_000), TimeProvider.System));
-        Assert.True(copy.IsHeldBack);
+        Assert.True(copy.IsThrottled);
 
         _diskIsBack.Set();
         await Task.WhenAll(append, _partition.Assigned);
-        Assert.False(copy.IsHeldBack);
+        Assert.False(copy.IsThrottled);
         Assert.Equal(new FollowerPosition(0, 1, 0), copy.Position);
     }
 

@@ -141,9 +141,9 @@ public sealed class PartitionHostTests : IDisposable
                     [new() { Name = "t", Partitions = [new() { PartitionIndex = 0, CurrentLeaderEpoch = -1, Timestamp = timestamp }] }],
             };
         using TimerQueue timers = new(TimeProvider.System);
-        ListOffsetsResponse answer = await new ListOffsetsHandler(_host, new DiskReadThreads(timers))
+        ListOffsetsResponse response = await new ListOffsetsHandler(_host, new DiskReadThreads(timers))
             .HandleAsync(AdministrationFixture.Context(ApiKey.ListOffsets, 7), request, default);
-        ListOffsetsResponse.ListOffsetsPartitionResponse found = answer.Topics[0].Partitions[0];
+        ListOffsetsResponse.ListOffsetsPartitionResponse found = response.Topics[0].Partitions[0];
         return (found.ErrorCode, found.Offset);
     }
 

@@ -52,16 +52,16 @@ public sealed class PartitionTests : IDisposable
         Partition partition = Open([Local, Follower], [Local, Follower]);
         Assert.Equal(ErrorCode.None, Append(partition, Batches.Of("a", "b"), -1, out PartitionView after).Error);
         Assert.Equal(0, after.HighWatermark);
-        ProduceResponse.PartitionProduceResponse answer = new();
+        ProduceResponse.PartitionProduceResponse response = new();
         WaitingProduce pending = new(_timers);
-        pending.Add(partition, after.LeaderEpoch, 2, answer);
+        pending.Add(partition, after.LeaderEpoch, 2, response);
         Task waiting = pending.WaitAsync(60_000).AsTask();
         Assert.False(waiting.IsCompleted);
 
         Assert.Equal(ErrorCode.None, partition.FollowerFetched(new(Follower, 2, 0, 1), out _));
         await waiting;
 
-        Assert.Equal(ErrorCode.None, answer.ErrorCode);
+        Assert.Equal(ErrorCode.None, response.ErrorCode);
         Assert.Equal(2, partition.HighWatermark);
         Assert.Equal(0, _timers.Count);
     }
@@ -71,13 +71,13 @@ public sealed class PartitionTests : IDisposable
     {
         Partition partition = Open([Local, Follower], [Local, Follower]);
         Append(partition, Batches.Of("a"), -1, out PartitionView after);
-        ProduceResponse.PartitionProduceResponse answer = new();
+        ProduceResponse.PartitionProduceResponse response = new();
         WaitingProduce pending = new(_timers);
-        pending.Add(partition, after.LeaderEpoch, 1, answer);
+        pending.Add(partition, after.LeaderEpoch, 1, response);
 
         await pending.WaitAsync(1);
 
-        Assert.Equal(ErrorCode.RequestTimedOut, answer.ErrorCode);
+        Assert.Equal(ErrorCode.RequestTimedOut, response.ErrorCode);
     }
 
     [Fact]
@@ -85,15 +85,15 @@ public sealed class PartitionTests : IDisposable
     {
         Partition partition = Open([Local, Follower], [Local, Follower]);
         Append(partition, Batches.Of("a"), -1, out PartitionView after);
-        ProduceResponse.PartitionProduceResponse answer = new();
+        ProduceResponse.PartitionProduceResponse response = new();
         WaitingProduce pending = new(_timers);
-        pending.Add(partition, after.LeaderEpoch, 1, answer);
+        pending.Add(partition, after.LeaderEpoch, 1, response);
         Task waiting = pending.WaitAsync(60_000).AsTask();
 
         partition.Assign(new(Follower, 1, 1, [Local, Follower], [Local, Follower]), 1, 0);
         await waiting;
 
-        Assert.Equal(ErrorCode.NotLeaderOrFollower, answer.ErrorCode);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, response.ErrorCode);
     }
 
     [Fact]

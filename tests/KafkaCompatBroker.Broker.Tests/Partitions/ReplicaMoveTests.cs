@@ -207,10 +207,10 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     private async Task<int> CountAsync()
     {
         int count = 0;
-        using CancellationTokenSource patience = new(WaitMax);
+        using CancellationTokenSource timeout = new(WaitMax);
         while (count < _produced)
         {
-            patience.Token.ThrowIfCancellationRequested();
+            timeout.Token.ThrowIfCancellationRequested();
             FetchResponse response = await _client.CallAsync<FetchRequest, FetchResponse>(
                 new()
                 {

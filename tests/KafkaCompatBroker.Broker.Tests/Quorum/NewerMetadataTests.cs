@@ -21,7 +21,7 @@ public sealed class NewerMetadataTests
         File.Delete(Directory.GetFiles(log, "*.checkpoint").Single());
         FeatureLevelRecord[] records =
             [new() { Name = "metadata.version", FeatureLevel = 33 }, new() { Name = feature, FeatureLevel = level }];
-        new SnapshotWriter(new MappedFileStore(log), log, TimeProvider.System).Write(
+        new SnapshotWriter(new LocalFileStore(log), log, TimeProvider.System).Write(
             SnapshotName.Bootstrap, 0, 0, null, records.Select(record => ((Protocol.Wire.IMessage)record, (short)0)));
 
         BrokerStartException refusal = await Assert.ThrowsAsync<BrokerStartException>(broker.RunAsync);

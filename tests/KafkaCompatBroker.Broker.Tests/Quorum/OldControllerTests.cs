@@ -23,11 +23,11 @@ public class OldControllerTests
         using RaftTransport transport = new(
             new QuorumEndpoints(new VoterSet([voter]), [], "CONTROLLER", NodeSecurity.None, link: null), "cluster", 1,
             new RaftTransportOptions(20_000, 1024, 1024));
-        TaskCompletionSource<RaftMessage> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<RaftMessage> response = new(TaskCreationOptions.RunContinuationsAsynchronously);
         transport.Send(
             new RaftVoteRequest(7, 1, 2, 5, new ReplicaKey(1, DirectoryId.Zero), voter.Key, new LogPosition(3, 4), PreVote: true),
-            answer.SetResult);
-        Assert.Equal(new RaftVoteResponse(7, 2, 1, RaftError.None, 5, -1, true), await answer.Task);
+            response.SetResult);
+        Assert.Equal(new RaftVoteResponse(7, 2, 1, RaftError.None, 5, -1, true), await response.Task);
         await serving;
     }
 
@@ -46,8 +46,8 @@ public class OldControllerTests
         {
             ApiKeys = [new ApiVersionsResponse.ApiVersion { ApiKey = (short)ApiKey.Vote, MinVersion = 0, MaxVersion = 1 }],
         }.Write(body, BinaryPrimitives.ReadInt16BigEndian(request.AsSpan(2)));
-        byte[] answer = body.ToArray();
-        BinaryPrimitives.WriteInt32BigEndian(length, answer.Length);
-        await stream.WriteAsync((byte[])[.. length, .. answer]);
+        byte[] response = body.ToArray();
+        BinaryPrimitives.WriteInt32BigEndian(length, response.Length);
+        await stream.WriteAsync((byte[])[.. length, .. response]);
     }
 }

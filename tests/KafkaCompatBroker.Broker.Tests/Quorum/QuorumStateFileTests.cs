@@ -39,12 +39,12 @@ public sealed class QuorumStateFileTests : IDisposable
     public void Refuses_to_guess_from_a_damaged_file(string text)
     {
         File.WriteAllText(_root["quorum-state"], text);
-        Assert.Throws<FormatException>(() => new QuorumStateFile(new MappedFileStore(_root.Path), _root.Path).Read());
+        Assert.Throws<FormatException>(() => new QuorumStateFile(new LocalFileStore(_root.Path), _root.Path).Read());
     }
 
     private void RoundTrips(string text, QuorumStateRecord state, VoterSet? staticVoters)
     {
-        var file = new QuorumStateFile(new MappedFileStore(_root.Path), _root.Path);
+        var file = new QuorumStateFile(new LocalFileStore(_root.Path), _root.Path);
         file.Write(state, staticVoters);
         Assert.Equal(text, File.ReadAllText(_root["quorum-state"]));
         Assert.Equal(state, file.Read());

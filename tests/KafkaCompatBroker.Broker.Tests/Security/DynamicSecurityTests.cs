@@ -16,10 +16,10 @@ public sealed class DynamicSecurityTests
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         using TestClient admin = await broker.ConnectAsync();
-        Assert.Equal("bob", await broker.WhoIsAsync(new PlainClient("bob", "secret")));
+        Assert.Equal("bob", await broker.PrincipalOfAsync(new PlainClient("bob", "secret")));
         Assert.Equal(ErrorCode.None, (await SetAsync(admin, Users, $"{Module} user_ann=\"renewed\";")).ErrorCode);
-        await UntilAsync(async () => await broker.WhoIsAsync(new PlainClient("bob", "secret")) is null);
-        Assert.Equal("ann", await broker.WhoIsAsync(new PlainClient("ann", "renewed")));
+        await UntilAsync(async () => await broker.PrincipalOfAsync(new PlainClient("bob", "secret")) is null);
+        Assert.Equal("ann", await broker.PrincipalOfAsync(new PlainClient("ann", "renewed")));
 
         Assert.Equal(ErrorCode.None, (await SetAsync(admin, "sasl.enabled.mechanisms", "SCRAM-SHA-512")).ErrorCode);
         await UntilAsync(async () =>
@@ -58,7 +58,7 @@ public sealed class DynamicSecurityTests
         Assert.Equal(ErrorCode.InvalidRequest, await ReplaceAsync(Users, "no module"));
         Assert.Equal(ErrorCode.InvalidRequest, await ReplaceAsync("super.users", "User:root"));
         Assert.Equal(ErrorCode.None, await ReplaceAsync(Users, $"{Module} user_ann=secret;"));
-        await UntilAsync(async () => await broker.WhoIsAsync(new PlainClient("bob", "secret")) is null);
+        await UntilAsync(async () => await broker.PrincipalOfAsync(new PlainClient("bob", "secret")) is null);
 
         async Task<ErrorCode> ReplaceAsync(string name, string value)
         {

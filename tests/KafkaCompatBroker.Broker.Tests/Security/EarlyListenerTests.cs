@@ -31,7 +31,7 @@ public sealed class EarlyListenerTests
 
     private static async Task<ErrorCode> DescribeAsync(TestClient client)
     {
-        await client.LogInAsync(new PlainClient("ann", "secret"));
+        await client.AuthenticateAsync(new PlainClient("ann", "secret"));
         return (await client.CallAsync<DescribeAclsRequest, DescribeAclsResponse>(
             new() { ResourceTypeFilter = 1, Operation = 1, PermissionType = 1 }, 3)).ErrorCode;
     }

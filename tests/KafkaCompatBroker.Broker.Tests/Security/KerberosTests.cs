@@ -17,9 +17,9 @@ public sealed class KerberosTests : IDisposable
     public async Task A_ticket_authenticates_as_the_name_that_the_rules_map_it_to()
     {
         await using TestBroker broker = await StartAsync(_realm.Add("kafka/127.0.0.1"));
-        Assert.Equal("ann", await broker.WhoIsAsync(await UserAsync(_realm.Add("ann"))));
-        Assert.Equal("ann", await broker.WhoIsAsync(await UserAsync(_realm.Kinit("ann"))));
-        Assert.Equal("BILLING", await broker.WhoIsAsync(await UserAsync(_realm.Add("app/billing"))));
+        Assert.Equal("ann", await broker.PrincipalOfAsync(await UserAsync(_realm.Add("ann"))));
+        Assert.Equal("ann", await broker.PrincipalOfAsync(await UserAsync(_realm.Kinit("ann"))));
+        Assert.Equal("BILLING", await broker.PrincipalOfAsync(await UserAsync(_realm.Add("app/billing"))));
     }
 
     [KerberosFact]
@@ -28,19 +28,19 @@ public sealed class KerberosTests : IDisposable
         await using TestBroker broker = await StartAsync(_realm.Add("kafka/127.0.0.1"));
         string ann = _realm.Add("ann");
         ISaslClient once = await UserAsync(ann);
-        Assert.Equal("ann", await broker.WhoIsAsync(once));
-        Assert.Null(await broker.WhoIsAsync(once));
+        Assert.Equal("ann", await broker.PrincipalOfAsync(once));
+        Assert.Null(await broker.PrincipalOfAsync(once));
         _realm.Add("mail/127.0.0.1");
-        Assert.Null(await broker.WhoIsAsync(await UserAsync(ann, service: "mail")));
-        Assert.Null(await broker.WhoIsAsync(await UserAsync(_realm.Add("guest/elsewhere"))));
+        Assert.Null(await broker.PrincipalOfAsync(await UserAsync(ann, service: "mail")));
+        Assert.Null(await broker.PrincipalOfAsync(await UserAsync(_realm.Add("guest/elsewhere"))));
         await Assert.ThrowsAsync<IOException>(() => UserAsync(ann, service: "unknown"));
 
         foreach (byte[] bytes in (byte[][])[[], [0x60, 0x84, 0xFF, 0xFF, 0xFF, 0xFF], once.First()[..^9], new byte[100_000]])
         {
             using TestClient client = await broker.ConnectAsync("CLIENTS");
             await client.CallAsync<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = "GSSAPI" }, 1);
-            var answer = await client.CallAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(new() { AuthBytes = bytes }, 2);
-            Assert.Equal(ErrorCode.SaslAuthenticationFailed, answer.ErrorCode);
+            var response = await client.CallAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(new() { AuthBytes = bytes }, 2);
+            Assert.Equal(ErrorCode.SaslAuthenticationFailed, response.ErrorCode);
         }
     }
 
@@ -53,9 +53,9 @@ public sealed class KerberosTests : IDisposable
         _realm.Renumber("kafka/127.0.0.1");
         _realm.Renumber("mail/127.0.0.1");
         ISaslClient once = await UserAsync(ann);
-        Assert.Equal("ann", await broker.WhoIsAsync(once));
-        Assert.Null(await broker.WhoIsAsync(once));
-        Assert.Null(await broker.WhoIsAsync(await UserAsync(ann, service: "mail")));
+        Assert.Equal("ann", await broker.PrincipalOfAsync(once));
+        Assert.Null(await broker.PrincipalOfAsync(once));
+        Assert.Null(await broker.PrincipalOfAsync(await UserAsync(ann, service: "mail")));
     }
 
     [KerberosFact]

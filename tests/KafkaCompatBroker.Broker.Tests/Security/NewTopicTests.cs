@@ -37,6 +37,6 @@ public sealed class NewTopicTests
         Assert.Equal(ErrorCode.UnknownTopicId, refusal?.Responses[0].PartitionResponses[0].ErrorCode);
         Assert.Equal(
             ErrorCode.UnknownTopicId,
-            new FetchAuthorization(context, replicaId: -1, [], static _ => null).Judge(new(RandomId.Next(), "", 0)));
+            new FetchAuthorization(context, replicaId: -1, [], static _ => null).Authorize(new(RandomId.Next(), "", 0)));
     }
 }

@@ -43,7 +43,7 @@ public sealed class OAuthTests : IDisposable
         await UntilAsync(async () => await WhoAsync(_issuer.Token("bob")) == "bob");
         Assert.Null(await WhoAsync(old));
 
-        Task<string?> WhoAsync(string token) => broker.WhoIsAsync(new OAuthClient(token, []));
+        Task<string?> WhoAsync(string token) => broker.PrincipalOfAsync(new OAuthClient(token, []));
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class OAuthTests : IDisposable
         var user = User("clientId=ann clientSecret=secret scope='a b'");
         ISaslClient[] logIns = await Task.WhenAll(user(), user(), user());
         await using TestBroker broker = await StartAsync();
-        foreach (ISaslClient logIn in logIns) Assert.Equal("ann", await broker.WhoIsAsync(logIn));
+        foreach (ISaslClient logIn in logIns) Assert.Equal("ann", await broker.PrincipalOfAsync(logIn));
         Assert.Equal("a b", Assert.Single(_issuer.Granted)["scope"]);
     }
 
@@ -69,9 +69,9 @@ public sealed class OAuthTests : IDisposable
 
         var user = User($"clientId=ann clientSecret=secret {trust}", tokens);
         await using TestBroker trusting = await StartAsync(keys, ("oauthbearer.sasl.jaas.config", $"{Module} {trust};"));
-        Assert.Equal("ann", await trusting.WhoIsAsync(await user()));
+        Assert.Equal("ann", await trusting.PrincipalOfAsync(await user()));
         await using TestBroker wary = await StartAsync(keys);
-        Assert.Null(await wary.WhoIsAsync(await user()));
+        Assert.Null(await wary.PrincipalOfAsync(await user()));
     }
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class RestartedControllerTests
     private static async Task<ErrorCode> DescribeAclsAsync(TestBroker controller, string user)
     {
         using TestClient client = await controller.ConnectAsync("USERS");
-        await client.LogInAsync(new PlainClient(user, "secret"));
+        await client.AuthenticateAsync(new PlainClient(user, "secret"));
         return (await client.CallAsync<DescribeAclsRequest, DescribeAclsResponse>(
             new() { ResourceTypeFilter = 1, Operation = 1, PermissionType = 1 }, 3)).ErrorCode;
     }

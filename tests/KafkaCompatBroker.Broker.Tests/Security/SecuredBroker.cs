@@ -41,7 +41,7 @@ internal static class SecuredBroker
         TestClient.ConnectAsync(broker.Server.Endpoints[listener].Port);
 
     /// <summary>Authenticates and returns the last response.</summary>
-    public static async Task<SaslAuthenticateResponse> LogInAsync(this TestClient client, ISaslClient user)
+    public static async Task<SaslAuthenticateResponse> AuthenticateAsync(this TestClient client, ISaslClient user)
     {
         SaslHandshakeResponse handshake = await client.CallAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
             new SaslHandshakeRequest { Mechanism = user.Mechanism }, 1);
@@ -49,9 +49,9 @@ internal static class SecuredBroker
         byte[]? message = user.First();
         while (true)
         {
-            SaslAuthenticateResponse answer = await client.CallAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
+            SaslAuthenticateResponse response = await client.CallAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
                 new SaslAuthenticateRequest { AuthBytes = message }, 2);
-            if (answer.ErrorCode != ErrorCode.None || (message = user.Next(answer.AuthBytes.Span)) is null) return answer;
+            if (response.ErrorCode != ErrorCode.None || (message = user.Next(response.AuthBytes.Span)) is null) return response;
         }
     }
 
@@ -61,17 +61,17 @@ internal static class SecuredBroker
         NodeSecurity security = NodeSecurity.From(
             ListenerProperties.OfClient(Enumerable.Reverse(properties).DistinctBy(static one => one.Name).ToDictionary()), "SASL_PLAINTEXT",
             mechanism, TimeProvider.System, static _ => { });
-        return async () => (await security.BeginLogInAsync("127.0.0.1", CancellationToken.None))!;
+        return async () => (await security.BeginAuthenticationAsync("127.0.0.1", CancellationToken.None))!;
     }
 
     /// <summary>
     /// Returns the principal that the broker authenticates the client as, which every CreateDelegationToken response contains; null if
     /// authentication fails.
     /// </summary>
-    public static async Task<string?> WhoIsAsync(this TestBroker broker, ISaslClient user)
+    public static async Task<string?> PrincipalOfAsync(this TestBroker broker, ISaslClient user)
     {
         using TestClient client = await broker.ConnectAsync("CLIENTS");
-        return (await client.LogInAsync(user)).ErrorCode == ErrorCode.SaslAuthenticationFailed ? null
+        return (await client.AuthenticateAsync(user)).ErrorCode == ErrorCode.SaslAuthenticationFailed ? null
             : (await client.CallAsync<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(new(), 2)).PrincipalName;
     }
 

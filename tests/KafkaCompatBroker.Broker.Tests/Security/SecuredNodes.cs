@@ -51,15 +51,15 @@ internal static class SecuredNodes
             ],
         }, 7);
         Assert.Equal(ErrorCode.None, Assert.Single(created.Topics).ErrorCode);
-        ErrorCode[] answers = [await ProduceAsync(cluster.Brokers[0]), await ProduceAsync(cluster.Brokers[1])];
-        Assert.Equal([ErrorCode.None, ErrorCode.NotLeaderOrFollower], answers.Order());
+        ErrorCode[] responses = [await ProduceAsync(cluster.Brokers[0]), await ProduceAsync(cluster.Brokers[1])];
+        Assert.Equal([ErrorCode.None, ErrorCode.NotLeaderOrFollower], responses.Order());
     }
 
     private static async Task<ErrorCode> ProduceAsync(TestBroker broker)
     {
         using TestClient client = await broker.ConnectAsync();
         // A broker may learn of a new topic slightly later than the broker that received the CreateTopics request.
-        return await UntilAsync(() => ProduceAsync(client), static answer => answer != ErrorCode.UnknownTopicOrPartition);
+        return await UntilAsync(() => ProduceAsync(client), static response => response != ErrorCode.UnknownTopicOrPartition);
     }
 
     private static async Task<ErrorCode> ProduceAsync(TestClient client)

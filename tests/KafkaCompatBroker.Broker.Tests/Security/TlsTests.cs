@@ -32,8 +32,8 @@ public sealed class TlsTests
         foreach (int count in (int[])[1, 2, 7, 300, 1])
         {
             string[] names = [.. Enumerable.Range(0, count).Select(static at => at + new string((char)('a' + (at % 26)), 16_350))];
-            var answer = await client.CallAsync<DeleteGroupsRequest, DeleteGroupsResponse>(new() { GroupsNames = names }, 2);
-            Assert.Equal(names, answer.Results.Select(static result => result.GroupId));
+            var response = await client.CallAsync<DeleteGroupsRequest, DeleteGroupsResponse>(new() { GroupsNames = names }, 2);
+            Assert.Equal(names, response.Results.Select(static result => result.GroupId));
         }
     }
 

@@ -21,23 +21,23 @@ public sealed class TokenTests
         await broker.CreateTopicAsync("orders");
         await broker.AllowAsync("User:ann", AclOperation.Describe, AclResourceType.Topic, "orders");
         using TestClient ann = await broker.ConnectAsync("CLIENTS");
-        await ann.LogInAsync(new PlainClient("ann", "secret"));
+        await ann.AuthenticateAsync(new PlainClient("ann", "secret"));
         CreateDelegationTokenResponse created = await CreateAsync(ann);
         Assert.Equal(ErrorCode.None, created.ErrorCode);
 
         using TestClient holder = await broker.ConnectAsync("CLIENTS");
-        SaslAuthenticateResponse logIn = await holder.LogInAsync(Holder(created));
+        SaslAuthenticateResponse logIn = await holder.AuthenticateAsync(Holder(created));
         Assert.Equal(ErrorCode.None, logIn.ErrorCode);
         Assert.InRange(logIn.SessionLifetimeMs, 1, created.ExpiryTimestampMs - created.IssueTimestampMs);
         Assert.Equal(ErrorCode.None, await holder.DescribeOrdersAsync());
         Assert.Equal(ErrorCode.DelegationTokenRequestNotAllowed, (await CreateAsync(holder)).ErrorCode);
 
         using TestClient bob = await broker.ConnectAsync("CLIENTS");
-        await bob.LogInAsync(new PlainClient("bob", "secret"));
+        await bob.AuthenticateAsync(new PlainClient("bob", "secret"));
         Assert.Equal(ErrorCode.DelegationTokenOwnerMismatch, await EndAsync(bob, created));
         Assert.Equal(ErrorCode.None, await EndAsync(ann, created));
         using TestClient late = await broker.ConnectAsync("CLIENTS");
-        Assert.Equal(ErrorCode.SaslAuthenticationFailed, (await late.LogInAsync(Holder(created))).ErrorCode);
+        Assert.Equal(ErrorCode.SaslAuthenticationFailed, (await late.AuthenticateAsync(Holder(created))).ErrorCode);
     }
 
     [Fact]
@@ -48,10 +48,10 @@ public sealed class TokenTests
             ("delegation.token.secret.key", "k"), ("delegation.token.max.lifetime.ms", Never), ("delegation.token.expiry.time.ms", Never),
             ("connections.max.reauth.ms", Never));
         using TestClient ann = await broker.ConnectAsync("CLIENTS");
-        await ann.LogInAsync(new PlainClient("ann", "secret"));
+        await ann.AuthenticateAsync(new PlainClient("ann", "secret"));
         CreateDelegationTokenResponse created = await CreateAsync(ann);
         Assert.Equal((long.MaxValue, long.MaxValue), (created.ExpiryTimestampMs, created.MaxTimestampMs));
-        Assert.Equal("ann", await broker.WhoIsAsync(Holder(created)));
+        Assert.Equal("ann", await broker.PrincipalOfAsync(Holder(created)));
     }
 
     [Fact]
@@ -71,13 +71,13 @@ public sealed class TokenTests
         await broker.AllowAsync("User:ann", AclOperation.Describe, AclResourceType.Topic, "orders");
 
         using TestClient client = await broker.ConnectAsync("CLIENTS");
-        SaslAuthenticateResponse answer = await client.LogInAsync(new OAuthClient(Token(key), []));
-        Assert.Equal((ErrorCode.None, 0), (answer.ErrorCode, answer.AuthBytes.Length));
-        Assert.True(answer.SessionLifetimeMs > 0);
+        SaslAuthenticateResponse response = await client.AuthenticateAsync(new OAuthClient(Token(key), []));
+        Assert.Equal((ErrorCode.None, 0), (response.ErrorCode, response.AuthBytes.Length));
+        Assert.True(response.SessionLifetimeMs > 0);
         Assert.Equal(ErrorCode.None, await client.DescribeOrdersAsync());
 
         using TestClient forger = await broker.ConnectAsync("CLIENTS");
-        Assert.Equal(ErrorCode.SaslAuthenticationFailed, (await forger.LogInAsync(new OAuthClient(Token(other), []))).ErrorCode);
+        Assert.Equal(ErrorCode.SaslAuthenticationFailed, (await forger.AuthenticateAsync(new OAuthClient(Token(other), []))).ErrorCode);
         File.Delete(keys);
     }
 

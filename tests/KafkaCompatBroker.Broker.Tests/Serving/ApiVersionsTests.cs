@@ -20,12 +20,12 @@ public sealed class ApiVersionsTests
         await using var broker = new DispatcherFixture(Table());
         using RawClient client = broker.Connect();
         client.Send(new ApiVersionsRequest { ClientSoftwareName = "a", ClientSoftwareVersion = "1" }, version, 7);
-        (int correlationId, ApiVersionsResponse answer) = client.Receive<ApiVersionsResponse>(ApiKey.ApiVersions, version);
+        (int correlationId, ApiVersionsResponse response) = client.Receive<ApiVersionsResponse>(ApiKey.ApiVersions, version);
         Assert.Equal(7, correlationId);
-        Assert.Equal(ErrorCode.None, answer.ErrorCode);
+        Assert.Equal(ErrorCode.None, response.ErrorCode);
         Assert.Equal(
             [(0, 0, 13), (3, 0, 13), (18, 0, HighestVersion)],
-            answer.ApiKeys.Select(api => ((int)api.ApiKey, (int)api.MinVersion, (int)api.MaxVersion)));
+            response.ApiKeys.Select(api => ((int)api.ApiKey, (int)api.MinVersion, (int)api.MaxVersion)));
     }
 
     [Theory]
@@ -36,10 +36,10 @@ public sealed class ApiVersionsTests
         await using var broker = new DispatcherFixture(Table());
         using RawClient client = broker.Connect();
         client.Send(new ApiVersionsRequest { ClientSoftwareName = "a", ClientSoftwareVersion = "1" }, version, 7);
-        ApiVersionsResponse answer = client.Receive<ApiVersionsResponse>(ApiKey.ApiVersions, version).Response;
-        Assert.Equal(supported, answer.SupportedFeatures.Select(feature => feature.Name));
-        Assert.Equal(42, answer.FinalizedFeaturesEpoch);
-        Assert.Equal(("metadata.version", 30), (answer.FinalizedFeatures[0].Name, answer.FinalizedFeatures[0].MaxVersionLevel));
+        ApiVersionsResponse response = client.Receive<ApiVersionsResponse>(ApiKey.ApiVersions, version).Response;
+        Assert.Equal(supported, response.SupportedFeatures.Select(feature => feature.Name));
+        Assert.Equal(42, response.FinalizedFeaturesEpoch);
+        Assert.Equal(("metadata.version", 30), (response.FinalizedFeatures[0].Name, response.FinalizedFeatures[0].MaxVersionLevel));
     }
 
     [Theory]
@@ -51,10 +51,10 @@ public sealed class ApiVersionsTests
         await using var broker = new DispatcherFixture(Table());
         using RawClient client = broker.Connect();
         client.SendHead(ApiKey.ApiVersions, version, 5);
-        (int correlationId, ApiVersionsResponse answer) = client.Receive<ApiVersionsResponse>(ApiKey.ApiVersions, 0);
+        (int correlationId, ApiVersionsResponse response) = client.Receive<ApiVersionsResponse>(ApiKey.ApiVersions, 0);
         Assert.Equal(5, correlationId);
-        Assert.Equal(ErrorCode.UnsupportedVersion, answer.ErrorCode);
-        ApiVersionsResponse.ApiVersion only = Assert.Single(answer.ApiKeys);
+        Assert.Equal(ErrorCode.UnsupportedVersion, response.ErrorCode);
+        ApiVersionsResponse.ApiVersion only = Assert.Single(response.ApiKeys);
         Assert.Equal((18, 0), (only.ApiKey, only.MinVersion));
         client.Send(new ApiVersionsRequest(), 0, 6);
         Assert.Equal(6, client.Receive<ApiVersionsResponse>(ApiKey.ApiVersions, 0).CorrelationId);
@@ -75,9 +75,9 @@ public sealed class ApiVersionsTests
         await using var broker = new DispatcherFixture(Table());
         using RawClient client = broker.Connect();
         client.Send(new ApiVersionsRequest { ClientSoftwareName = name, ClientSoftwareVersion = version }, 3, 1);
-        ApiVersionsResponse answer = client.Receive<ApiVersionsResponse>(ApiKey.ApiVersions, 3).Response;
-        Assert.Equal(ErrorCode.InvalidRequest, answer.ErrorCode);
-        Assert.Empty(answer.ApiKeys);
+        ApiVersionsResponse response = client.Receive<ApiVersionsResponse>(ApiKey.ApiVersions, 3).Response;
+        Assert.Equal(ErrorCode.InvalidRequest, response.ErrorCode);
+        Assert.Empty(response.ApiKeys);
         client.Send(new ApiVersionsRequest { ClientSoftwareName = "ok-1.x", ClientSoftwareVersion = "2.0.1-rc" }, 3, 2);
         Assert.Equal(ErrorCode.None, client.Receive<ApiVersionsResponse>(ApiKey.ApiVersions, 3).Response.ErrorCode);
     }

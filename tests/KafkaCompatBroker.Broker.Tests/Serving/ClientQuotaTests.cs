@@ -21,9 +21,9 @@ public sealed class ClientQuotaTests : OneBrokerTests
         await Broker.CreateTopicAsync("t");
         await AlterAsync("client-id", Client.ClientId, "producer_byte_rate", Tiny);
 
-        ProduceResponse answer = await ProduceAsync(acks: -1);
-        Assert.Equal(ErrorCode.None, answer.Responses[0].PartitionResponses[0].ErrorCode);
-        Assert.InRange(answer.ThrottleTimeMs, 1_000_000, 1_300_000);
+        ProduceResponse response = await ProduceAsync(acks: -1);
+        Assert.Equal(ErrorCode.None, response.Responses[0].PartitionResponses[0].ErrorCode);
+        Assert.InRange(response.ThrottleTimeMs, 1_000_000, 1_300_000);
         await AssertMutedAsync();
         Assert.Equal(1, await EndOffsetAsync());
     }
@@ -34,8 +34,8 @@ public sealed class ClientQuotaTests : OneBrokerTests
         await Broker.CreateTopicAsync("t");
         // Ten seconds' worth may come at once, with some of these bytes more.
         await AlterAsync("client-id", Client.ClientId, "producer_byte_rate", 100);
-        ProduceResponse answer = await ProduceAsync(acks: -1);
-        Assert.InRange(answer.ThrottleTimeMs, 1, 5000);
+        ProduceResponse response = await ProduceAsync(acks: -1);
+        Assert.InRange(response.ThrottleTimeMs, 1, 5000);
         Assert.Equal(ErrorCode.None, (await Client.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(new(), 0)).ErrorCode);
     }
 
@@ -176,11 +176,11 @@ public sealed class ClientQuotaTests : OneBrokerTests
     private async Task AssertMutedAsync()
     {
         await Client.SendAsync(new ApiVersionsRequest(), 0);
-        Task<ApiVersionsResponse> answer = Client.ReceiveAsync<ApiVersionsResponse>(ApiKey.ApiVersions, 0);
+        Task<ApiVersionsResponse> response = Client.ReceiveAsync<ApiVersionsResponse>(ApiKey.ApiVersions, 0);
         using TestClient other = await Broker.ConnectAsync();
         other.ClientId = "other";
         for (int i = 0; i < 20; i++) await other.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(new(), 0);
-        Assert.False(answer.IsCompleted);
+        Assert.False(response.IsCompleted);
     }
 
     private static async Task<ErrorCode> UseAsync(TestClient client, string topic, bool mayCreate = true) =>
@@ -253,12 +253,12 @@ public sealed class ClientQuotaTests : OneBrokerTests
     {
         using TestClient other = await Broker.ConnectAsync();
         other.ClientId = "other";
-        ListOffsetsResponse answer = await other.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
+        ListOffsetsResponse response = await other.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
             new()
             {
                 ReplicaId = -1,
                 Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = 0, Timestamp = -1, CurrentLeaderEpoch = -1 }] }],
             }, 5);
-        return answer.Topics[0].Partitions[0].Offset;
+        return response.Topics[0].Partitions[0].Offset;
     }
 }

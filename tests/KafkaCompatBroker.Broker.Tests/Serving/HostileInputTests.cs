@@ -26,7 +26,7 @@ public sealed class HostileInputTests
             // A plausible length in front lets half of them reach the header parser.
             if (connection % 2 == 0) BinaryPrimitives.WriteInt32BigEndian(bytes, random.Next(1, 9_000));
             SendQuietly(client, bytes);
-            AskCanary(canary, connection);
+            AssertCanaryIsServed(canary, connection);
         }
     }
 
@@ -36,7 +36,7 @@ public sealed class HostileInputTests
         const int Connections = 200;
         await using var broker = new DispatcherFixture(Table());
         using RawClient canary = broker.Connect();
-        AskCanary(canary, 0);
+        AssertCanaryIsServed(canary, 0);
         byte[] announcement = new byte[4];
         BinaryPrimitives.WriteInt32BigEndian(announcement, 100 * 1024 * 1024);
         var clients = new List<RawClient>();
@@ -46,7 +46,7 @@ public sealed class HostileInputTests
             clients.Add(broker.Connect());
             clients[i].Send(announcement);
         }
-        AskCanary(canary, 1);
+        AssertCanaryIsServed(canary, 1);
         Assert.InRange(GC.GetTotalAllocatedBytes(precise: true) - before, 0, Connections * 256L * 1024);
         foreach (RawClient client in clients) client.Dispose();
     }
@@ -89,11 +89,11 @@ public sealed class HostileInputTests
             client.SendFrame(request.AsSpan(0, length));
             Assert.True(client.IsClosedByServer());
         }
-        AskCanary(canary, 9);
+        AssertCanaryIsServed(canary, 9);
         Assert.DoesNotContain(broker.Lines, line => line.Level == Microsoft.Extensions.Logging.LogLevel.Error);
     }
 
-    private static void AskCanary(RawClient canary, int correlationId)
+    private static void AssertCanaryIsServed(RawClient canary, int correlationId)
     {
         canary.Send(new MetadataRequest(), 9, correlationId);
         Assert.Equal(correlationId, canary.Receive<MetadataResponse>(ApiKey.Metadata, 9).CorrelationId);

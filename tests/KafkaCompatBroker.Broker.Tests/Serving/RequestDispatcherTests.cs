@@ -182,8 +182,8 @@ public sealed class RequestDispatcherTests
         await using var broker = new DispatcherFixture(table);
         using RawClient client = broker.Connect();
         client.Send(new FetchRequest(), 12, 1);
-        FetchResponse answer = client.Receive<FetchResponse>(ApiKey.Fetch, 12).Response;
-        Assert.Equal(records, answer.Responses[0].Partitions[0].Records!.Value.ToArray());
+        FetchResponse response = client.Receive<FetchResponse>(ApiKey.Fetch, 12).Response;
+        Assert.Equal(records, response.Responses[0].Partitions[0].Records!.Value.ToArray());
         await UntilAsync(() => lease.Disposed == 1);
     }
 

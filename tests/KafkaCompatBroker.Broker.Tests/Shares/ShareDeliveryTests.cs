@@ -30,7 +30,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         await UntilAsync(
             () => CallAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(
                 2, new() { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 0),
-            static answer => answer.Results[0].Partitions[0].ErrorCode == ErrorCode.None);
+            static response => response.Results[0].Partitions[0].ErrorCode == ErrorCode.None);
     }
 
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
@@ -87,7 +87,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         await UntilAsync(
             () => CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(
                 2, new() { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 0),
-            static answer => answer.Results[0].Partitions[0].StartOffset == 3);
+            static response => response.Results[0].Partitions[0].StartOffset == 3);
     }
 
     [Fact]
@@ -165,7 +165,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         await UntilAsync(
             () => CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(
                 2, new() { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 1),
-            static answer => answer.Results[0].Partitions[0].StartOffset == 1);
+            static response => response.Results[0].Partitions[0].StartOffset == 1);
         Assert.Equal(0, (await FetchAsync(1, name)).HighWatermark);
     }
 

@@ -17,7 +17,8 @@ public sealed class CrossBrokerTransactionTests
         using TestClient data = await cluster.Brokers[1].ConnectAsync();
         await CreateAsync(coordinator, "__transaction_state", broker: 1);
         await CreateAsync(coordinator, "t", broker: 2);
-        InitProducerIdResponse producer = await UntilAsync(() => coordinator.InitAsync("x"), answer => answer.ErrorCode == ErrorCode.None);
+        InitProducerIdResponse producer = await UntilAsync(
+            () => coordinator.InitAsync("x"), response => response.ErrorCode == ErrorCode.None);
         Assert.Equal(ErrorCode.None, producer.ErrorCode);
         if (produceVersion < 12)
             Assert.Equal(ErrorCode.None, await coordinator.AddAsync("x", producer, "t", 3));

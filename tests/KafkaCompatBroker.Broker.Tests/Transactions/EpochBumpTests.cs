@@ -81,7 +81,7 @@ public sealed class EpochBumpTests : IAsyncLifetime
         """)]
     public async Task Every_step_gets_the_same_response_as_from_Kafka(string name, string table)
     {
-        InitProducerIdResponse producer = await UntilSettledAsync(() => _client.InitAsync(name), static answer => answer.ErrorCode);
+        InitProducerIdResponse producer = await UntilSettledAsync(() => _client.InitAsync(name), static response => response.ErrorCode);
         List<string> played = [];
         int endedEpoch = -1;
         string[] lines = table.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
@@ -91,10 +91,10 @@ public sealed class EpochBumpTests : IAsyncLifetime
             // A partition knows that a batch is late only by the marker.
             if (producer.ProducerEpoch <= endedEpoch) await _client.UntilMarkedAsync(name);
             if (words[0] != "write") endedEpoch = producer.ProducerEpoch;
-            string answer = words[0] == "write"
+            string response = words[0] == "write"
                 ? await WriteAsync(name, producer, Number(words[2]), Number(words[3]))
                 : await EndAsync(name, producer, isCommit: words[0] == "commit");
-            played.Add($"{string.Join(' ', words)} : {answer}");
+            played.Add($"{string.Join(' ', words)} : {response}");
         }
 
         Assert.Equal(lines, played);
@@ -104,7 +104,7 @@ public sealed class EpochBumpTests : IAsyncLifetime
 
     // Retries on the errors that every client retries.
     private static Task<TAnswer> UntilSettledAsync<TAnswer>(Func<Task<TAnswer>> ask, Func<TAnswer, ErrorCode> errorOf) =>
-        UntilAsync(ask, answer => errorOf(answer) is not (ErrorCode.ConcurrentTransactions or ErrorCode.NotEnoughReplicas
+        UntilAsync(ask, response => errorOf(response) is not (ErrorCode.ConcurrentTransactions or ErrorCode.NotEnoughReplicas
             or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress or ErrorCode.CoordinatorNotAvailable));
 
     private async Task<string> WriteAsync(string id, InitProducerIdResponse producer, int sequence, int count)
@@ -117,7 +117,7 @@ public sealed class EpochBumpTests : IAsyncLifetime
             IsTransactional = true,
         };
         ReadOnlyMemory<byte> records = Batches.Build(options, [.. Enumerable.Repeat("r", count)]);
-        ProduceResponse.PartitionProduceResponse answer = await UntilSettledAsync(
+        ProduceResponse.PartitionProduceResponse response = await UntilSettledAsync(
             async () => (await _client.CallAsync<ProduceRequest, ProduceResponse>(
                 new()
                 {
@@ -127,14 +127,14 @@ public sealed class EpochBumpTests : IAsyncLifetime
                     TopicData = [new() { Name = "t", PartitionData = [new() { Index = 0, Records = records }] }],
                 },
                 12)).Responses[0].PartitionResponses[0],
-            static answer => answer.ErrorCode);
-        return answer.ErrorCode == ErrorCode.None ? $"0 at {answer.BaseOffset}" : $"{(short)answer.ErrorCode}";
+            static response => response.ErrorCode);
+        return response.ErrorCode == ErrorCode.None ? $"0 at {response.BaseOffset}" : $"{(short)response.ErrorCode}";
     }
 
     private async Task<string> EndAsync(string id, InitProducerIdResponse producer, bool isCommit)
     {
-        EndTxnResponse answer = await UntilSettledAsync(
-            () => _client.EndAsync(id, producer, isCommit, 5), static answer => answer.ErrorCode);
-        return answer.ErrorCode == ErrorCode.None ? $"0 next {answer.ProducerEpoch}" : $"{(short)answer.ErrorCode}";
+        EndTxnResponse response = await UntilSettledAsync(
+            () => _client.EndAsync(id, producer, isCommit, 5), static response => response.ErrorCode);
+        return response.ErrorCode == ErrorCode.None ? $"0 next {response.ProducerEpoch}" : $"{(short)response.ErrorCode}";
     }
 }

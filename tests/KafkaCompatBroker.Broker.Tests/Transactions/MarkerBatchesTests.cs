@@ -13,9 +13,9 @@ public sealed class MarkerBatchesTests
     public MarkerBatchesTests() => _batches = new MarkerBatches(
         request =>
         {
-            TaskCompletionSource<WriteTxnMarkersResponse> answer = new();
-            _sent.Add(([.. request.Markers.Select(static marker => marker.ProducerId)], answer));
-            return answer.Task;
+            TaskCompletionSource<WriteTxnMarkersResponse> response = new();
+            _sent.Add(([.. request.Markers.Select(static marker => marker.ProducerId)], response));
+            return response.Task;
         },
         _scheduled.Enqueue);
 
@@ -28,7 +28,7 @@ public sealed class MarkerBatchesTests
         RunScheduled();
         Assert.Equal([[1, 2], [2, 3], [4]], _sent.Select(static request => request.Producers));
 
-        Answer(1);
+        Respond(1);
         _sent[0].Answer.SetException(new IOException("gone"));
 
         Assert.Equal([2L, 3L], (await Task.WhenAll(first[2..])).Select(static result => result!.ProducerId));
@@ -45,7 +45,7 @@ public sealed class MarkerBatchesTests
             run();
     }
 
-    private void Answer(int request) => _sent[request].Answer.SetResult(new()
+    private void Respond(int request) => _sent[request].Answer.SetResult(new()
     {
         Markers = [.. _sent[request].Producers.Select(static id => new WritableTxnMarkerResult { ProducerId = id })],
     });

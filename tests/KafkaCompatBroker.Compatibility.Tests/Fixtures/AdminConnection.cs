@@ -15,7 +15,7 @@ internal sealed class AdminConnection : IDisposable
 {
     private const sbyte TopicResource = 2;
     private const string Retention = "retention.ms";
-    private const int PatienceMs = 5_000;
+    private const int RequestTimeoutMs = 5_000;
 
     private readonly TestClient _client;
 
@@ -52,17 +52,17 @@ internal sealed class AdminConnection : IDisposable
                     Configs = [new() { Name = Retention, Value = state.RetentionMs }],
                 },
             ],
-            TimeoutMs = PatienceMs,
+            TimeoutMs = RequestTimeoutMs,
         },
         7)).Topics.Single().ErrorCode);
 
     public Task<ErrorCode?> DeleteAsync(string topic) =>
         TryAsync(async () => (await _client.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
-        new() { Topics = [new() { Name = topic }], TimeoutMs = PatienceMs }, 6)).Responses.Single().ErrorCode);
+        new() { Topics = [new() { Name = topic }], TimeoutMs = RequestTimeoutMs }, 6)).Responses.Single().ErrorCode);
 
     public Task<ErrorCode?> SetPartitionsAsync(string topic, int count) =>
         TryAsync(async () => (await _client.CallAsync<CreatePartitionsRequest, CreatePartitionsResponse>(
-        new() { Topics = [new() { Name = topic, Count = count, Assignments = null }], TimeoutMs = PatienceMs },
+        new() { Topics = [new() { Name = topic, Count = count, Assignments = null }], TimeoutMs = RequestTimeoutMs },
         3)).Results.Single().ErrorCode);
 
     public Task<ErrorCode?> SetRetentionAsync(string topic, string value) =>
@@ -81,10 +81,10 @@ internal sealed class AdminConnection : IDisposable
         (int, int) leader = (-1, -1);
         await TryAsync(async () =>
         {
-            var answer = await _client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
+            var response = await _client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
                 new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] }, 2);
-            if (answer.ErrorCode != ErrorCode.None) return answer.ErrorCode;
-            var partition = answer.Topics.Single().Partitions.Single();
+            if (response.ErrorCode != ErrorCode.None) return response.ErrorCode;
+            var partition = response.Topics.Single().Partitions.Single();
             if (partition.ErrorCode == ErrorCode.None) leader = (partition.LeaderId, partition.LeaderEpoch);
             return partition.ErrorCode;
         });

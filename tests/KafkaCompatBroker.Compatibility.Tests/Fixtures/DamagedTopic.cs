@@ -63,7 +63,7 @@ internal sealed class DamagedTopic(NodeCluster cluster)
     }
 
     public Task UntilLoggedAsync(int broker, string text) => UntilAsync(
-        () => cluster.Node(broker).Output.Any(line => line.Contains(text, StringComparison.Ordinal)), () => $"{text}\n{cluster.LastWords}");
+        () => cluster.Node(broker).Output.Any(line => line.Contains(text, StringComparison.Ordinal)), () => $"{text}\n{cluster.LogTails}");
 
     private static IEnumerable<string> Segments(string directory) => System.IO.Directory.GetFiles(directory, "*.log").Order();
 

@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 /// </summary>
 internal sealed class DynamicCluster : IAsyncDisposable
 {
-    private const int Founders = 3;
+    private const int InitialVoterCount = 3;
     private const int NodesMax = 5;
 
     private readonly ScratchDirectory _scratch = new();
@@ -19,9 +19,9 @@ internal sealed class DynamicCluster : IAsyncDisposable
         DynamicCluster cluster = new();
         try
         {
-            string[] voters = [.. Enumerable.Range(1, Founders).Select(id => $"{id}@{cluster.Controller(id)}")];
+            string[] voters = [.. Enumerable.Range(1, InitialVoterCount).Select(id => $"{id}@{cluster.Controller(id)}")];
             var recorded = string.Join(',', voters.Select(static (voter, index) => $"{voter}:{DirectoryId(index + 1)}"));
-            for (int id = 1; id <= Founders; id++)
+            for (int id = 1; id <= InitialVoterCount; id++)
             {
                 await (staticVoters
                     ? cluster.FormatAsync(id, $"controller.quorum.voters={string.Join(',', voters)}\n{property}", formatOptions)
@@ -29,7 +29,7 @@ internal sealed class DynamicCluster : IAsyncDisposable
                         id, $"{cluster.BootstrapControllers}\n{property}", ["--initial-controllers", recorded, .. formatOptions]));
             }
 
-            await Task.WhenAll(Enumerable.Range(1, Founders).Select(cluster.StartAsync));
+            await Task.WhenAll(Enumerable.Range(1, InitialVoterCount).Select(cluster.StartAsync));
             return cluster;
         }
         catch
@@ -82,7 +82,7 @@ internal sealed class DynamicCluster : IAsyncDisposable
     }
 
     private string BootstrapControllers =>
-        $"controller.quorum.bootstrap.servers={string.Join(',', Enumerable.Range(1, Founders).Select(Controller))}";
+        $"controller.quorum.bootstrap.servers={string.Join(',', Enumerable.Range(1, InitialVoterCount).Select(Controller))}";
 
     private async Task FormatAsync(int id, string quorum, params string[] options)
     {

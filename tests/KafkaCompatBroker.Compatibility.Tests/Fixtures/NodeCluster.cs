@@ -84,7 +84,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         _running.Keys.Where(id => _plans[id - 1].Roles.Contains("broker", StringComparison.Ordinal)).Order();
 
     /// <summary>The end of what the running nodes have logged.</summary>
-    public string LastWords =>
+    public string LogTails =>
         string.Join('\n', _running.Select(static node => $"-- node {node.Key}\n{string.Join('\n', node.Value.Output.TakeLast(20))}"));
 
     public async Task StartAllAsync()

@@ -7,10 +7,10 @@ namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 /// </summary>
 internal sealed class OrderedLoad : IAsyncDisposable
 {
-    private const int UnderWayMax = 200;
+    private const int InFlightMax = 200;
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
-    private readonly SemaphoreSlim _room = new(UnderWayMax);
+    private readonly SemaphoreSlim _room = new(InFlightMax);
     private readonly CancellationTokenSource _stopping = new();
     private readonly IProducer<string, string> _producer;
     private readonly Task _producing;

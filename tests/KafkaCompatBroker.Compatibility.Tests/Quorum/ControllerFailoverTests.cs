@@ -84,7 +84,7 @@ public sealed class ControllerFailoverTests(ITestOutputHelper output)
             var error = connection is null ? null : await connection.CreateAsync($"{topic}-{attempt}", new TopicState(1, "1000"));
             if (error == ErrorCode.None) break;
             Assert.True(
-                clock.Elapsed < TimeSpan.FromMinutes(1), $"no topic a minute after the kill of {leader}: {error}\n{cluster.LastWords}");
+                clock.Elapsed < TimeSpan.FromMinutes(1), $"no topic a minute after the kill of {leader}: {error}\n{cluster.LogTails}");
             if (error is not null) continue;
             connection?.Dispose();
             await Task.Delay(20);

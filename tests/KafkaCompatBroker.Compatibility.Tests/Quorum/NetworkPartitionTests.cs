@@ -13,7 +13,7 @@ namespace KafkaCompatBroker.Compatibility.Tests.Quorum;
 public sealed class NetworkPartitionTests(ITestOutputHelper output)
 {
     // Shorter than the network partition, and longer than a leader stalls on a busy machine.
-    private const string PatientVoters = "controller.quorum.fetch.timeout.ms=6000";
+    private const string LongFetchTimeout = "controller.quorum.fetch.timeout.ms=6000";
 
     [NodeNetworkFact]
     public async Task The_majority_continues_without_an_isolated_leader_and_nothing_acknowledged_is_lost()
@@ -55,7 +55,7 @@ public sealed class NetworkPartitionTests(ITestOutputHelper output)
     public async Task A_follower_that_cannot_reach_the_leader_does_not_disturb_it()
     {
         using var network = new NodeNetwork(3);
-        await using var cluster = await StartAsync(network, PatientVoters);
+        await using var cluster = await StartAsync(network, LongFetchTimeout);
         await using var load = new AdminLoad(cluster.Addresses);
         await load.MoreAsync(50);
         var (leader, epoch) = await cluster.ActiveControllerAsync(1);

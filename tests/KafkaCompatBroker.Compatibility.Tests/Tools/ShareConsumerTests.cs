@@ -77,7 +77,7 @@ public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<Run
     private async Task StartAtEarliestAsync(string group)
     {
         using var client = await TestClient.ConnectAsync(broker.Node.Port, "localhost");
-        var answer = await client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+        var response = await client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
             new()
             {
                 Resources =
@@ -90,6 +90,6 @@ public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<Run
                     },
                 ],
             }, 1);
-        Assert.Equal(ErrorCode.None, answer.Responses.Single().ErrorCode);
+        Assert.Equal(ErrorCode.None, response.Responses.Single().ErrorCode);
     }
 }

@@ -7,9 +7,9 @@ namespace KafkaCompatBroker.Coordination.Tests.Configs;
 public class DescribedConfigsTests
 {
     private static readonly Dictionary<string, string> Nothing = [];
-    private readonly JsonElement _answers = Golden.Read("describe-configs.json").GetProperty("answers");
+    private readonly JsonElement _responses = Golden.Read("describe-configs.json").GetProperty("answers");
 
-    private JsonElement[] Configs(string answer) => [.. _answers.GetProperty(answer)[0].Items("configs")];
+    private JsonElement[] Configs(string response) => [.. _responses.GetProperty(response)[0].Items("configs")];
 
     private ConfigResolver Resolver() => new(Configs("broker")
         .SelectMany(config => config.Items("synonyms"))
@@ -49,10 +49,10 @@ public class DescribedConfigsTests
     // The recording shows folders as <path>.
     private static string? Masked(string? value) => value is "/tmp/kafka-logs" or "/usr/bin/kinit" ? "<path>" : value;
 
-    private void AssertSame(string answer, IReadOnlyList<EffectiveConfig> actual)
+    private void AssertSame(string response, IReadOnlyList<EffectiveConfig> actual)
     {
         Dictionary<string, EffectiveConfig> byName = actual.ToDictionary(config => config.Name);
-        foreach (JsonElement expected in Configs(answer))
+        foreach (JsonElement expected in Configs(response))
         {
             string name = expected.Text("name")!;
             Assert.True(byName.TryGetValue(name, out EffectiveConfig? config), name);

@@ -33,7 +33,7 @@ public class EarlyFencingTests
         Assert.Equal([1, 2, 1], Enumerable.Range(0, 3).Select(index => Partition(fixture, index).Leader));
         Assert.Equal([1], Partition(fixture, 2).Isr);
         fixture.Heartbeat(1, nowMs: NowMs + SessionMs);
-        fixture.Commit(fixture.Controller.FenceSilentBroker(NowMs + SessionMs));
+        fixture.Commit(fixture.Controller.FenceExpiredBroker(NowMs + SessionMs));
         Assert.Equal(PartitionImage.NoLeader, Partition(fixture, 1).Leader);
     }
 

@@ -53,8 +53,8 @@ public class EveryMetadataVersionTests
 
         for (int times = 0; times < 2; times++)
         {
-            BrokerRegistrationResponse answer = fixture.Run(fixture.Controller.RegisterBroker(registration, fixture.Image.Offset + 1, 0));
-            Assert.Equal((ErrorCode.None, before.Epoch), (answer.ErrorCode, answer.BrokerEpoch));
+            BrokerRegistrationResponse response = fixture.Run(fixture.Controller.RegisterBroker(registration, fixture.Image.Offset + 1, 0));
+            Assert.Equal((ErrorCode.None, before.Epoch), (response.ErrorCode, response.BrokerEpoch));
         }
 
         BrokerImage after = fixture.Image.Brokers[1];
@@ -134,7 +134,7 @@ public class EveryMetadataVersionTests
     {
         TopicImage topic = fixture.Image.Topic(name)!;
         int target = fixture.Image.Brokers.Keys.First(id => !topic.Partitions[0].Replicas.Contains(id));
-        AlterPartitionReassignmentsResponse answer = fixture.Run(fixture.Controller.AlterPartitionReassignments(
+        AlterPartitionReassignmentsResponse response = fixture.Run(fixture.Controller.AlterPartitionReassignments(
             new AlterPartitionReassignmentsRequest
             {
                 Topics =
@@ -147,7 +147,7 @@ public class EveryMetadataVersionTests
                     },
                 ],
             }));
-        Assert.Equal(ErrorCode.None, answer.Responses[0].Partitions[0].ErrorCode);
+        Assert.Equal(ErrorCode.None, response.Responses[0].Partitions[0].ErrorCode);
         PartitionImage moving = fixture.Image.Topic(name)!.Partitions[0];
         Assert.Equal([target], moving.AddingReplicas);
         fixture.Run(fixture.Controller.AlterPartition(new AlterPartitionRequest

@@ -85,9 +85,10 @@ public class LargeDecisionTests
         switch (change)
         {
             case "fence":
-                controller.Hear(1, fixture.Image.Brokers[1].Epoch, 2 * Later);
+                controller.RenewSession(1, fixture.Image.Brokers[1].Epoch, 2 * Later);
                 return new Decision<object>(
-                controller.FenceSilentBroker(Later) is { Count: > 0 } records ? records : controller.FenceSilentBroker(2 * Later), change);
+                controller.FenceExpiredBroker(Later) is { Count: > 0 } records ? records : controller.FenceExpiredBroker(2 * Later),
+                change);
             case "register": return Some(controller.RegisterBroker(Registration(), fixture.Image.Offset + 1, Later));
             case "unregister": return Some(controller.UnregisterBroker(new UnregisterBrokerRequest { BrokerId = 2 }));
             default:

@@ -29,11 +29,11 @@ public class LogDirectoryTests
     public void Replicas_of_a_failed_directory_lose_their_leader_and_get_it_back_with_the_directory()
     {
         ControllerFixture fixture = TwoDirectories();
-        Beat(fixture, [Bad]);
+        Heartbeat(fixture, [Bad]);
         Assert.Equal([1, -1], Partitions(fixture).Select(static partition => partition.Leader));
         Assert.Equal(Good, Assert.Single(fixture.Image.Brokers[1].LogDirs));
         int written = fixture.Log.Count;
-        Beat(fixture, [Bad]);
+        Heartbeat(fixture, [Bad]);
         Assert.Equal(written, fixture.Log.Count);
 
         Restart(fixture, [Good]);
@@ -47,7 +47,7 @@ public class LogDirectoryTests
     {
         ControllerFixture fixture = TwoDirectories();
         fixture.Heartbeat(1, wantFence: true);
-        Beat(fixture, [Bad]);
+        Heartbeat(fixture, [Bad]);
         Assert.False(fixture.Image.Brokers[1].IsFenced);
         Assert.Equal([1, -1], Partitions(fixture).Select(static partition => partition.Leader));
     }
@@ -56,7 +56,7 @@ public class LogDirectoryTests
     public void A_replica_that_is_recreated_in_another_directory_may_lead()
     {
         ControllerFixture fixture = TwoDirectories();
-        Beat(fixture, [Bad]);
+        Heartbeat(fixture, [Bad]);
         Assign(fixture, Good, 1);
         Assert.Equal((1, Good), (Partitions(fixture)[1].Leader, Partitions(fixture)[1].Directories[0]));
     }
@@ -87,10 +87,10 @@ public class LogDirectoryTests
         BrokerRegistrationRequest request = fixture.Registration(1, previousEpoch: fixture.Image.Brokers[1].Epoch);
         request.LogDirs = directories;
         Assert.Equal(ErrorCode.None, fixture.Run(fixture.Controller.RegisterBroker(request, fixture.Image.Offset + 1, Later)).ErrorCode);
-        Beat(fixture, []);
+        Heartbeat(fixture, []);
     }
 
-    private static void Beat(ControllerFixture fixture, Uuid[] failed) => fixture.Run(fixture.Controller.BrokerHeartbeat(
+    private static void Heartbeat(ControllerFixture fixture, Uuid[] failed) => fixture.Run(fixture.Controller.BrokerHeartbeat(
         new BrokerHeartbeatRequest
         {
             BrokerId = 1,

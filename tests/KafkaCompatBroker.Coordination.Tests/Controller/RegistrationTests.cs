@@ -67,7 +67,7 @@ public sealed class RegistrationTests
         Assert.True(controller.Image.IsActive(1));
 
         Assert.Equal(ErrorCode.DuplicateBrokerRegistration, Register(controller, fixture.Registration(1), 1_000_000));
-        Assert.Empty(controller.FenceSilentBroker(1_000_000));
+        Assert.Empty(controller.FenceExpiredBroker(1_000_000));
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class FloodTests
                         MemberId = "m",
                         ProtocolType = "test",
                         ProtocolName = "range",
-                    }).Answer.ErrorCode);
+                    }).RequiredResponse.ErrorCode);
             Assert.Equal(ErrorCode.UnknownMemberId, Join(groupId, "m").ErrorCode);
             _run.Leave(groupId, new LeaveGroupRequest.MemberIdentity { MemberId = "m" });
             Assert.Empty(_run.Fetch(groupId).Topics);
@@ -70,7 +70,7 @@ public sealed class FloodTests
     {
         JoinGroupRequest request = ClassicFixture.Request(memberId);
         request.GroupId = groupId;
-        return _run.Join(request).Answer;
+        return _run.Join(request).RequiredResponse;
     }
 
     private ErrorCode Commit(string groupId, string metadata, int generation) => _run.Commit(new OffsetCommitRequest
@@ -79,5 +79,5 @@ public sealed class FloodTests
         MemberId = generation < 0 ? "" : "m",
         GenerationIdOrMemberEpoch = generation,
         Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = 0, CommittedOffset = 1, CommittedMetadata = metadata }] }],
-    }).Answer.Topics[0].Partitions[0].ErrorCode;
+    }).RequiredResponse.Topics[0].Partitions[0].ErrorCode;
 }

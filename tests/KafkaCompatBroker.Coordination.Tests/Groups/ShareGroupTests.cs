@@ -52,7 +52,7 @@ public sealed class ShareGroupTests
     public void Consumers_cannot_commit_to_it()
     {
         Write("g", withMember: false);
-        Assert.Equal(ErrorCode.GroupIdNotFound, _run.Commit(Committed("g")).Answer.Topics[0].Partitions[0].ErrorCode);
+        Assert.Equal(ErrorCode.GroupIdNotFound, _run.Commit(Committed("g")).RequiredResponse.Topics[0].Partitions[0].ErrorCode);
         Assert.Equal(ErrorCode.None, _run.Fetch("g").ErrorCode);
         Assert.Empty(_run.Fetch("g").Topics);
     }
@@ -110,13 +110,14 @@ public sealed class ShareGroupTests
     };
 
     private ShareGroupDescribeResponse.DescribedGroup Describe(string groupId) =>
-        _run.Ask<ShareGroupDescribeResponse.DescribedGroup>((step, reply) => _run.Shard.ShareGroupDescribe(step, groupId, reply)).Answer;
+        _run.Call<ShareGroupDescribeResponse.DescribedGroup>((step, reply) => _run.Shard.ShareGroupDescribe(step, groupId, reply))
+            .RequiredResponse;
 
     private SharePartitions Partitions(string groupId) =>
-        _run.Ask<SharePartitions>((step, reply) => _run.Shard.SharePartitions(step, groupId, reply)).Answer;
+        _run.Call<SharePartitions>((step, reply) => _run.Shard.SharePartitions(step, groupId, reply)).RequiredResponse;
 
     private SharePartitions BeginDeletion(string groupId) =>
-        _run.Ask<SharePartitions>((step, reply) => _run.Shard.BeginShareDeletion(step, groupId, reply)).Answer;
+        _run.Call<SharePartitions>((step, reply) => _run.Shard.BeginShareDeletion(step, groupId, reply)).RequiredResponse;
 
     private void Write(string groupId, bool withMember) => _run.Step(step =>
     {

@@ -17,75 +17,75 @@ public sealed class ShareHeartbeatTests
     [Fact]
     public void A_member_gets_partitions_as_soon_as_they_have_state()
     {
-        Assert.Equal("2 []", Text(Beat("a", 0, "t")));
-        Assert.Equal("3 [0,1]", Text(Beat("a", 2)));
-        Assert.Equal("3 -", Text(Beat("a", 3)));
+        Assert.Equal("2 []", Text(SendHeartbeat("a", 0, "t")));
+        Assert.Equal("3 [0,1]", Text(SendHeartbeat("a", 2)));
+        Assert.Equal("3 -", Text(SendHeartbeat("a", 3)));
         // The last response may have been lost.
-        Assert.Equal("3 [0,1]", Text(Beat("a", 2)));
+        Assert.Equal("3 [0,1]", Text(SendHeartbeat("a", 2)));
         _run.Reload();
-        Assert.Equal("3 -", Text(Beat("a", 3)));
+        Assert.Equal("3 -", Text(SendHeartbeat("a", 3)));
     }
 
     [Fact]
     public void Initialization_of_partitions_without_state_is_retried()
     {
         _run.InitializesShares = false;
-        Text(Beat("a", 0, "t"));
-        Assert.Equal("2 -", Text(Beat("a", 2)));
+        Text(SendHeartbeat("a", 0, "t"));
+        Assert.Equal("2 -", Text(SendHeartbeat("a", 2)));
         _run.InitializesShares = true;
-        Assert.Equal("2 -", Text(Beat("a", 2)));
+        Assert.Equal("2 -", Text(SendHeartbeat("a", 2)));
         _run.Advance(_run.Settings.ShareInitializeRetryIntervalMs);
-        Text(Beat("a", 2));
-        Assert.Equal("3 [0,1]", Text(Beat("a", 2)));
+        Text(SendHeartbeat("a", 2));
+        Assert.Equal("3 [0,1]", Text(SendHeartbeat("a", 2)));
     }
 
     [Fact]
     public void Members_share_and_take_over()
     {
-        Text(Beat("a", 0, "t"));
-        Text(Beat("a", 2));
-        Assert.Equal("4 [1]", Text(Beat("b", 0, "t")));
-        Assert.Equal("4 [0]", Text(Beat("a", 3)));
-        Assert.Equal("5 [0]", Text(Beat("c", 0, "t")));
-        Assert.Equal("5 [0,1]", Text(Beat("a", 4)));
+        Text(SendHeartbeat("a", 0, "t"));
+        Text(SendHeartbeat("a", 2));
+        Assert.Equal("4 [1]", Text(SendHeartbeat("b", 0, "t")));
+        Assert.Equal("4 [0]", Text(SendHeartbeat("a", 3)));
+        Assert.Equal("5 [0]", Text(SendHeartbeat("c", 0, "t")));
+        Assert.Equal("5 [0,1]", Text(SendHeartbeat("a", 4)));
 
-        Assert.Equal("-1 -", Text(Beat("b", -1)));
+        Assert.Equal("-1 -", Text(SendHeartbeat("b", -1)));
         _run.Advance(40_000);
-        Text(Beat("c", 5));
+        Text(SendHeartbeat("c", 5));
         _run.Advance(10_000);
-        Text(Beat("c", Epoch("c")));
-        Assert.Equal("[0,1]", Text(Beat("c", 0, "t")).Split(' ')[1]);
+        Text(SendHeartbeat("c", Epoch("c")));
+        Assert.Equal("[0,1]", Text(SendHeartbeat("c", 0, "t")).Split(' ')[1]);
     }
 
     [Fact]
     public void New_partitions_of_a_topic_are_shared_too()
     {
-        Text(Beat("a", 0, "t"));
-        Text(Beat("a", 2));
+        Text(SendHeartbeat("a", 0, "t"));
+        Text(SendHeartbeat("a", 2));
         SetTopic(partitions: 3);
-        Text(Beat("a", 3));
-        Assert.Equal("[0,1,2]", Text(Beat("a", 4)).Split(' ')[1]);
+        Text(SendHeartbeat("a", 3));
+        Assert.Equal("[0,1,2]", Text(SendHeartbeat("a", 4)).Split(' ')[1]);
     }
 
     [Fact]
     public void Partitions_that_get_their_state_while_an_assignment_is_due_need_no_epoch_of_their_own()
     {
         _run.Settings = new() { ShareAssignmentIntervalMs = 1_000 };
-        Assert.Equal("2 []", Text(Beat("a", 0, "t")));
-        Assert.Equal("2 -", Text(Beat("a", 2)));
+        Assert.Equal("2 []", Text(SendHeartbeat("a", 0, "t")));
+        Assert.Equal("2 -", Text(SendHeartbeat("a", 2)));
         SetTopic(partitions: 3);
-        Assert.Equal("2 -", Text(Beat("a", 2)));
+        Assert.Equal("2 -", Text(SendHeartbeat("a", 2)));
         _run.Advance(1_000);
-        Assert.Equal("4 [0,1,2]", Text(Beat("a", 2)));
+        Assert.Equal("4 [0,1,2]", Text(SendHeartbeat("a", 2)));
     }
 
     [Fact]
     public void An_unsubscribed_topic_is_revoked_before_the_next_assignment_is_due()
     {
-        Beat("a", 0, "t");
-        Assert.Equal("3 [0,1]", Text(Beat("a", 2)));
+        SendHeartbeat("a", 0, "t");
+        Assert.Equal("3 [0,1]", Text(SendHeartbeat("a", 2)));
         _run.Settings = new() { ShareAssignmentIntervalMs = 1_000 };
-        Assert.Equal("3 []", Text(Beat("a", 3, "other")));
+        Assert.Equal("3 []", Text(SendHeartbeat("a", 3, "other")));
     }
 
     [Theory]
@@ -101,23 +101,23 @@ public sealed class ShareHeartbeatTests
         + "The member must abandon all its partitions and rejoin.")]
     public void Errors_match_those_of_Kafka(string group, string member, int epoch, string? topic, ErrorCode code, string? message)
     {
-        Beat("a", 0, "t");
-        ShareGroupHeartbeatResponse answer = Beat(member, epoch, topic, group);
-        Assert.Equal((code, message), (answer.ErrorCode, answer.ErrorMessage));
+        SendHeartbeat("a", 0, "t");
+        ShareGroupHeartbeatResponse response = SendHeartbeat(member, epoch, topic, group);
+        Assert.Equal((code, message), (response.ErrorCode, response.ErrorMessage));
     }
 
-    private static string Text(ShareGroupHeartbeatResponse answer) => answer.ErrorCode != ErrorCode.None ? $"{answer.ErrorCode}"
-        : $"{answer.MemberEpoch} " + (answer.Assignment is null
-            ? "-" : $"[{string.Join(',', answer.Assignment.TopicPartitions.SelectMany(static topic => topic.Partitions))}]");
+    private static string Text(ShareGroupHeartbeatResponse response) => response.ErrorCode != ErrorCode.None ? $"{response.ErrorCode}"
+        : $"{response.MemberEpoch} " + (response.Assignment is null
+            ? "-" : $"[{string.Join(',', response.Assignment.TopicPartitions.SelectMany(static topic => topic.Partitions))}]");
 
-    private int Epoch(string memberId) => _run.Ask<ShareGroupDescribeResponse.DescribedGroup>((step, reply) =>
-        _run.Shard.ShareGroupDescribe(step, "g", reply)).Answer.Members.Single(member => member.MemberId == memberId).MemberEpoch;
+    private int Epoch(string memberId) => _run.Call<ShareGroupDescribeResponse.DescribedGroup>((step, reply) =>
+        _run.Shard.ShareGroupDescribe(step, "g", reply)).RequiredResponse.Members.Single(member => member.MemberId == memberId).MemberEpoch;
 
-    private ShareGroupHeartbeatResponse Beat(string memberId, int epoch, string? topic = null, string group = "g") =>
-        _run.Ask<ShareGroupHeartbeatResponse>((step, reply) => _run.Shard.ShareGroupHeartbeat(
+    private ShareGroupHeartbeatResponse SendHeartbeat(string memberId, int epoch, string? topic = null, string group = "g") =>
+        _run.Call<ShareGroupHeartbeatResponse>((step, reply) => _run.Shard.ShareGroupHeartbeat(
             step, new("c", "/127.0.0.1", 1),
             new() { GroupId = group, MemberId = memberId, MemberEpoch = epoch, SubscribedTopicNames = topic is null ? null : [topic] },
-            reply)).Answer;
+            reply)).RequiredResponse;
 
     private void SetTopic(int partitions)
     {

@@ -26,7 +26,7 @@ public sealed class StreamsGroupTests
     {
         Write();
         JoinGroupRequest join = Join();
-        Assert.Equal(ErrorCode.InconsistentGroupProtocol, _run.Join(join).Answer.ErrorCode);
+        Assert.Equal(ErrorCode.InconsistentGroupProtocol, _run.Join(join).RequiredResponse.ErrorCode);
         Assert.Equal(ErrorCode.UnknownMemberId, _run.Heartbeat("g", "m", 3));
         LeaveGroupResponse left = _run.Leave("g", new LeaveGroupRequest.MemberIdentity { MemberId = "m" });
         Assert.Equal((ErrorCode.None, ErrorCode.UnknownMemberId), (left.ErrorCode, Assert.Single(left.Members).ErrorCode));
@@ -74,7 +74,7 @@ public sealed class StreamsGroupTests
         _run.Reload();
         _run.Advance(_run.Settings.StreamsSessionTimeoutMs);
 
-        Assert.Equal(ErrorCode.MemberIdRequired, _run.Join(Join()).Answer.ErrorCode);
+        Assert.Equal(ErrorCode.MemberIdRequired, _run.Join(Join()).RequiredResponse.ErrorCode);
         _run.Reload();
 
         Assert.Equal("classic", Assert.Single(_run.List()).GroupType);
@@ -98,13 +98,13 @@ public sealed class StreamsGroupTests
             GenerationIdOrMemberEpoch = epoch,
             Topics = [new() { Name = "t", Partitions = [new() { CommittedOffset = 5 }] }],
         },
-        version).Answer.Topics[0].Partitions[0].ErrorCode;
+        version).RequiredResponse.Topics[0].Partitions[0].ErrorCode;
 
-    private ConsumerGroupHeartbeatResponse HeartbeatOfConsumer() => _run.Ask<ConsumerGroupHeartbeatResponse>((step, reply) =>
+    private ConsumerGroupHeartbeatResponse HeartbeatOfConsumer() => _run.Call<ConsumerGroupHeartbeatResponse>((step, reply) =>
         _run.Shard.ConsumerGroupHeartbeat(
             step, new("c", "/127.0.0.1", 1),
             new() { GroupId = "g", MemberId = "c", RebalanceTimeoutMs = 1_000, SubscribedTopicNames = ["t"], TopicPartitions = [] },
-            reply)).Answer;
+            reply)).RequiredResponse;
     private void Write() => _run.Step(step =>
     {
         step.Write(new(

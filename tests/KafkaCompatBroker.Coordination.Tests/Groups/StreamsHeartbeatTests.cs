@@ -65,7 +65,7 @@ public sealed class StreamsHeartbeatTests
     public void A_standby_is_placed_in_another_zone_and_takes_over()
     {
         StreamsThread[] threads = [.. "xxyy".Select((zone, at) => new StreamsThread(_run, $"m{at}", $"p{at}") { Zone = $"{zone}" })];
-        Rest(threads);
+        RunUntilStable(threads);
         Assert.All(threads.GroupBy(static thread => thread.Zone), static zone => Assert.Equal(
             [0, 1, 2, 3], zone.SelectMany(one => one.Active.Concat(one.Standby)).Where(task => task.Part == "1")
                 .Select(task => task.Partition).Order()));
@@ -73,7 +73,7 @@ public sealed class StreamsHeartbeatTests
         (string, int) orphan = threads[0].Active.Single(static task => task.Part == "1");
         StreamsThread keeper = threads.Single(thread => thread.Standby.Contains(orphan));
         threads[0].Leave();
-        Rest(threads[1..]);
+        RunUntilStable(threads[1..]);
         Assert.Contains(orphan, keeper.Active);
     }
 
@@ -85,7 +85,7 @@ public sealed class StreamsHeartbeatTests
         Assert.Equal(ErrorCode.UnknownMemberId, Describe("stranger", nodeType: 1));
         Assert.Equal(ErrorCode.InvalidRequest, Describe("m", nodeType: 9));
         Assert.Equal(ErrorCode.None, Describe("m", nodeType: 1));
-        Assert.Equal("source", _run.Ask<StreamsGroupDescribeResponse.DescribedGroup>((step, reply) =>
+        Assert.Equal("source", _run.Call<StreamsGroupDescribeResponse.DescribedGroup>((step, reply) =>
             _run.Shard.StreamsGroupDescribe(step, "g", reply, withNodes: true))!.TopologyDescription!.Subtopologies[0].Nodes[0].Name);
 
         Assert.False(IsAskedLater());
@@ -127,7 +127,7 @@ public sealed class StreamsHeartbeatTests
         RepartitionSinkTopics = sink is null ? [] : [sink],
     };
 
-    private static void Rest(StreamsThread[] threads)
+    private static void RunUntilStable(StreamsThread[] threads)
     {
         foreach (StreamsThread thread in Enumerable.Repeat(threads, 6).SelectMany(static round => round))
         {
@@ -136,7 +136,7 @@ public sealed class StreamsHeartbeatTests
         }
     }
 
-    private ErrorCode Describe(string memberId, sbyte nodeType) => _run.Ask<StreamsGroupTopologyDescriptionUpdateResponse>((step, reply) =>
+    private ErrorCode Describe(string memberId, sbyte nodeType) => _run.Call<StreamsGroupTopologyDescriptionUpdateResponse>((step, reply) =>
         _run.Shard.DescribeTopology(step, new()
         {
             GroupId = "g",

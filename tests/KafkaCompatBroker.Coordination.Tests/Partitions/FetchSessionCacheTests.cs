@@ -89,7 +89,7 @@ public sealed class FetchSessionCacheTests
     public void Size_is_updated_when_a_session_is_used()
     {
         FetchSession session = Open(1, 1, 0)!;
-        session.Ask(new FetchedPartition(new(Uuid.Zero, "other", 0)));
+        session.AddOrUpdate(new FetchedPartition(new(Uuid.Zero, "other", 0)));
 
         _cache.Touch(session, 1);
 

@@ -6,15 +6,15 @@ namespace KafkaCompatBroker.Coordination.Tests.Partitions;
 
 public sealed class FetchSessionTests
 {
-    private static readonly FetchedPartitionAnswer Nothing = new(false, false, 0, 10, 0);
+    private static readonly FetchedPartitionResult Nothing = new(false, false, 0, 10, 0);
 
     [Fact]
     public void A_follower_that_had_to_truncate_gets_the_high_watermark_again()
     {
         FetchedPartition partition = new(new(default, "t", 0));
-        FetchedPartitionAnswer plain = new(HasError: false, IsDiverging: false, 0, HighWatermark: 24, 0);
-        partition.Answered(plain with { IsDiverging = true });
-        Assert.True(partition.HasNews(plain));
+        FetchedPartitionResult plain = new(HasError: false, IsDiverging: false, 0, HighWatermark: 24, 0);
+        partition.MarkSent(plain with { IsDiverging = true });
+        Assert.True(partition.MustBeInResponse(plain));
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class FetchSessionTests
     {
         FetchSession session = Open(Named("t", 0), Named("t", 1));
 
-        session.Ask(Named("t", 0, offset: 7));
+        session.AddOrUpdate(Named("t", 0, offset: 7));
 
         Assert.Equal([0, 1], session.Partitions().Select(partition => partition.Key.Partition));
         Assert.Equal(7, session.Partitions()[0].FetchOffset);
@@ -63,7 +63,7 @@ public sealed class FetchSessionTests
 
         session.Forget(new(Uuid.Zero, "t", 0));
         Assert.Equal([1], session.Partitions().Select(partition => partition.Key.Partition));
-        session.Ask(Named("t", 0));
+        session.AddOrUpdate(Named("t", 0));
 
         Assert.Equal([1, 0], session.Partitions().Select(partition => partition.Key.Partition));
     }
@@ -82,26 +82,26 @@ public sealed class FetchSessionTests
     public void Unchanged_partition_is_left_out_of_the_response()
     {
         FetchedPartition partition = Named("t", 0);
-        Assert.True(partition.HasNews(Nothing));
+        Assert.True(partition.MustBeInResponse(Nothing));
 
-        partition.Answered(Nothing);
+        partition.MarkSent(Nothing);
 
-        Assert.False(partition.HasNews(Nothing));
-        Assert.True(partition.HasNews(Nothing with { HighWatermark = 11 }));
-        Assert.True(partition.HasNews(Nothing with { LogStartOffset = 1 }));
-        Assert.True(partition.HasNews(Nothing with { RecordsSizeBytes = 1 }));
-        Assert.True(partition.HasNews(Nothing with { IsDiverging = true }));
+        Assert.False(partition.MustBeInResponse(Nothing));
+        Assert.True(partition.MustBeInResponse(Nothing with { HighWatermark = 11 }));
+        Assert.True(partition.MustBeInResponse(Nothing with { LogStartOffset = 1 }));
+        Assert.True(partition.MustBeInResponse(Nothing with { RecordsSizeBytes = 1 }));
+        Assert.True(partition.MustBeInResponse(Nothing with { IsDiverging = true }));
     }
 
     [Fact]
     public void Error_is_reported_again_and_so_is_recovery_from_it()
     {
         FetchedPartition partition = Named("t", 0);
-        FetchedPartitionAnswer error = new(true, false, 0, 10, 0);
-        partition.Answered(error);
+        FetchedPartitionResult error = new(true, false, 0, 10, 0);
+        partition.MarkSent(error);
 
-        Assert.True(partition.HasNews(error));
-        Assert.True(partition.HasNews(Nothing));
+        Assert.True(partition.MustBeInResponse(error));
+        Assert.True(partition.MustBeInResponse(Nothing));
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class FetchSessionTests
     {
         FetchSession session = Open(Named("t", 0));
 
-        session.Ask(new FetchedPartition(new(Uuid.One, "", 0)));
+        session.AddOrUpdate(new FetchedPartition(new(Uuid.One, "", 0)));
 
         Assert.Equal(2, session.Count);
     }

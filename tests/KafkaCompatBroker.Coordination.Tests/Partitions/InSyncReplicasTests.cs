@@ -17,8 +17,8 @@ public sealed class InSyncReplicasTests
         Fetch(leader, 2, 5, 100);
         Fetch(leader, 3, 10, LagMs);
 
-        Assert.Null(leader.ProposeShrinking(LagMs));
-        Assert.Equal([Local, 3], Ids(leader.ProposeShrinking(LagMs + 1)));
+        Assert.Null(leader.ProposeIsrShrink(LagMs));
+        Assert.Equal([Local, 3], Ids(leader.ProposeIsrShrink(LagMs + 1)));
     }
 
     [Fact]
@@ -28,8 +28,8 @@ public sealed class InSyncReplicasTests
         Fetch(leader, 2, 0, 100 * LagMs);
         leader.Appended(10, 100);
 
-        Assert.Null(leader.ProposeShrinking(LagMs));
-        Assert.Equal([Local], Ids(leader.ProposeShrinking((2 * LagMs) + 1)));
+        Assert.Null(leader.ProposeIsrShrink(LagMs));
+        Assert.Equal([Local], Ids(leader.ProposeIsrShrink((2 * LagMs) + 1)));
     }
 
     [Fact]
@@ -51,8 +51,8 @@ public sealed class InSyncReplicasTests
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
 
-        Assert.Null(leader.ProposeShrinking(LagMs));
-        Assert.Equal([Local], Ids(leader.ProposeShrinking(LagMs + 1)));
+        Assert.Null(leader.ProposeIsrShrink(LagMs));
+        Assert.Equal([Local], Ids(leader.ProposeIsrShrink(LagMs + 1)));
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class InSyncReplicasTests
         leader.Appended(10, 100);
         Fetch(leader, 2, 10, 1);
 
-        Assert.Null(leader.ProposeShrinking(100 * LagMs));
+        Assert.Null(leader.ProposeIsrShrink(100 * LagMs));
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class InSyncReplicasTests
             Fetch(leader, 2, i - 1, i * 500);
         }
 
-        Assert.Null(leader.ProposeShrinking(20 * 500));
+        Assert.Null(leader.ProposeIsrShrink(20 * 500));
     }
 
     [Fact]
@@ -83,10 +83,10 @@ public sealed class InSyncReplicasTests
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
         leader.Appended(10, 100);
-        IsrProposal proposal = leader.ProposeShrinking(LagMs + 1)!;
+        IsrProposal proposal = leader.ProposeIsrShrink(LagMs + 1)!;
         Assert.Equal(0, leader.HighWatermark);
 
-        Assert.False(Answer(leader, proposal, ErrorCode.None, 1, [Local]));
+        Assert.False(Respond(leader, proposal, ErrorCode.None, 1, [Local]));
 
         Assert.Equal(10, leader.HighWatermark);
         Assert.Equal([Local], leader.Assignment.Isr);
@@ -145,7 +145,7 @@ public sealed class InSyncReplicasTests
 
         Assert.NotNull(Fetch(leader, 2, 0, 1));
         Assert.Null(Fetch(leader, 3, 0, 1));
-        Assert.Null(leader.ProposeShrinking(LagMs * 9));
+        Assert.Null(leader.ProposeIsrShrink(LagMs * 9));
     }
 
     [Theory]
@@ -158,7 +158,7 @@ public sealed class InSyncReplicasTests
         leader.Appended(5, 10);
         Assert.Equal(0, leader.HighWatermark);
 
-        Assert.False(Answer(leader, proposal, error, 0, [Local]));
+        Assert.False(Respond(leader, proposal, error, 0, [Local]));
 
         Assert.False(leader.IsProposed(proposal));
         Assert.NotNull(Fetch(leader, 2, 5, 2));
@@ -175,7 +175,7 @@ public sealed class InSyncReplicasTests
         IsrProposal proposal = Fetch(leader, 2, 0, 1)!;
         leader.Appended(5, 10);
 
-        Assert.False(Answer(leader, proposal, error, 0, [Local]));
+        Assert.False(Respond(leader, proposal, error, 0, [Local]));
         Assert.True(leader.IsProposed(proposal));
         Assert.Equal(0, leader.HighWatermark);
         leader.Assign(new(Local, 0, 1, [Local, 2], [Local]), 2);
@@ -192,7 +192,7 @@ public sealed class InSyncReplicasTests
         LocalReplica leader = Leader([Local, 2], [Local]);
         IsrProposal proposal = Fetch(leader, 2, 0, 1)!;
 
-        Assert.True(Answer(leader, proposal, error, 0, [Local]));
+        Assert.True(Respond(leader, proposal, error, 0, [Local]));
         Assert.True(leader.IsProposed(proposal));
     }
 
@@ -216,8 +216,8 @@ public sealed class InSyncReplicasTests
         IsrProposal proposal = Fetch(leader, 2, 0, 1)!;
         leader.Assign(new(Local, 1, 1, [Local, 2], [Local]), 2);
 
-        Assert.False(Answer(leader, proposal, ErrorCode.None, 1, [Local, 2]));
-        Assert.False(Answer(leader, proposal, ErrorCode.NotController, 1, []));
+        Assert.False(Respond(leader, proposal, ErrorCode.None, 1, [Local, 2]));
+        Assert.False(Respond(leader, proposal, ErrorCode.NotController, 1, []));
 
         Assert.Equal([Local], leader.Assignment.Isr);
     }
@@ -247,7 +247,7 @@ public sealed class InSyncReplicasTests
         Fetch(leader, 2, 5, 10_200);
         leader.Appended(15, 10);
 
-        Assert.Null(leader.ProposeShrinking(LagMs * 20));
+        Assert.Null(leader.ProposeIsrShrink(LagMs * 20));
 
         Assert.Equal(15, leader.HighWatermark);
     }
@@ -316,11 +316,11 @@ public sealed class InSyncReplicasTests
         Fetch(leader, 4, 9, 1);
         NearbyReader near = new("far", broker => broker == Local ? "here" : "far");
 
-        Assert.Equal(3, leader.NearestReplica(near, 5));
-        Assert.Equal(3, leader.NearestReplica(near, 7));
-        Assert.Equal(-1, leader.NearestReplica(near, 8));
-        Assert.Equal(2, leader.NearestReplica(near with { RackOf = static broker => broker == 2 ? "far" : null }, 5));
-        Assert.Equal(-1, leader.NearestReplica(near with { RackOf = static _ => "far" }, 5));
+        Assert.Equal(3, leader.PreferredReadReplica(near, 5));
+        Assert.Equal(3, leader.PreferredReadReplica(near, 7));
+        Assert.Equal(-1, leader.PreferredReadReplica(near, 8));
+        Assert.Equal(2, leader.PreferredReadReplica(near with { RackOf = static broker => broker == 2 ? "far" : null }, 5));
+        Assert.Equal(-1, leader.PreferredReadReplica(near with { RackOf = static _ => "far" }, 5));
     }
 
     private static LocalReplica Leader(int[] replicas, int[] isr)
@@ -336,8 +336,8 @@ public sealed class InSyncReplicasTests
         return proposal;
     }
 
-    private static bool Answer(LocalReplica leader, IsrProposal proposal, ErrorCode error, int partitionEpoch, int[] isr) =>
-        leader.ProposalAnswered(proposal, error, new(Local, 0, partitionEpoch, leader.Assignment.Replicas, isr), 0);
+    private static bool Respond(LocalReplica leader, IsrProposal proposal, ErrorCode error, int partitionEpoch, int[] isr) =>
+        leader.HandleProposalResponse(proposal, error, new(Local, 0, partitionEpoch, leader.Assignment.Replicas, isr), 0);
 
     private static IEnumerable<int> Ids(IsrProposal? proposal) => proposal!.Members.Select(static member => member.BrokerId);
 

@@ -147,7 +147,7 @@ public sealed class OutgoingFetchesTests
         Copy copy = new(0);
         _fetches.Follow(copy);
 
-        _fetches.Rest(copy, nowMs: 100);
+        _fetches.BackOff(copy, nowMs: 100);
         Assert.Null(_fetches.Next(BrokerEpoch, 200));
         Assert.Equal(100 + BackoffMs, _fetches.NextRetryMs);
 
@@ -163,16 +163,16 @@ public sealed class OutgoingFetchesTests
         _fetches.Follow(new Copy(1));
         Exchange();
 
-        throttled.IsThrottled = true;
+        throttled.IsOverQuota = true;
         Assert.Equal([0], Assert.Single(Exchange().ForgottenTopicsData).Partitions);
-        throttled.IsThrottled = false;
+        throttled.IsOverQuota = false;
         Assert.Equal([0], Indexes(Exchange()));
     }
 
     [Fact]
     public void No_request_is_sent_while_all_partitions_are_held_back()
     {
-        _fetches.Follow(new Copy(0) { IsThrottled = true });
+        _fetches.Follow(new Copy(0) { IsOverQuota = true });
 
         Assert.Null(_fetches.Next(BrokerEpoch, 100));
         Assert.Equal(100 + BackoffMs, _fetches.NextRetryMs);
@@ -185,7 +185,7 @@ public sealed class OutgoingFetchesTests
         Exchange();
 
         _fetches.Next(BrokerEpoch, 0);
-        _fetches.Lost();
+        _fetches.HandleLostResponse();
 
         FetchRequest request = _fetches.Next(BrokerEpoch, 0)!;
         Assert.Equal((Session, 0), (request.SessionId, request.SessionEpoch));
@@ -199,13 +199,13 @@ public sealed class OutgoingFetchesTests
         Exchange();
         _fetches.Next(BrokerEpoch, 0);
 
-        Assert.Empty(_fetches.Digest(new() { ErrorCode = ErrorCode.FetchSessionIdNotFound }, 0, out bool mustPause));
+        Assert.Empty(_fetches.HandleResponse(new() { ErrorCode = ErrorCode.FetchSessionIdNotFound }, 0, out bool mustPause));
         Assert.False(mustPause);
         FetchRequest request = _fetches.Next(BrokerEpoch, 0)!;
         Assert.Equal((0, 0), (request.SessionId, request.SessionEpoch));
         Assert.Equal([0], Indexes(request));
 
-        _fetches.Digest(new() { ErrorCode = ErrorCode.UnknownServerError }, 0, out mustPause);
+        _fetches.HandleResponse(new() { ErrorCode = ErrorCode.UnknownServerError }, 0, out mustPause);
         Assert.True(mustPause);
     }
 
@@ -226,23 +226,24 @@ public sealed class OutgoingFetchesTests
         FetchRequest request = _fetches.Next(BrokerEpoch, nowMs)!;
         if (asked >= 0)
             Assert.Equal(asked, request.Topics.Sum(static topic => topic.Partitions.Length));
-        _fetches.Digest(new() { SessionId = session }, nowMs, out bool mustPause);
+        _fetches.HandleResponse(new() { SessionId = session }, nowMs, out bool mustPause);
         Assert.False(mustPause);
         return request;
     }
 
     private IReadOnlyList<FollowerStep> Digest(params FetchResponse.PartitionData[] partitions) =>
-        _fetches.Digest(new() { SessionId = Session, Responses = [new() { TopicId = TopicId, Partitions = partitions }] }, 0, out _);
+        _fetches.HandleResponse(
+            new() { SessionId = Session, Responses = [new() { TopicId = TopicId, Partitions = partitions }] }, 0, out _);
 
     private sealed class Copy(int partition, int leaderEpoch = 9)
         : FollowingReplica(new(OutgoingFetchesTests.TopicId, partition), "t", leaderEpoch)
     {
         public FollowerPosition At { get; set; } = new(0, 0, -1);
 
-        public bool IsThrottled { get; set; }
+        public bool IsOverQuota { get; set; }
 
         public override FollowerPosition Position => At;
 
-        public override bool IsHeldBack => IsThrottled;
+        public override bool IsThrottled => IsOverQuota;
     }
 }

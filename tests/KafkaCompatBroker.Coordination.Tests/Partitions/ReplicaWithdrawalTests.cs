@@ -54,8 +54,8 @@ public sealed class ReplicaWithdrawalTests
         }
 
         Assert.Equal([2_000, 8_000, 32_000, 128_000, 300_000, 300_000], probationsMs);
-        Assert.False(_replica.IsOver(nowMs));
-        Assert.True(_replica.IsOver(nowMs + 600_000));
+        Assert.False(_replica.CanBeDiscarded(nowMs));
+        Assert.True(_replica.CanBeDiscarded(nowMs + 600_000));
     }
 
     [Fact]

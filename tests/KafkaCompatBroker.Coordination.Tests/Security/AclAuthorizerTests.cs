@@ -19,14 +19,14 @@ public sealed class AclAuthorizerTests
     [InlineData(AclOperation.Describe, AclOperation.Read, false)]
     [InlineData(AclOperation.All, AclOperation.ClusterAction, true)]
     public void An_allowed_operation_may_imply_others(AclOperation given, AclOperation asked, bool isAllowed) =>
-        Assert.Equal(isAllowed, Ask(Index(Acl(operation: given)), asked).IsAllowed);
+        Assert.Equal(isAllowed, VerdictOf(Index(Acl(operation: given)), asked).IsAllowed);
 
     [Fact]
     public void A_denied_operation_implies_nothing()
     {
         AclIndex acls = Index(Acl(operation: AclOperation.All), Acl(operation: AclOperation.Read, permission: AclPermission.Deny));
-        Assert.False(Ask(acls, AclOperation.Read).IsAllowed);
-        Assert.True(Ask(acls, AclOperation.Describe).IsAllowed);
+        Assert.False(VerdictOf(acls, AclOperation.Read).IsAllowed);
+        Assert.True(VerdictOf(acls, AclOperation.Describe).IsAllowed);
     }
 
     [Theory]
@@ -56,8 +56,8 @@ public sealed class AclAuthorizerTests
         Assert.Equal(
             "MatchingAcl(acl=StandardAcl[resourceType=TOPIC, resourceName=t, patternType=LITERAL, principal=User:*, host=*, operation=ALL, "
             + "permissionType=DENY])",
-            Ask(acls, AclOperation.Read).Reason);
-        Assert.Equal("DefaultDeny", Ask(AclIndex.Empty, AclOperation.Read).Reason);
+            VerdictOf(acls, AclOperation.Read).Reason);
+        Assert.Equal("DefaultDeny", VerdictOf(AclIndex.Empty, AclOperation.Read).Reason);
     }
 
     /// <summary>Compares the tree of names with a scan of every ACL, for names with common prefixes.</summary>
@@ -114,7 +114,7 @@ public sealed class AclAuthorizerTests
         Assert.False(Somewhere(Acl("t"), Acl("t", operation: AclOperation.Write, permission: AclPermission.Deny)));
 
         static bool Somewhere(params AccessControlEntryRecord[] acls) =>
-            Rules.IsAllowedSomewhere(Index(acls), "User:ann", Here, AclOperation.Write, AclResourceType.Topic);
+            Rules.IsAllowedForAnyResource(Index(acls), "User:ann", Here, AclOperation.Write, AclResourceType.Topic);
     }
 
     /// <summary>Every combination of three ACLs on nested names, against the definition: some topic can be written.</summary>
@@ -135,7 +135,7 @@ public sealed class AclAuthorizerTests
         {
             Assert.Equal(
                 topics.Any(topic => Rules.Decide(acls, "User:ann", Here, AclOperation.Write, AclResourceType.Topic, topic).IsAllowed),
-                Rules.IsAllowedSomewhere(acls, "User:ann", Here, AclOperation.Write, AclResourceType.Topic));
+                Rules.IsAllowedForAnyResource(acls, "User:ann", Here, AclOperation.Write, AclResourceType.Topic));
         }
     }
 
@@ -143,7 +143,7 @@ public sealed class AclAuthorizerTests
     public void A_decision_allocates_nothing()
     {
         AclIndex acls = Index([.. Enumerable.Range(0, 1000).Select(n => Acl($"topic-{n}", id: new Uuid(1, (ulong)n + 1)))]);
-        Ask(acls, AclOperation.Read);
+        VerdictOf(acls, AclOperation.Read);
         long before = GC.GetAllocatedBytesForCurrentThread();
         for (int n = 0; n < 100; n++)
             Rules.Decide(acls, "User:ann", Here, AclOperation.Read, AclResourceType.Topic, "topic-77");
@@ -162,7 +162,7 @@ public sealed class AclAuthorizerTests
         return (isAllowed, isAllowed || covering.Length == 0);
     }
 
-    private static AclVerdict Ask(AclIndex acls, AclOperation operation) =>
+    private static AclVerdict VerdictOf(AclIndex acls, AclOperation operation) =>
         Rules.Decide(acls, "User:ann", Here, operation, AclResourceType.Topic, "t");
 
     private static AclIndex Index(params AccessControlEntryRecord[] acls) =>

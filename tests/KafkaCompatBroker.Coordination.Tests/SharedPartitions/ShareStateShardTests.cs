@@ -62,7 +62,7 @@ public sealed class ShareStateShardTests
     public void Deleting_what_is_not_there_writes_nothing()
     {
         ShardStep step = new(0, 0);
-        _shard.Delete(step, Key, new TestReply<ShareStateAnswer>());
+        _shard.Delete(step, Key, new TestReply<ShareStateResult>());
         Assert.Empty(step.Records);
     }
 
@@ -146,16 +146,16 @@ public sealed class ShareStateShardTests
 
     private static ShareUpdateKey UpdateKey() => new() { GroupId = "g", TopicId = Topic, Partition = 0 };
 
-    private ShareStateAnswer Read(SharePartitionKey key)
+    private ShareStateResult Read(SharePartitionKey key)
     {
-        TestReply<ShareStateAnswer> reply = new();
+        TestReply<ShareStateResult> reply = new();
         _shard.ReadSummary(new ShardStep(0, 0), key, reply);
         return reply.Response!;
     }
 
     private ErrorCode Delete(SharePartitionKey key) => Run((step, reply) => _shard.Delete(step, key, reply)).Error;
 
-    private ShareStateAnswer ReadAll(int leaderEpoch) => Run((step, reply) => _shard.Read(step, Key, leaderEpoch, reply));
+    private ShareStateResult ReadAll(int leaderEpoch) => Run((step, reply) => _shard.Read(step, Key, leaderEpoch, reply));
 
     private ErrorCode Write(int leaderEpoch, long startOffset, params (long First, long Last, sbyte State, short Count)[] batches) =>
         Run((step, reply) => _shard.Write(step, Key, new()
@@ -169,9 +169,9 @@ public sealed class ShareStateShardTests
             })],
         }, reply)).Error;
 
-    private ShareStateAnswer Run(Action<ShardStep, Reply<ShareStateAnswer>> command)
+    private ShareStateResult Run(Action<ShardStep, Reply<ShareStateResult>> command)
     {
-        TestReply<ShareStateAnswer> reply = new();
+        TestReply<ShareStateResult> reply = new();
         ShardStep step = new(0, 0);
         command(step, reply);
         _written.AddRange(step.Records);

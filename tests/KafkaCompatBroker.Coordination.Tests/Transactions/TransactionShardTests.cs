@@ -32,8 +32,8 @@ public sealed class TransactionShardTests
     {
         ShardRun run = new();
 
-        ProducerAnswer first = run.Init("x").Response!;
-        ProducerAnswer second = run.Init("x").Response!;
+        ProducerResult first = run.Init("x").Response!;
+        ProducerResult second = run.Init("x").Response!;
 
         Assert.Equal((first.ProducerId, (short)0), (first.ProducerId, first.ProducerEpoch));
         Assert.Equal((first.ProducerId, (short)1), (second.ProducerId, second.ProducerEpoch));
@@ -51,7 +51,7 @@ public sealed class TransactionShardTests
     public void A_producer_that_names_its_epoch_is_bumped_repeated_or_fenced()
     {
         ShardRun run = new();
-        ProducerAnswer first = run.Init("x").Response!;
+        ProducerResult first = run.Init("x").Response!;
 
         Assert.Equal(1, run.Init("x", first.ProducerId, 0).Response!.ProducerEpoch);
         Assert.Equal(1, run.Init("x", first.ProducerId, 0).Response!.ProducerEpoch);
@@ -69,7 +69,7 @@ public sealed class TransactionShardTests
         ShardRun run = new();
         ProducerClaim claim = Begin(run, "x", version, First, Second);
 
-        ProducerAnswer ended = run.End(claim, isCommit, version == 2).Response!;
+        ProducerResult ended = run.End(claim, isCommit, version == 2).Response!;
 
         WriteMarkers markers = Assert.Single(run.Markers);
         Assert.Equal(isCommit, markers.IsCommit);
@@ -88,7 +88,7 @@ public sealed class TransactionShardTests
         ShardRun run = new();
         ProducerClaim old = Begin(run, "x", 0, First);
 
-        TestReply<ProducerAnswer> init = run.Init("x");
+        TestReply<ProducerResult> init = run.Init("x");
         Assert.Null(init.Response);
         Assert.False(Assert.Single(run.Markers).IsCommit);
         run.CompleteMarkers();
@@ -106,10 +106,10 @@ public sealed class TransactionShardTests
         ProducerClaim claim = Begin(run, "x", 0, First);
         run.End(claim, true, false);
 
-        TestReply<ProducerAnswer> add = run.Add(claim, 0, Second);
-        TestReply<ProducerAnswer> init = run.Init("x");
-        TestReply<ProducerAnswer> end = run.End(claim, true, false);
-        TestReply<VerificationAnswer> verify = run.Verify(claim, First);
+        TestReply<ProducerResult> add = run.Add(claim, 0, Second);
+        TestReply<ProducerResult> init = run.Init("x");
+        TestReply<ProducerResult> end = run.End(claim, true, false);
+        TestReply<VerificationResult> verify = run.Verify(claim, First);
         run.Advance(run.Settings.ConcurrentWaitMs);
 
         Assert.All(
@@ -124,8 +124,8 @@ public sealed class TransactionShardTests
         ProducerClaim claim = Begin(run, "x", 0, First);
         run.End(claim, true, false);
 
-        TestReply<ProducerAnswer> first = run.Init("x");
-        TestReply<ProducerAnswer> second = run.Init("x");
+        TestReply<ProducerResult> first = run.Init("x");
+        TestReply<ProducerResult> second = run.Init("x");
         run.CompleteMarkers();
 
         Assert.Equal(1, first.Response!.ProducerEpoch);
@@ -187,7 +187,7 @@ public sealed class TransactionShardTests
         run.Settings = run.Settings with { AllowsTwoPhaseCommit = true };
         Assert.Equal(ErrorCode.UnsupportedVersion, run.InitTwoPhase("x", keepsPrepared: true).Response!.Error);
 
-        ProducerAnswer init = run.InitTwoPhase("x").Response!;
+        ProducerResult init = run.InitTwoPhase("x").Response!;
         ProducerClaim claim = new("x", init.ProducerId, init.ProducerEpoch);
         run.Add(claim, 2, First);
         run.Advance(100_000_000);
@@ -288,7 +288,7 @@ public sealed class TransactionShardTests
             claim = claim with { ProducerEpoch = run.End(claim, false, true).Response!.ProducerEpoch };
         run.Add(claim, 2, First);
 
-        ProducerAnswer ended = run.End(claim, true, true).Response!;
+        ProducerResult ended = run.End(claim, true, true).Response!;
         Assert.Equal(short.MaxValue, Assert.Single(run.Markers).Producer.ProducerEpoch);
         Assert.NotEqual(claim.ProducerId, ended.ProducerId);
         Assert.Equal(0, ended.ProducerEpoch);
@@ -309,7 +309,7 @@ public sealed class TransactionShardTests
         ProducerClaim claim = Known(run, "x", ProducerFencing.LastUsableEpoch);
         run.Add(claim, 2, First);
 
-        TestReply<ProducerAnswer>? successor = null;
+        TestReply<ProducerResult>? successor = null;
         if (isByTimeout)
             run.Advance(60_000);
         else
@@ -324,9 +324,9 @@ public sealed class TransactionShardTests
         Assert.Equal(ErrorCode.NotCoordinator, successor?.Response!.Error ?? ErrorCode.NotCoordinator);
 
         // A fenced producer learns how to continue from its retry, as with any other epoch.
-        ProducerAnswer retried = run.End(claim, false, true).Response!;
+        ProducerResult retried = run.End(claim, false, true).Response!;
         Assert.Equal((ErrorCode.None, run.State("x").ProducerId, (short)0), (retried.Error, retried.ProducerId, retried.ProducerEpoch));
-        ProducerAnswer renewed = run.Init("x", claim.ProducerId, claim.ProducerEpoch).Response!;
+        ProducerResult renewed = run.Init("x", claim.ProducerId, claim.ProducerEpoch).Response!;
         Assert.Equal((ErrorCode.None, run.State("x").ProducerId, (short)0), (renewed.Error, renewed.ProducerId, renewed.ProducerEpoch));
     }
 
@@ -339,7 +339,7 @@ public sealed class TransactionShardTests
             ProducerEpoch = ProducerFencing.LastUsableEpoch,
         };
 
-        ProducerAnswer ended = run.End(former, false, true).Response!;
+        ProducerResult ended = run.End(former, false, true).Response!;
         Assert.Equal((ErrorCode.None, (short)0), (ended.Error, ended.ProducerEpoch));
         Assert.NotEqual(former.ProducerId, ended.ProducerId);
 
@@ -355,7 +355,7 @@ public sealed class TransactionShardTests
         ProducerClaim claim = Known(run, "x", short.MaxValue);
         run.Add(claim, 2, First);
 
-        ProducerAnswer ended = run.End(claim, true, true).Response!;
+        ProducerResult ended = run.End(claim, true, true).Response!;
 
         Assert.Equal(short.MaxValue, Assert.Single(run.Markers).Producer.ProducerEpoch);
         Assert.Equal((ErrorCode.None, (short)0), (ended.Error, ended.ProducerEpoch));
@@ -369,8 +369,8 @@ public sealed class TransactionShardTests
         for (short epoch = 0; epoch < ProducerFencing.LastUsableEpoch; epoch++)
             run.Init("x");
 
-        ProducerAnswer rotated = run.Init("x", producerId, ProducerFencing.LastUsableEpoch).Response!;
-        ProducerAnswer repeated = run.Init("x", producerId, ProducerFencing.LastUsableEpoch).Response!;
+        ProducerResult rotated = run.Init("x", producerId, ProducerFencing.LastUsableEpoch).Response!;
+        ProducerResult repeated = run.Init("x", producerId, ProducerFencing.LastUsableEpoch).Response!;
 
         Assert.NotEqual(producerId, rotated.ProducerId);
         Assert.Equal((ErrorCode.None, rotated.ProducerId, (short)0), (repeated.Error, repeated.ProducerId, repeated.ProducerEpoch));
@@ -453,7 +453,7 @@ public sealed class TransactionShardTests
         ShardRun run = new();
         ProducerClaim claim = Begin(run, "x", 0, First);
         run.End(claim, true, false);
-        TestReply<ProducerAnswer> init = run.Init("x");
+        TestReply<ProducerResult> init = run.Init("x");
 
         run.Reload();
 
@@ -462,13 +462,13 @@ public sealed class TransactionShardTests
 
     internal static ProducerClaim Begin(ShardRun run, string id, short version, params TopicPartition[] partitions)
     {
-        ProducerAnswer init = run.Init(id).Response!;
+        ProducerResult init = run.Init(id).Response!;
         ProducerClaim claim = new(id, init.ProducerId, init.ProducerEpoch);
         if (partitions.Length > 0)
             Assert.Equal(ErrorCode.None, run.Add(claim, version, partitions).Response!.Error);
         return claim;
     }
 
-    private static (ErrorCode Error, short Epoch) Result(TestReply<ProducerAnswer> reply) =>
+    private static (ErrorCode Error, short Epoch) Result(TestReply<ProducerResult> reply) =>
         (reply.Response!.Error, reply.Response.ProducerEpoch);
 }

@@ -28,13 +28,13 @@ public class GoldenAppendTests
         int compared = 0;
         foreach (var (line, bytes) in Appends())
         {
-            var answer = line.GetProperty("answer");
-            string error = answer.GetProperty("error").GetString()!;
+            var response = line.GetProperty("answer");
+            string error = response.GetProperty("error").GetString()!;
             // Decided before the records are looked at: no transactional id was in the request.
             if (error == "TRANSACTIONAL_ID_AUTHORIZATION_FAILED")
                 continue;
             var result = RecordBatchValidator.Validate(bytes, Rules(line), NowMs);
-            string? difference = Compare(line.Case(), answer, error, result.Rejection);
+            string? difference = Compare(line.Case(), response, error, result.Rejection);
             if (difference is not null)
                 wrong.Add($"{line.Case()} on {line.GetProperty("topic")}: {difference}");
             compared++;
@@ -114,7 +114,7 @@ public class GoldenAppendTests
         return rules;
     }
 
-    private static string? Compare(string name, JsonElement answer, string error, BatchRejection? rejection)
+    private static string? Compare(string name, JsonElement response, string error, BatchRejection? rejection)
     {
         if (RefusedThoughKafkaAccepts.ContainsKey(name))
             return rejection is null ? "accepted" : null;
@@ -124,9 +124,9 @@ public class GoldenAppendTests
             return rejection?.Reason;
         if (rejection?.Error.WireName() != error)
             return $"{rejection?.Error} instead of {error}";
-        if (rejection.ErrorMessage is null != (answer.GetProperty("errorMessage").ValueKind == JsonValueKind.Null))
+        if (rejection.ErrorMessage is null != (response.GetProperty("errorMessage").ValueKind == JsonValueKind.Null))
             return $"message {rejection.ErrorMessage}";
-        var indexes = answer.GetProperty("recordErrors").EnumerateArray().Select(e => e.GetProperty("batchIndex").GetInt32());
+        var indexes = response.GetProperty("recordErrors").EnumerateArray().Select(e => e.GetProperty("batchIndex").GetInt32());
         return indexes.SequenceEqual(rejection.RecordErrors.Select(e => e.BatchIndex)) ? null : "other record errors";
     }
 

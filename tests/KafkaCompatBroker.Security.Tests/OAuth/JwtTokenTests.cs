@@ -24,7 +24,7 @@ public sealed class JwtTokenTests
     [InlineData("""{"iss":"https://issuer","aud":"kafka","sub":"","exp":1800000100}""", null)]
     [InlineData("""{"iss":"https://issuer","aud":"kafka","sub":"ann","exp":1800000100,"nbf":1800000050}""", null)]
     [InlineData("""{"iss":"https://issuer","aud":"kafka","sub":"\ud800","exp":1800000100}""", null)]
-    public void Claims_decide(string claims, string? name) => Assert.Equal(name, Exchange(Rules).Take(Showing(claims)).Identity?.Name);
+    public void Claims_decide(string claims, string? name) => Assert.Equal(name, Exchange(Rules).Evaluate(Showing(claims)).Identity?.Name);
 
     /// <summary>The expected names are those of the validator of Kafka 4.4.</summary>
     [Theory]
@@ -47,7 +47,7 @@ public sealed class JwtTokenTests
     public void Claims_of_an_issuer_are_read_as_kafka_reads_them(string claims, string? name) => Assert.Equal(
         name,
         Exchange(Rules with { IsForSigned = true })
-            .Take(Showing($$"""{"iss":"https://issuer","aud":"kafka","exp":1800000100,{{claims}}}""")).Identity?.Name);
+            .Evaluate(Showing($$"""{"iss":"https://issuer","aud":"kafka","exp":1800000100,{{claims}}}""")).Identity?.Name);
 
     [Fact]
     public void A_token_with_a_critical_header_is_refused() => Assert.Contains(
@@ -57,8 +57,8 @@ public sealed class JwtTokenTests
     [Fact]
     public void A_token_that_names_an_audience_is_not_for_a_listener_without_one()
     {
-        Assert.Null(Exchange(Rules with { Audiences = [] }).Take(Showing(Good)).Identity);
-        Assert.NotNull(Exchange(Rules with { Audiences = [], TakesAnyAudience = true }).Take(Showing(Good)).Identity);
+        Assert.Null(Exchange(Rules with { Audiences = [] }).Evaluate(Showing(Good)).Identity);
+        Assert.NotNull(Exchange(Rules with { Audiences = [], TakesAnyAudience = true }).Evaluate(Showing(Good)).Identity);
     }
 
     [Theory]
@@ -82,20 +82,21 @@ public sealed class JwtTokenTests
     public void A_bad_token_is_refused_in_two_steps()
     {
         OAuthExchange exchange = Exchange(Rules);
-        SaslStep error = exchange.Take("n,,\u0001auth=Bearer bad\u0001\u0001"u8);
-        Assert.Equal("""{"status":"invalid_token"}""", Encoding.UTF8.GetString(error.Answer));
-        Assert.Null(error.Refusal);
-        Assert.Equal("""{"status":"invalid_token"}""", exchange.Take(Showing(Good)).Refusal);
+        SaslStep error = exchange.Evaluate("n,,\u0001auth=Bearer bad\u0001\u0001"u8);
+        Assert.Equal("""{"status":"invalid_token"}""", Encoding.UTF8.GetString(error.Response));
+        Assert.Null(error.ErrorMessage);
+        Assert.Equal("""{"status":"invalid_token"}""", exchange.Evaluate(Showing(Good)).ErrorMessage);
     }
 
     [Fact]
-    public void Impersonation_is_refused() => Assert.NotNull(Exchange(Rules).Take([.. "n,a=bob"u8, .. Showing(Good).AsSpan(2)]).Refusal);
+    public void Impersonation_is_refused() =>
+        Assert.NotNull(Exchange(Rules).Evaluate([.. "n,a=bob"u8, .. Showing(Good).AsSpan(2)]).ErrorMessage);
 
     [Theory]
     [InlineData("write", "")]
     [InlineData("rule", """{"status":"insufficient_scope", "scope":"[rule]"}""")]
-    public void A_scope_that_is_missing_is_named(string scope, string answer) =>
-        Assert.Equal(answer, Encoding.UTF8.GetString(Exchange(Rules with { Scopes = [scope] }).Take(Showing(Good)).Answer));
+    public void A_scope_that_is_missing_is_named(string scope, string response) =>
+        Assert.Equal(response, Encoding.UTF8.GetString(Exchange(Rules with { Scopes = [scope] }).Evaluate(Showing(Good)).Response));
 
     private static OAuthExchange Exchange(JwtRules rules) => new(rules, static _ => null, static () => NowMs);
 

@@ -17,9 +17,9 @@ public sealed class SaslExchangeTests
         ScramExchange exchange = Exchange();
         Assert.Equal(
             $"r=rOprNGfwEbeRWgbNEkqO{ServerNonce},s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096", Encoding.UTF8.GetString(
-                Take(exchange, First).Answer));
+                Take(exchange, First).Response));
         SaslStep end = Take(exchange, Final);
-        Assert.Equal("v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=", Encoding.UTF8.GetString(end.Answer));
+        Assert.Equal("v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=", Encoding.UTF8.GetString(end.Response));
         Assert.Equal("user", end.Identity?.Name);
     }
 
@@ -31,11 +31,11 @@ public sealed class SaslExchangeTests
         ScramHash hash = ScramHash.Sha256;
         ScramCredential kept = ScramCredential.Of(hash, "pencil", [1], 1, new SaslIdentity("ann"));
         ScramExchange exchange = new(hash, (_, _) => kept, "yours");
-        string challenge = Encoding.UTF8.GetString(exchange.Take("n,,n=ann,r=mine"u8).Answer);
+        string challenge = Encoding.UTF8.GetString(exchange.Evaluate("n,,n=ann,r=mine"u8).Response);
         string last = $"c=biws,r={before}mineyours";
         byte[] proof = ScramHash.Xor(
             hash.Sign(hash.Salt("pencil", [1], 1), "Client Key"), hash.Sign(kept.StoredKey, $"n=ann,r=mine,{challenge},{last}"));
-        Assert.Equal(isTaken, exchange.Take(Encoding.UTF8.GetBytes($"{last},p={Convert.ToBase64String(proof)}")).Identity is not null);
+        Assert.Equal(isTaken, exchange.Evaluate(Encoding.UTF8.GetBytes($"{last},p={Convert.ToBase64String(proof)}")).Identity is not null);
     }
 
     [Theory]
@@ -55,7 +55,7 @@ public sealed class SaslExchangeTests
         ScramExchange exchange = Exchange();
         SaslStep step = Take(exchange, first);
         if (last is not null) step = Take(exchange, last);
-        Assert.NotNull(step.Refusal);
+        Assert.NotNull(step.ErrorMessage);
         Assert.Null(step.Identity);
     }
 
@@ -70,9 +70,9 @@ public sealed class SaslExchangeTests
     public void Plain_takes_three_parts_and_an_exact_password(string message, bool isRight)
     {
         PlainExchange exchange = new(new PlainUsers(new Dictionary<string, string> { ["user_ann"] = "secret", ["username"] = "admin" }));
-        SaslStep step = exchange.Take(Encoding.UTF8.GetBytes(message));
+        SaslStep step = exchange.Evaluate(Encoding.UTF8.GetBytes(message));
         Assert.Equal(isRight, step.Identity is not null);
-        Assert.Equal(!isRight, step.Refusal is not null);
+        Assert.Equal(!isRight, step.ErrorMessage is not null);
     }
 
     private static ScramExchange Exchange() => new(
@@ -83,5 +83,5 @@ public sealed class SaslExchangeTests
             : null,
         ServerNonce);
 
-    private static SaslStep Take(ScramExchange exchange, string message) => exchange.Take(Encoding.UTF8.GetBytes(message));
+    private static SaslStep Take(ScramExchange exchange, string message) => exchange.Evaluate(Encoding.UTF8.GetBytes(message));
 }

@@ -129,7 +129,7 @@ internal sealed class ControllerMachine : IStateMachine
             case 7: return _controller.IncrementalAlterConfigs(Alteration(topic, random)).Records;
             default:
                 return random.Next(4) == 0 ? _controller.UnregisterBroker(new UnregisterBrokerRequest { BrokerId = broker }).Records
-                : _controller.FenceSilentBroker(nowMs);
+                : _controller.FenceExpiredBroker(nowMs);
         }
     }
 

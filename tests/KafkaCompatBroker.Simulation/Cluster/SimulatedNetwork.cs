@@ -33,7 +33,7 @@ internal sealed class SimulatedNetwork(History history, SimulatedRandom random)
     }
 
     /// <summary>A client's request; clients are not cut off.</summary>
-    public void Ask(SimulatedNode node, RaftMessage request) => Send(new Frame(request, -1, 0, node.Id, 0));
+    public void SendFromClient(SimulatedNode node, RaftMessage request) => Send(new Frame(request, -1, 0, node.Id, 0));
 
     public void Deliver(Frame frame)
     {

@@ -83,7 +83,7 @@ internal sealed class SimulatedNode
         Applied = Disk.NewestSnapshot?.Id.Offset ?? 0;
         var options = new RaftOptions(
             Key)
-        { Endpoints = Endpoints, JoinsByItself = JoinsByItself, BootstrapIds = _history.BootstrapIds, RequestTimeoutMs = 1000 };
+        { Endpoints = Endpoints, AutoJoins = JoinsByItself, BootstrapIds = _history.BootstrapIds, RequestTimeoutMs = 1000 };
         Raft = new RaftNode(options, state, Disk.State, StaticVoters, _random.Fork(), LocalMs);
         _history.Judge.Started(this);
         Pump();

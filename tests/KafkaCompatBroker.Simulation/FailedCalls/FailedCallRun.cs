@@ -24,18 +24,18 @@ public sealed record FailedCallRun(bool IsLeader, bool FlushesEveryAppend, CallF
     private static readonly (string Name, Func<ScriptedReplica, bool> Take)[] OfLeader =
     [
         ("append", static replica => replica.Produce(8)),
-        ("housekeeping", static replica => replica.KeepHouse()),
+        ("housekeeping", static replica => replica.RunPeriodicTasks()),
         ("append more", static replica => replica.Produce(14)),
         ("compact", static replica => replica.Produce(14) && replica.Compact()),
         ("delete records", static replica => replica.Produce(18) && replica.DeleteRecords(before: 13)),
-        ("retention", static replica => replica.KeepHouse()),
+        ("retention", static replica => replica.RunPeriodicTasks()),
         ("append last", static replica => replica.Produce(20)),
     ];
 
     private static readonly (string Name, Func<ScriptedReplica, bool> Take)[] OfFollower =
     [
         ("copy", static replica => replica.Copy(10, highWatermark: 2)),
-        ("housekeeping", static replica => replica.KeepHouse()),
+        ("housekeeping", static replica => replica.RunPeriodicTasks()),
         ("copy more", static replica => replica.Copy(12, highWatermark: 2)),
         ("truncate", static replica => replica.Diverge()),
         ("copy of the new leader", static replica => replica.Copy(14, highWatermark: 14)),
@@ -125,8 +125,8 @@ public sealed record FailedCallRun(bool IsLeader, bool FlushesEveryAppend, CallF
 
     private static void Finish(ScriptedReplica replica)
     {
-        replica.KeepHouse();
-        replica.KeepHouse();
+        replica.RunPeriodicTasks();
+        replica.RunPeriodicTasks();
         if (replica.Disk.Leftovers() is [_, ..] leftovers) throw new InvariantViolation("Leftovers", string.Join(' ', leftovers));
         replica.Restart(powerLoss: null);
         Check(replica, "after the last restart");

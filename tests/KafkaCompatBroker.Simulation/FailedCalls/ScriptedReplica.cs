@@ -126,7 +126,7 @@ internal sealed class ScriptedReplica
     public bool StartAnew(long leaderStart)
     {
         ReportedEnd = 0;
-        Follower().MoveInside(leaderStart, leaderStart + 10, _time.NowMs);
+        Follower().TruncateToLeaderRange(leaderStart, leaderStart + 10, _time.NowMs);
         return Log.LogStartOffset == leaderStart;
     }
 
@@ -142,7 +142,7 @@ internal sealed class ScriptedReplica
     }
 
     /// <summary>Flushes of full segments, checkpoints, retention and delayed deletions.</summary>
-    public bool KeepHouse()
+    public bool RunPeriodicTasks()
     {
         _time.NowMs += 10;
         _store.Tick(_time.NowMs);
@@ -153,7 +153,7 @@ internal sealed class ScriptedReplica
     // The periodic work of a partition repeats a sync that has failed.
     private bool IsSynced()
     {
-        _partition.LeaveLaggards(_time.NowMs);
+        _partition.MaybeShrinkIsr(_time.NowMs);
         return _partition.IsReadyToFetch;
     }
 

@@ -169,7 +169,7 @@ internal sealed class ConsumerHistory : GroupHistory
         else if (request.SubscribedTopicRegex is not null) request.SubscribedTopicNames = [];
         GroupReply<ConsumerGroupHeartbeatResponse> reply = _run.SendTo(request);
         if (reply.IsLost || (canLose && _random.Next(10) == 0)) member.Lost();
-        else member.Heard(reply.Answer);
+        else member.OnResponse(reply.RequiredResponse);
     }
 
     /// <summary>The member stops for good, or, if it is static, returns with another member id.</summary>

@@ -149,10 +149,10 @@ internal sealed class ConsumerRun(GroupSettings? settings = null)
         },
         new MetadataChanges());
 
-    public TResponse? Ask<TResponse>(Action<ShardStep, Reply<TResponse>> command)
+    public TResponse? Call<TResponse>(Action<ShardStep, Reply<TResponse>> command)
         where TResponse : class
     {
-        GroupReply<TResponse> reply = _run.Ask(command);
+        GroupReply<TResponse> reply = _run.Call(command);
         Settle();
         return reply.Response;
     }
@@ -163,12 +163,12 @@ internal sealed class ConsumerRun(GroupSettings? settings = null)
     public void Advance(long byMs) => _run.Advance(byMs);
 
     public ConsumerGroupHeartbeatResponse Send(ConsumerGroupHeartbeatRequest request, short version = 1) =>
-        Ask<ConsumerGroupHeartbeatResponse>((step, reply) => Shard.ConsumerGroupHeartbeat(step, Client(version), request, reply))!;
+        Call<ConsumerGroupHeartbeatResponse>((step, reply) => Shard.ConsumerGroupHeartbeat(step, Client(version), request, reply))!;
 
     /// <summary>Sends a heartbeat whose response may get lost.</summary>
     public GroupReply<ConsumerGroupHeartbeatResponse> SendTo(ConsumerGroupHeartbeatRequest request)
     {
-        GroupReply<ConsumerGroupHeartbeatResponse> reply = _run.Ask<ConsumerGroupHeartbeatResponse>((step, reply) =>
+        GroupReply<ConsumerGroupHeartbeatResponse> reply = _run.Call<ConsumerGroupHeartbeatResponse>((step, reply) =>
             Shard.ConsumerGroupHeartbeat(step, Client(1), request, reply));
         Settle();
         return reply;
@@ -178,15 +178,15 @@ internal sealed class ConsumerRun(GroupSettings? settings = null)
     public string Text(ConsumerGroupHeartbeatRequest request) => Text(Send(request));
 
     public ConsumerGroupDescribeResponse.DescribedGroup Describe(string groupId = "g") =>
-        Ask<ConsumerGroupDescribeResponse.DescribedGroup>((step, reply) => Shard.ConsumerGroupDescribe(step, Client(1), groupId, reply))!;
+        Call<ConsumerGroupDescribeResponse.DescribedGroup>((step, reply) => Shard.ConsumerGroupDescribe(step, Client(1), groupId, reply))!;
 
     public JoinGroupResponse? Join(JoinGroupRequest request, short version = 9) =>
-        Ask<JoinGroupResponse>((step, reply) => Shard.JoinGroup(step, Client(version), request, reply));
+        Call<JoinGroupResponse>((step, reply) => Shard.JoinGroup(step, Client(version), request, reply));
 
     /// <summary>Sends JoinGroup; the response may come in a later step.</summary>
     public Func<JoinGroupResponse?> JoinLater(JoinGroupRequest request)
     {
-        GroupReply<JoinGroupResponse> reply = _run.Ask<JoinGroupResponse>((step, reply) =>
+        GroupReply<JoinGroupResponse> reply = _run.Call<JoinGroupResponse>((step, reply) =>
             Shard.JoinGroup(step, Client(9), request, reply));
         return () => reply.Response;
     }
@@ -194,19 +194,19 @@ internal sealed class ConsumerRun(GroupSettings? settings = null)
     /// <summary>Sends SyncGroup; the response may come in a later step.</summary>
     public Func<SyncGroupResponse?> SyncLater(SyncGroupRequest request)
     {
-        GroupReply<SyncGroupResponse> reply = _run.Ask<SyncGroupResponse>((step, reply) =>
+        GroupReply<SyncGroupResponse> reply = _run.Call<SyncGroupResponse>((step, reply) =>
             Shard.SyncGroup(step, Client(5), request, reply));
         return () => reply.Response;
     }
 
     public SyncGroupResponse? Sync(SyncGroupRequest request) =>
-        Ask<SyncGroupResponse>((step, reply) => Shard.SyncGroup(step, Client(5), request, reply));
+        Call<SyncGroupResponse>((step, reply) => Shard.SyncGroup(step, Client(5), request, reply));
 
-    public ErrorCode Heartbeat(string memberId, int generation) => Ask<HeartbeatResponse>((step, reply) =>
+    public ErrorCode Heartbeat(string memberId, int generation) => Call<HeartbeatResponse>((step, reply) =>
         Shard.Heartbeat(
             step, Client(4), new HeartbeatRequest { GroupId = "g", MemberId = memberId, GenerationId = generation }, reply))!.ErrorCode;
 
-    public LeaveGroupResponse LeaveClassic(params string[] memberIds) => Ask<LeaveGroupResponse>((step, reply) => Shard.LeaveGroup(
+    public LeaveGroupResponse LeaveClassic(params string[] memberIds) => Call<LeaveGroupResponse>((step, reply) => Shard.LeaveGroup(
         step, Client(5),
         new LeaveGroupRequest
         {
@@ -215,13 +215,13 @@ internal sealed class ConsumerRun(GroupSettings? settings = null)
         }, reply))!;
 
     public DescribeGroupsResponse.DescribedGroup DescribeClassic() =>
-        Ask<DescribeGroupsResponse.DescribedGroup>((step, reply) => Shard.DescribeGroups(step, Client(6), "g", reply))!;
+        Call<DescribeGroupsResponse.DescribedGroup>((step, reply) => Shard.DescribeGroups(step, Client(6), "g", reply))!;
 
     public ErrorCode Delete() =>
-        Ask<DeleteGroupsResponse.DeletableGroupResult>((step, reply) => Shard.DeleteGroups(step, Client(2), "g", reply))!.ErrorCode;
+        Call<DeleteGroupsResponse.DeletableGroupResult>((step, reply) => Shard.DeleteGroups(step, Client(2), "g", reply))!.ErrorCode;
 
     public ErrorCode Commit(string memberId, int epoch, string topic, int partition, short version = 9) =>
-        Ask<OffsetCommitResponse>((step, reply) => Shard.OffsetCommit(
+        Call<OffsetCommitResponse>((step, reply) => Shard.OffsetCommit(
         step,
         Client(version),
         new OffsetCommitRequest

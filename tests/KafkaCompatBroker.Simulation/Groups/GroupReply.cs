@@ -9,7 +9,7 @@ internal sealed class GroupReply<TResponse> : Reply<TResponse>, GroupRun.IFallib
     /// <summary>The records of the step that responded could not be appended, so the client gets an error from the shell.</summary>
     public bool IsLost { get; set; }
 
-    public bool IsAnswered => Response is not null;
+    public bool HasResponse => Response is not null;
 
-    public TResponse Answer => Response ?? throw new InvalidOperationException("no answer yet");
+    public TResponse RequiredResponse => Response ?? throw new InvalidOperationException("no answer yet");
 }

@@ -66,7 +66,7 @@ internal sealed class GroupRun
         command(step);
         if (FailsToAppend && step.Records.Count > 0)
         {
-            foreach (Reply reply in step.Answered) ((IFallible)reply).IsLost = true;
+            foreach (Reply reply in step.Replies) ((IFallible)reply).IsLost = true;
             return false;
         }
         foreach (CoordinatorRecord record in step.Records)
@@ -92,7 +92,7 @@ internal sealed class GroupRun
     public void Marker(long producerId, bool isCommit) =>
         Append(new Entry([], null, producerId, 0) { IsCommit = isCommit, Batch = ++Steps });
 
-    public GroupReply<TResponse> Ask<TResponse>(Action<ShardStep, Reply<TResponse>> command)
+    public GroupReply<TResponse> Call<TResponse>(Action<ShardStep, Reply<TResponse>> command)
         where TResponse : class
     {
         GroupReply<TResponse> reply = new();
@@ -113,49 +113,50 @@ internal sealed class GroupRun
     }
 
     public GroupReply<JoinGroupResponse> Join(JoinGroupRequest request, short version = 9) =>
-        Ask<JoinGroupResponse>((step, reply) => Shard.JoinGroup(step, Client(version), request, reply));
+        Call<JoinGroupResponse>((step, reply) => Shard.JoinGroup(step, Client(version), request, reply));
 
     public GroupReply<SyncGroupResponse> Sync(SyncGroupRequest request, short version = 4) =>
-        Ask<SyncGroupResponse>((step, reply) => Shard.SyncGroup(step, Client(version), request, reply));
+        Call<SyncGroupResponse>((step, reply) => Shard.SyncGroup(step, Client(version), request, reply));
 
     public ErrorCode Heartbeat(string groupId, string memberId, int generation, string? instanceId = null)
     {
         var request =
             new HeartbeatRequest { GroupId = groupId, MemberId = memberId, GenerationId = generation, GroupInstanceId = instanceId };
-        return Ask<HeartbeatResponse>((step, reply) => Shard.Heartbeat(step, Client(4), request, reply)).Answer.ErrorCode;
+        return Call<HeartbeatResponse>((step, reply) => Shard.Heartbeat(step, Client(4), request, reply)).RequiredResponse.ErrorCode;
     }
 
     public LeaveGroupResponse Leave(string groupId, params LeaveGroupRequest.MemberIdentity[] members) =>
-        Ask<LeaveGroupResponse>((step, reply) =>
-            Shard.LeaveGroup(step, Client(5), new LeaveGroupRequest { GroupId = groupId, Members = members }, reply)).Answer;
+        Call<LeaveGroupResponse>((step, reply) =>
+            Shard.LeaveGroup(step, Client(5), new LeaveGroupRequest { GroupId = groupId, Members = members }, reply)).RequiredResponse;
 
     public DescribeGroupsResponse.DescribedGroup Describe(string groupId, short version = 6) =>
-        Ask<DescribeGroupsResponse.DescribedGroup>((step, reply) => Shard.DescribeGroups(step, Client(version), groupId, reply)).Answer;
+        Call<DescribeGroupsResponse.DescribedGroup>((step, reply) => Shard.DescribeGroups(step, Client(version), groupId, reply))
+            .RequiredResponse;
 
     public ErrorCode Delete(string groupId)
     {
         GroupReply<DeleteGroupsResponse.DeletableGroupResult> reply =
-            Ask<DeleteGroupsResponse.DeletableGroupResult>((step, reply) => Shard.DeleteGroups(step, Client(2), groupId, reply));
+            Call<DeleteGroupsResponse.DeletableGroupResult>((step, reply) => Shard.DeleteGroups(step, Client(2), groupId, reply));
         if (reply.Response is null) Advance(0);
-        return reply.Answer.ErrorCode;
+        return reply.RequiredResponse.ErrorCode;
     }
 
     public ListGroupsResponse.ListedGroup[] List(params string[] states) =>
-        Ask<ListGroupsResponse>((step, reply) =>
-            Shard.ListGroups(step, Client(5), new ListGroupsRequest { StatesFilter = states }, reply)).Answer.Groups;
+        Call<ListGroupsResponse>((step, reply) =>
+            Shard.ListGroups(step, Client(5), new ListGroupsRequest { StatesFilter = states }, reply)).RequiredResponse.Groups;
 
     public GroupReply<OffsetCommitResponse> Commit(OffsetCommitRequest request, short version = 9) =>
-        Ask<OffsetCommitResponse>((step, reply) => Shard.OffsetCommit(step, Client(version), request, reply));
+        Call<OffsetCommitResponse>((step, reply) => Shard.OffsetCommit(step, Client(version), request, reply));
 
     public GroupReply<TxnOffsetCommitResponse> CommitInTransaction(TxnOffsetCommitRequest request) =>
-        Ask<TxnOffsetCommitResponse>((step, reply) => Shard.TxnOffsetCommit(step, Client(4), request, reply));
+        Call<TxnOffsetCommitResponse>((step, reply) => Shard.TxnOffsetCommit(step, Client(4), request, reply));
 
     public OffsetFetchResponse.OffsetFetchResponseGroup Fetch(
         string groupId, OffsetFetchRequest.OffsetFetchRequestTopics[]? topics = null, bool requireStable = false)
     {
         var request = new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = groupId, Topics = topics };
-        return Ask<OffsetFetchResponse.OffsetFetchResponseGroup>((step, reply) =>
-            Shard.OffsetFetch(step, Client(9), request, requireStable, reply)).Answer;
+        return Call<OffsetFetchResponse.OffsetFetchResponseGroup>((step, reply) =>
+            Shard.OffsetFetch(step, Client(9), request, requireStable, reply)).RequiredResponse;
     }
 
     public void DeleteTopic(TopicImage topic)

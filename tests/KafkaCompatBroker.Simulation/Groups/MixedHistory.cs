@@ -113,7 +113,7 @@ internal sealed class MixedHistory : GroupHistory
             calm = _run.LogLength == lengthBefore && IsSettled(_run.Look()) ? calm + 1 : 0;
         }
 
-        if (!_classic.TrueForAll(static member => member.IsAtRest)) throw new InvariantViolation("ComesToRest", State());
+        if (!_classic.TrueForAll(static member => member.IsStable)) throw new InvariantViolation("ComesToRest", State());
         if (_members.Count > 0)
             _checks.IsWholeAt(_members, [_run.Image.Topic(Topic)!], _classic.Count, _classic.Sum(static member => member.Owned.Length));
         _checks.Reload();
@@ -122,7 +122,7 @@ internal sealed class MixedHistory : GroupHistory
 
     protected override string State() => _run.Dump();
 
-    private bool IsSettled(ConsumerGroupDescribeResponse.DescribedGroup group) => _classic.TrueForAll(static member => member.IsAtRest)
+    private bool IsSettled(ConsumerGroupDescribeResponse.DescribedGroup group) => _classic.TrueForAll(static member => member.IsStable)
         && (_members.Count == 0 || (group.GroupState == "Stable" && group.Members.Length == _members.Count + _classic.Count
             && _members.TrueForAll(member =>
                 Array.Exists(group.Members, known => known.MemberId == member.MemberId && known.MemberEpoch == member.Epoch))));
@@ -131,7 +131,7 @@ internal sealed class MixedHistory : GroupHistory
     {
         member.GiveUp();
         member.Reconcile();
-        member.Heard(_run.Send(member.Beat()));
+        member.OnResponse(_run.Send(member.Beat()));
     }
 
     private void Commit()

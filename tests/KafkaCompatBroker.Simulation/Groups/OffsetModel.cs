@@ -29,7 +29,7 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
             GroupInstanceId = instanceId,
             Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition, CommittedOffset = offset }] }],
         });
-        ErrorCode error = reply.Answer.Topics[0].Partitions[0].ErrorCode;
+        ErrorCode error = reply.RequiredResponse.Topics[0].Partitions[0].ErrorCode;
         if (!reply.IsLost && error == ErrorCode.None) _committed[(topic, partition)] = new Stored(offset, record);
         return error;
     }
@@ -48,7 +48,7 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
             GenerationIdOrMemberEpoch = -1,
             Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = partition, CommittedOffset = offset }] }],
         });
-        if (reply.IsLost || reply.Answer.Topics[0].Partitions[0].ErrorCode != ErrorCode.None) return;
+        if (reply.IsLost || reply.RequiredResponse.Topics[0].Partitions[0].ErrorCode != ErrorCode.None) return;
         if (!_pending.TryGetValue(producerId, out Dictionary<(string, int), Stored>? pending)) _pending.Add(producerId, pending = []);
         pending[(topic, partition)] = new Stored(offset, record);
     }

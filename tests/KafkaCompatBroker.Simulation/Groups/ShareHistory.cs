@@ -99,7 +99,7 @@ internal sealed class ShareHistory : GroupHistory
         if (!holds) throw new InvariantViolation("share group", otherwise);
     }
 
-    private ShareGroupHeartbeatResponse Send(string member, int epoch) => _run.Ask<ShareGroupHeartbeatResponse>((step, reply) =>
+    private ShareGroupHeartbeatResponse Send(string member, int epoch) => _run.Call<ShareGroupHeartbeatResponse>((step, reply) =>
         _run.Shard.ShareGroupHeartbeat(
             step, new("client", "/127.0.0.1", 1),
             new() { GroupId = _key.GroupId, MemberId = member, MemberEpoch = epoch, SubscribedTopicNames = epoch == 0 ? ["t"] : null },
@@ -108,10 +108,10 @@ internal sealed class ShareHistory : GroupHistory
     private string Beat(string member)
     {
         (int epoch, bool isAssigned) = _members.GetValueOrDefault(member);
-        ShareGroupHeartbeatResponse answer = Send(member, epoch);
-        _members[member] = answer.ErrorCode != ErrorCode.None ? default
-            : (answer.MemberEpoch, answer.Assignment is { } given ? given.TopicPartitions.Length > 0 : isAssigned);
-        return $"{member} says that it is alive: {answer.ErrorCode}";
+        ShareGroupHeartbeatResponse response = Send(member, epoch);
+        _members[member] = response.ErrorCode != ErrorCode.None ? default
+            : (response.MemberEpoch, response.Assignment is { } given ? given.TopicPartitions.Length > 0 : isAssigned);
+        return $"{member} says that it is alive: {response.ErrorCode}";
     }
 
     private string Leave(string member)
@@ -181,7 +181,7 @@ internal sealed class ShareHistory : GroupHistory
 
     private string ChangeLeader()
     {
-        ShareStateAnswer read = _states.Ask((shard, step, reply) => shard.Read(step, _key, ++_leaderEpoch, reply));
+        ShareStateResult read = _states.Ask((shard, step, reply) => shard.Read(step, _key, ++_leaderEpoch, reply));
         Require(read.Error == ErrorCode.None, "the state is lost");
         _window = new(read.State.StartOffset, read.State.Batches);
         _writing.Clear();

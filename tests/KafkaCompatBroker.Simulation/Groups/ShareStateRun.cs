@@ -30,11 +30,11 @@ internal sealed class ShareStateRun
         Step(step => _shard.Loaded(step, _clock.Image));
     }
 
-    public ShareStateAnswer Ask(Action<ShareStateShard, ShardStep, Reply<ShareStateAnswer>> command)
+    public ShareStateResult Ask(Action<ShareStateShard, ShardStep, Reply<ShareStateResult>> command)
     {
-        GroupReply<ShareStateAnswer> reply = new();
+        GroupReply<ShareStateResult> reply = new();
         Step(step => command(_shard, step, reply));
-        return reply.Answer;
+        return reply.RequiredResponse;
     }
 
     /// <summary>Carries out what is due.</summary>

@@ -22,7 +22,7 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
     public int[] Owned { get; private set; } = [];
 
     /// <summary>True when it has no JoinGroup or SyncGroup in flight or due.</summary>
-    public bool IsAtRest => !_mustJoin && !_mustSync;
+    public bool IsStable => !_mustJoin && !_mustSync;
 
     public void Act()
     {
@@ -30,7 +30,7 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
         else if (_sync is not null) Synced();
         else if (_mustJoin) _join = run.JoinLater(Join());
         else if (_mustSync) _sync = run.SyncLater(Sync());
-        else Heard(run.Heartbeat(MemberId, Generation));
+        else OnError(run.Heartbeat(MemberId, Generation));
     }
 
     public void Leave() => run.LeaveClassic(MemberId);
@@ -78,7 +78,7 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
                 MemberId = response.MemberId;
                 break;
             default:
-                Heard(response.ErrorCode);
+                OnError(response.ErrorCode);
                 break;
         }
     }
@@ -90,7 +90,7 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
         _mustSync = false;
         if (response.ErrorCode != ErrorCode.None)
         {
-            Heard(response.ErrorCode);
+            OnError(response.ErrorCode);
             return;
         }
 
@@ -101,7 +101,7 @@ internal sealed class SimulatedClassicMember(ConsumerRun run)
         Owned = assigned;
     }
 
-    private void Heard(ErrorCode error)
+    private void OnError(ErrorCode error)
     {
         if (error == ErrorCode.None) return;
         _mustJoin = true;

@@ -27,7 +27,7 @@ internal sealed class SimulatedConsumer(GroupRun run, string groupId, string? in
     /// <summary>Partitions it owns in <see cref="Generation"/>; null while it has no assignment.</summary>
     public int[]? Owned { get; private set; }
 
-    public bool IsWaiting => _join is { IsLost: false, IsAnswered: false } || _sync is { IsLost: false, IsAnswered: false };
+    public bool IsWaiting => _join is { IsLost: false, HasResponse: false } || _sync is { IsLost: false, HasResponse: false };
 
     /// <summary>Its identity in the group: a static member keeps it across restarts.</summary>
     public string Identity => instanceId ?? MemberId;
@@ -68,21 +68,21 @@ internal sealed class SimulatedConsumer(GroupRun run, string groupId, string? in
     {
         _join = null;
         if (join.IsLost) return;
-        JoinGroupResponse answer = join.Answer;
-        if (answer.ErrorCode == ErrorCode.MemberIdRequired) MemberId = answer.MemberId;
-        if (answer.ErrorCode != ErrorCode.None)
+        JoinGroupResponse response = join.RequiredResponse;
+        if (response.ErrorCode == ErrorCode.MemberIdRequired) MemberId = response.MemberId;
+        if (response.ErrorCode != ErrorCode.None)
         {
-            Take(answer.ErrorCode);
+            Take(response.ErrorCode);
             return;
         }
 
-        (MemberId, Generation, Owned, _joined) = (answer.MemberId, answer.GenerationId, null, answer);
+        (MemberId, Generation, Owned, _joined) = (response.MemberId, response.GenerationId, null, response);
     }
 
-    private void Sync(JoinGroupResponse answer)
+    private void Sync(JoinGroupResponse response)
     {
         _joined = null;
-        bool assigns = answer.Leader == MemberId && !answer.SkipAssignment;
+        bool assigns = response.Leader == MemberId && !response.SkipAssignment;
         _sync = run.Sync(new SyncGroupRequest
         {
             GroupId = groupId,
@@ -90,7 +90,7 @@ internal sealed class SimulatedConsumer(GroupRun run, string groupId, string? in
             GroupInstanceId = instanceId,
             GenerationId = Generation,
             Assignments = assigns
-                ? [.. answer.Members.Select((member, index) => Assignment(member.MemberId, index, answer.Members.Length))] : [],
+                ? [.. response.Members.Select((member, index) => Assignment(member.MemberId, index, response.Members.Length))] : [],
         });
     }
 
@@ -104,15 +104,15 @@ internal sealed class SimulatedConsumer(GroupRun run, string groupId, string? in
     private void TakeSync(GroupReply<SyncGroupResponse> sync)
     {
         _sync = null;
-        if (sync.IsLost || sync.Answer.ErrorCode != ErrorCode.None)
+        if (sync.IsLost || sync.RequiredResponse.ErrorCode != ErrorCode.None)
         {
             _hasJoined = false;
-            if (!sync.IsLost) Take(sync.Answer.ErrorCode);
+            if (!sync.IsLost) Take(sync.RequiredResponse.ErrorCode);
             return;
         }
 
         _hasJoined = true;
-        string assignment = Encoding.UTF8.GetString(sync.Answer.Assignment.Span);
+        string assignment = Encoding.UTF8.GetString(sync.RequiredResponse.Assignment.Span);
         Owned = [
             .. assignment.Split(',', StringSplitOptions.RemoveEmptyEntries)
             .Select(partition => int.Parse(partition, CultureInfo.InvariantCulture))];

@@ -54,7 +54,7 @@ internal sealed class SimulatedMember(string memberId, string? instanceId, Rando
     /// </summary>
     public void Lost() => (_mustSayEverything, Assigned) = (true, null);
 
-    public void Heard(ConsumerGroupHeartbeatResponse response)
+    public void OnResponse(ConsumerGroupHeartbeatResponse response)
     {
         LastError = response.ErrorCode;
         switch (response.ErrorCode)

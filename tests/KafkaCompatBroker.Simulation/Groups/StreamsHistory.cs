@@ -157,5 +157,5 @@ internal sealed class StreamsHistory : GroupHistory
     }
 
     private DescribedGroup Describe() =>
-        Shell.Ask<DescribedGroup>((step, reply) => _run.Shard.StreamsGroupDescribe(step, ConsumerRun.GroupId, reply)).Answer;
+        Shell.Call<DescribedGroup>((step, reply) => _run.Shard.StreamsGroupDescribe(step, ConsumerRun.GroupId, reply)).RequiredResponse;
 }

@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Simulation.Groups;
 /// </summary>
 internal sealed class StreamsThread(ConsumerRun run, string memberId, string processId)
 {
-    private StreamsGroupHeartbeatResponse? _told;
+    private StreamsGroupHeartbeatResponse? _lastResponse;
     private GroupShard? _coordinator;
     private bool _hasNews;
 
@@ -42,10 +42,10 @@ internal sealed class StreamsThread(ConsumerRun run, string memberId, string pro
     public (string Part, int Partition)[] Standby { get; private set; } = [];
 
     /// <summary>Sends a heartbeat, and creates the topics that the group asks for.</summary>
-    public StreamsGroupHeartbeatResponse Beat(bool losesAnswer = false)
+    public StreamsGroupHeartbeatResponse Beat(bool losesResponse = false)
     {
         // The protocol cannot keep a thread from starting a task when the response that revokes the task is lost.
-        if (losesAnswer) Reconcile();
+        if (losesResponse) Reconcile();
         _hasNews |= _coordinator != run.Shard;
         _coordinator = run.Shard;
         StreamsGroupHeartbeatRequest request = Request(Epoch);
@@ -56,20 +56,28 @@ internal sealed class StreamsThread(ConsumerRun run, string memberId, string pro
             request.ClientTags = [new() { Key = "zone", Value = Zone }];
         }
 
-        GroupReply<StreamsHeartbeatAnswer> reply = Send(request);
-        StreamsGroupHeartbeatResponse response = reply.Answer.Response;
-        _hasNews = losesAnswer || reply.IsLost;
+        GroupReply<StreamsHeartbeatResult> reply = Send(request);
+        StreamsGroupHeartbeatResponse response = reply.RequiredResponse.Response;
+        _hasNews = losesResponse || reply.IsLost;
         if (_hasNews) return response;
-        if (response.ErrorCode != ErrorCode.None) (Epoch, Active, Standby, _told) = (0, [], [], null);
-        else (Epoch, _told) = (response.MemberEpoch, response.ActiveTasks is null ? _told : response);
-        foreach (CreateTopicsRequest.CreatableTopic topic in reply.Answer.MissingTopics) run.SetTopic(topic.Name, topic.NumPartitions);
+        if (response.ErrorCode != ErrorCode.None) (Epoch, Active, Standby, _lastResponse) = (0, [], [], null);
+        else (Epoch, _lastResponse) = (response.MemberEpoch, response.ActiveTasks is null ? _lastResponse : response);
+        foreach (CreateTopicsRequest.CreatableTopic topic in reply.RequiredResponse.MissingTopics)
+        {
+            run.SetTopic(topic.Name, topic.NumPartitions);
+        }
+
         return response;
     }
 
     /// <summary>Applies the last assignment that it received.</summary>
     public void Reconcile()
     {
-        if (_told is not null) (Active, Standby, _hasNews, _told) = (Tasks(_told.ActiveTasks!), Tasks(_told.StandbyTasks!), true, null);
+        if (_lastResponse is not null)
+        {
+            (Active, Standby, _hasNews, _lastResponse) =
+                (Tasks(_lastResponse.ActiveTasks!), Tasks(_lastResponse.StandbyTasks!), true, null);
+        }
     }
 
     /// <summary>Leaves; a static member only for a while.</summary>
@@ -84,6 +92,6 @@ internal sealed class StreamsThread(ConsumerRun run, string memberId, string pro
     private StreamsGroupHeartbeatRequest Request(int epoch) =>
         new() { GroupId = ConsumerRun.GroupId, MemberId = memberId, InstanceId = InstanceId, MemberEpoch = epoch };
 
-    private GroupReply<StreamsHeartbeatAnswer> Send(StreamsGroupHeartbeatRequest request) => run.Shell.Ask<StreamsHeartbeatAnswer>(
+    private GroupReply<StreamsHeartbeatResult> Send(StreamsGroupHeartbeatRequest request) => run.Shell.Call<StreamsHeartbeatResult>(
         (step, reply) => run.Shard.StreamsGroupHeartbeat(step, new("client", "/127.0.0.1", 1), request, reply));
 }

@@ -23,9 +23,9 @@ internal sealed class FetchesOfOneEpoch(History history) : Invariant(history)
     public override void Sending(SimulatedNode node, RaftMessage message)
     {
         if (message is not (RaftFetchResponse or RaftFetchSnapshotResponse)) return;
-        var answer = (RaftResponse)message;
-        if (!_epochs.Remove(answer.CorrelationId, out var epoch)) return;
-        Check(answer.Error != RaftError.None
-            || answer.Epoch == epoch, $"The leader {node.Id} of epoch {answer.Epoch} serves a fetch of epoch {epoch}.");
+        var response = (RaftResponse)message;
+        if (!_epochs.Remove(response.CorrelationId, out var epoch)) return;
+        Check(response.Error != RaftError.None
+            || response.Epoch == epoch, $"The leader {node.Id} of epoch {response.Epoch} serves a fetch of epoch {epoch}.");
     }
 }

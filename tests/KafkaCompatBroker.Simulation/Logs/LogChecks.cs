@@ -69,7 +69,7 @@ internal sealed class LogChecks(ExpectedLog expected)
     }
 
     /// <summary>Checks the final state: everything that retention or compaction can remove is gone.</summary>
-    public void CheckAtRest(LogBroker broker)
+    public void CheckQuiescent(LogBroker broker)
     {
         if (broker.Config.IsCompacted && expected.Start == expected.HighestStart) CheckCompacted(broker.Log);
         if (broker.Config is { IsDeleted: true, RetentionMs: >= 0 } && expected.Start < expected.End)

@@ -23,7 +23,7 @@ internal sealed class LogHistory
     private readonly LogBroker _broker;
     private readonly BatchSource _source;
     private readonly List<Func<string>> _acts = [];
-    private readonly List<string> _told = [];
+    private readonly List<string> _actions = [];
     private readonly Action<string>? _tell;
     private ExpectedLog _expected = new();
     private LogChecks _checks;
@@ -43,7 +43,7 @@ internal sealed class LogHistory
     }
 
     /// <summary>What was done so far.</summary>
-    public IReadOnlyList<string> Told => _told;
+    public IReadOnlyList<string> Actions => _actions;
 
     /// <summary>How many records the log had.</summary>
     public long Records => Log.LogEndOffset;
@@ -92,7 +92,7 @@ internal sealed class LogHistory
 
     private void Do(Func<string> act)
     {
-        _told.Add(act.Method.Name);
+        _actions.Add(act.Method.Name);
         string what;
         try
         {
@@ -112,9 +112,9 @@ internal sealed class LogHistory
             what = $"{act.Method.Name}, no room";
         }
 
-        _told[^1] = $"{NowMs % 10_000_000}: {what}";
+        _actions[^1] = $"{NowMs % 10_000_000}: {what}";
         string offsets = $"[{Log.LogStartOffset}, {Log.LastStableOffset}, {Log.HighWatermark}, {Log.LogEndOffset})";
-        _tell?.Invoke($"{_told[^1]}    {offsets} in {Log.SegmentCount}");
+        _tell?.Invoke($"{_actions[^1]}    {offsets} in {Log.SegmentCount}");
         Check();
     }
 
@@ -370,7 +370,7 @@ internal sealed class LogHistory
 
     private void Settle()
     {
-        _told.Add("settle");
+        _actions.Add("settle");
         Heal();
         while (_expected.Open.Count > 0) EndTransaction();
         Replicate(_expected.End);
@@ -382,7 +382,7 @@ internal sealed class LogHistory
         Rest();
         if (_broker.Changes != changes)
             throw new InvariantViolation("Restless", $"{_broker.Changes - changes} changes of the disk with nothing to do");
-        _checks.CheckAtRest(_broker);
+        _checks.CheckQuiescent(_broker);
         Reopen("last start", losesPower: false);
     }
 

@@ -24,10 +24,10 @@ public static class LogSimulator
         {
             // Inside the storage, too, a broken invariant shows as an exception.
             string what = failure is InvariantViolation ? failure.Message : failure.ToString();
-            violation = $"{what}\n    after {string.Join("; ", history.Told.TakeLast(ActsShown))}";
+            violation = $"{what}\n    after {string.Join("; ", history.Actions.TakeLast(ActsShown))}";
         }
 
-        return new LogResult(history.Told, history.Records, violation);
+        return new LogResult(history.Actions, history.Records, violation);
     }
 
     /// <summary>

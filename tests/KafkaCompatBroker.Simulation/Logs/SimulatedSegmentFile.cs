@@ -67,7 +67,7 @@ internal sealed class SimulatedSegmentFile(SimulatedDisk disk, string path) : IS
         file.Truncate(length, disk.Now());
     }
 
-    public void Rest()
+    public void CloseDescriptor()
     {
         if (_file is not null) disk.Close(_file);
         _file = null;
@@ -81,7 +81,7 @@ internal sealed class SimulatedSegmentFile(SimulatedDisk disk, string path) : IS
 
     public void Dispose()
     {
-        Rest();
+        CloseDescriptor();
         _isClosed = true;
     }
 

@@ -10,7 +10,7 @@ internal sealed class ClusterHistory
 {
     public const string Topic = "data";
 
-    private const int PatienceMs = 20_000;
+    private const int ProgressTimeoutMs = 20_000;
 
     private readonly List<ClusterClient> _clients = [];
     private readonly Administrator _director;
@@ -61,7 +61,7 @@ internal sealed class ClusterHistory
     public bool IsFaulty { get; private set; }
 
     /// <summary>Nothing is written any more, and everything is replicated.</summary>
-    public bool IsAtRest { get; private set; }
+    public bool IsQuiescent { get; private set; }
 
     /// <summary>A number for a value or an id; no two are alike.</summary>
     public long NextNumber() => ++_lastNumber;
@@ -101,14 +101,14 @@ internal sealed class ClusterHistory
         nemesis.Heal();
 
         // Clients must not depend on a follower that the cluster can do without.
-        BrokerMachine laggard = Random.Pick(Machines);
-        laggard.IsStalled = Swarm.Settings.MinInSync < ClusterSwarm.ReplicationFactor && Random.Chance(250);
+        BrokerMachine slowFollower = Random.Pick(Machines);
+        slowFollower.IsStalled = Swarm.Settings.MinInSync < ClusterSwarm.ReplicationFactor && Random.Chance(250);
         await UntilAsync(() => Unfinished(_clients.Where(client => client is not PartitionConsumer)));
-        laggard.IsStalled = false;
-        await UntilAsync(() => Replicas.FindUnrest() ?? BitFlips.FindDamage(this));
-        IsAtRest = true;
-        await UntilAsync(() => Unfinished(_clients) ?? Replicas.FindUnrest());
-        Replicas.CheckAtRest();
+        slowFollower.IsStalled = false;
+        await UntilAsync(() => Replicas.FindUnconverged() ?? BitFlips.FindDamage(this));
+        IsQuiescent = true;
+        await UntilAsync(() => Unfinished(_clients) ?? Replicas.FindUnconverged());
+        Replicas.CheckConverged();
         Promises.CheckTransactions();
         if (Swarm.HasGroups) await _director.CheckOffsetsAsync();
         _director.End();
@@ -160,7 +160,7 @@ internal sealed class ClusterHistory
 
     private async Task UntilAsync(Func<string?> findObstacle)
     {
-        for (long untilMs = Timeline.NowMs + PatienceMs; findObstacle() is { } obstacle; await _director.SleepAsync(50))
+        for (long untilMs = Timeline.NowMs + ProgressTimeoutMs; findObstacle() is { } obstacle; await _director.SleepAsync(50))
             if (Timeline.NowMs > untilMs) throw new InvariantViolation("Heals", obstacle);
     }
 }

@@ -28,9 +28,9 @@ internal sealed class ClusterNetwork(ClusterHistory history, SimulatedRandom ran
 
         void Serve() => server.Spawn(async () =>
         {
-            TAnswer? answer = await serve(server);
+            TAnswer? response = await serve(server);
             server.Settle();
-            Send(server, client, () => answered.TrySetResult(answer));
+            Send(server, client, () => answered.TrySetResult(response));
         });
     }
 

@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Simulation.Transactions;
 internal sealed class ShardRun
 {
     private readonly List<(byte[] Key, byte[]? Value)> _log = [];
-    private readonly List<Reply> _unanswered = [];
+    private readonly List<Reply> _pendingReplies = [];
     private readonly MetadataImage _image;
 
     public ShardRun(TransactionSettings? settings = null, short transactionVersion = 2)
@@ -35,7 +35,7 @@ internal sealed class ShardRun
     public bool FailsToAppend { get; set; }
 
     /// <summary>A seeded bug: the shell responds although the append failed.</summary>
-    public bool AnswersWhatItLost { get; init; }
+    public bool RespondsAfterFailedAppend { get; init; }
 
     /// <summary>A seeded bug: the shell writes no markers.</summary>
     public bool IgnoresMarkers { get; set; }
@@ -71,9 +71,9 @@ internal sealed class ShardRun
     /// <summary>The process is killed: pending requests get no response, and another coordinator takes over from the log.</summary>
     public void Kill()
     {
-        foreach (Reply reply in _unanswered)
+        foreach (Reply reply in _pendingReplies)
             Lose(reply);
-        _unanswered.Clear();
+        _pendingReplies.Clear();
         Markers.Clear();
         CoordinatorEpoch++;
         Shard = Load();
@@ -87,14 +87,14 @@ internal sealed class ShardRun
         {
             if (IsKilledBehindTheLog)
                 Append(step);
-            _unanswered.AddRange(step.Answered);
+            _pendingReplies.AddRange(step.Replies);
             Kill();
             return;
         }
 
         if (FailsToAppend && step.Records.Count > 0)
         {
-            foreach (Reply reply in step.Answered.Where(_ => !AnswersWhatItLost))
+            foreach (Reply reply in step.Replies.Where(_ => !RespondsAfterFailedAppend))
                 Lose(reply);
             return;
         }
@@ -105,26 +105,26 @@ internal sealed class ShardRun
             if (effect is WriteMarkers markers)
                 Markers.Enqueue(markers);
             else
-                Ask((later, _, reply) => Shard.AbortOverdue(later, (AbortWithNewId)effect, NextProducerId++, reply));
+                Call((later, _, reply) => Shard.AbortOverdue(later, (AbortWithNewId)effect, NextProducerId++, reply));
         }
     }
 
     /// <summary>Runs a command, and runs it again with a new producer id when it needs one.</summary>
-    public TestReply<ProducerAnswer> Ask(Action<ShardStep, long, Reply<ProducerAnswer>> command)
+    public TestReply<ProducerResult> Call(Action<ShardStep, long, Reply<ProducerResult>> command)
     {
-        TestReply<ProducerAnswer> reply = NewReply<ProducerAnswer>();
+        TestReply<ProducerResult> reply = NewReply<ProducerResult>();
         Step(step => command(step, -1, reply));
         while (!reply.IsLost && reply.Response is { NeedsProducerId: true })
         {
-            reply = NewReply<ProducerAnswer>();
+            reply = NewReply<ProducerResult>();
             Step(step => command(step, NextProducerId++, reply));
         }
 
         return reply;
     }
 
-    public TestReply<ProducerAnswer> Init(string id, long producerId = -1, short epoch = -1, int timeoutMs = 60_000) =>
-        Ask((step, spare, reply) => Shard.InitProducerId(
+    public TestReply<ProducerResult> Init(string id, long producerId = -1, short epoch = -1, int timeoutMs = 60_000) =>
+        Call((step, spare, reply) => Shard.InitProducerId(
             step, new InitProducerIdRequest
             {
                 TransactionalId = id,
@@ -133,8 +133,8 @@ internal sealed class ShardRun
                 ProducerEpoch = epoch,
             }, spare, reply));
 
-    public TestReply<ProducerAnswer> InitTwoPhase(string id, bool keepsPrepared = false) =>
-        Ask((step, spare, reply) => Shard.InitProducerId(
+    public TestReply<ProducerResult> InitTwoPhase(string id, bool keepsPrepared = false) =>
+        Call((step, spare, reply) => Shard.InitProducerId(
         step,
         new InitProducerIdRequest
         {
@@ -148,15 +148,15 @@ internal sealed class ShardRun
         spare,
         reply));
 
-    public TestReply<ProducerAnswer> Add(ProducerClaim claim, short version, params TopicPartition[] partitions) =>
-        Ask((step, _, reply) => Shard.AddPartitions(step, claim, partitions, version, reply));
+    public TestReply<ProducerResult> Add(ProducerClaim claim, short version, params TopicPartition[] partitions) =>
+        Call((step, _, reply) => Shard.AddPartitions(step, claim, partitions, version, reply));
 
-    public TestReply<ProducerAnswer> End(ProducerClaim claim, bool isCommit, bool bumpsEpoch) =>
-        Ask((step, spare, reply) => Shard.EndTransaction(step, claim, isCommit, bumpsEpoch, spare, reply));
+    public TestReply<ProducerResult> End(ProducerClaim claim, bool isCommit, bool bumpsEpoch) =>
+        Call((step, spare, reply) => Shard.EndTransaction(step, claim, isCommit, bumpsEpoch, spare, reply));
 
-    public TestReply<VerificationAnswer> Verify(ProducerClaim claim, params TopicPartition[] partitions)
+    public TestReply<VerificationResult> Verify(ProducerClaim claim, params TopicPartition[] partitions)
     {
-        TestReply<VerificationAnswer> reply = NewReply<VerificationAnswer>();
+        TestReply<VerificationResult> reply = NewReply<VerificationResult>();
         Step(step => Shard.Verify(step, claim, partitions, reply));
         return reply;
     }
@@ -168,9 +168,9 @@ internal sealed class ShardRun
         TickIfDue();
     }
 
-    public TestReply<ProducerAnswer> Written(WriteMarkers markers)
+    public TestReply<ProducerResult> Written(WriteMarkers markers)
     {
-        TestReply<ProducerAnswer> reply = NewReply<ProducerAnswer>();
+        TestReply<ProducerResult> reply = NewReply<ProducerResult>();
         Step(step => Shard.MarkersWritten(step, markers.Producer, markers.DecidedMs, reply));
         // Requests that waited for this step run before any new one.
         TickIfDue();
@@ -205,9 +205,9 @@ internal sealed class ShardRun
     private TestReply<TResponse> NewReply<TResponse>()
         where TResponse : class
     {
-        _unanswered.RemoveAll(static reply => ((ITestReply)reply).IsSettled);
+        _pendingReplies.RemoveAll(static reply => ((ITestReply)reply).IsSettled);
         TestReply<TResponse> reply = new();
-        _unanswered.Add(reply);
+        _pendingReplies.Add(reply);
         return reply;
     }
 

@@ -32,7 +32,7 @@ internal sealed class SimulatedCluster
         Bug = bug;
         Run = new ShardRun(new TransactionSettings { ConcurrentWaitMs = 200, AbortIntervalMs = 500 })
         {
-            AnswersWhatItLost = bug == SeededBug.AnswersBeforeTheLog,
+            RespondsAfterFailedAppend = bug == SeededBug.AnswersBeforeTheLog,
             IgnoresDeadlines = bug == SeededBug.NobodyWatchesTheClock,
             KilledInStep = killedInStep,
             IsKilledBehindTheLog = isKilledBehindTheLog,
@@ -167,7 +167,7 @@ internal sealed class SimulatedCluster
         if (markers.CoordinatorEpoch != Run.CoordinatorEpoch)
             return;
 
-        TestReply<ProducerAnswer> reply = Run.Written(markers);
+        TestReply<ProducerResult> reply = Run.Written(markers);
         if (reply.IsLost)
             Later(() => Finish(markers));
         else

@@ -21,14 +21,14 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
     private ProducerClaim? _claim;
     private Dictionary<int, int> _sequences = [];
     private SimulatedTransaction? _transaction;
-    private Action? _asking;
+    private Action? _pendingCall;
 
     /// <summary>Another producer took the id over.</summary>
     public bool IsFenced { get; private set; }
 
     public void Act()
     {
-        if (_asking is { } asking)
+        if (_pendingCall is { } asking)
             asking();
         else if (IsFenced)
             return;
@@ -51,19 +51,19 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
     {
         _claim = null;
         _transaction = null;
-        _asking = null;
+        _pendingCall = null;
         _added.Clear();
     }
 
     private void Init()
     {
-        TestReply<ProducerAnswer> reply = cluster.Run.Init(transactionalId, timeoutMs: _random.Next(1_000, TimeoutMaxMs));
-        Await(reply, answer =>
+        TestReply<ProducerResult> reply = cluster.Run.Init(transactionalId, timeoutMs: _random.Next(1_000, TimeoutMaxMs));
+        Await(reply, response =>
         {
-            if (answer.Error != ErrorCode.None)
+            if (response.Error != ErrorCode.None)
                 return;
             _sequences = [];
-            Use(answer);
+            Use(response);
         });
     }
 
@@ -83,12 +83,12 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
             return;
         }
 
-        Await(cluster.Run.Add(claim, 0, new TopicPartition("t", record.Partition)), answer =>
+        Await(cluster.Run.Add(claim, 0, new TopicPartition("t", record.Partition)), response =>
         {
-            if (answer.Error == ErrorCode.None)
+            if (response.Error == ErrorCode.None)
                 _added.Add(record.Partition);
-            else if (!IsPassing(answer.Error))
-                Refused(answer.Error);
+            else if (!IsPassing(response.Error))
+                Refused(response.Error);
         });
     }
 
@@ -102,17 +102,17 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
             return;
 
         bool isLost = _random.Next(15) == 0;
-        _asking = () =>
+        _pendingCall = () =>
         {
             if (_random.Next(100) == 0)
-                _asking = null;
+                _pendingCall = null;
         };
         Produce(claim, record, sequence, outcome =>
         {
             // A producer that timed out has retried already.
             if (_transaction != transaction || !transaction.Unwritten.TryPeek(out (int Partition, int Value) awaited) || awaited != record)
                 return;
-            _asking = null;
+            _pendingCall = null;
             if (isLost)
                 return;
             if (outcome is ProducerVerdict.Accepted or ProducerVerdict.Duplicate)
@@ -155,13 +155,13 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
 
         if (bumpsEpochs)
         {
-            cluster.When(cluster.Run.Add(claim, 2, name), answer => Verified(answer?.Error));
+            cluster.When(cluster.Run.Add(claim, 2, name), response => Verified(response?.Error));
         }
         else
         {
             cluster.When(
                 cluster.Run.Verify(claim, name),
-                answer => Verified(answer is { Missing.Count: > 0 } ? ErrorCode.TransactionAbortable : answer?.Error));
+                response => Verified(response is { Missing.Count: > 0 } ? ErrorCode.TransactionAbortable : response?.Error));
         }
     }
 
@@ -173,19 +173,19 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
         if (_random.Next(8) == 0)
             EndAgain(claim, isCommit);
         bool isLost = _random.Next(8) == 0;
-        Await(cluster.Run.End(claim, isCommit, bumpsEpochs), answer =>
+        Await(cluster.Run.End(claim, isCommit, bumpsEpochs), response =>
         {
-            if (isLost || IsPassing(answer.Error))
+            if (isLost || IsPassing(response.Error))
                 return;
 
-            if (answer.Error == ErrorCode.None)
+            if (response.Error == ErrorCode.None)
             {
                 transaction.Outcome = isCommit;
-                Use(answer);
+                Use(response);
             }
             else
             {
-                Refused(answer.Error);
+                Refused(response.Error);
             }
         });
     }
@@ -204,9 +204,9 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
         StartOver();
     }
 
-    private void Use(ProducerAnswer answer)
+    private void Use(ProducerResult response)
     {
-        ProducerClaim next = new(transactionalId, answer.ProducerId, answer.ProducerEpoch);
+        ProducerClaim next = new(transactionalId, response.ProducerId, response.ProducerEpoch);
         if (_claim != next)
             _sequences = [];
         _claim = next;
@@ -215,12 +215,12 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
     }
 
     /// <summary>Does nothing else until the response arrives; a response that the coordinator lost does not count.</summary>
-    private void Await(TestReply<ProducerAnswer> reply, Action<ProducerAnswer> then) => _asking = () =>
+    private void Await(TestReply<ProducerResult> reply, Action<ProducerResult> then) => _pendingCall = () =>
     {
         if (!reply.IsSettled)
             return;
 
-        _asking = null;
+        _pendingCall = null;
         if (!reply.IsLost)
             then(reply.Response!);
     };

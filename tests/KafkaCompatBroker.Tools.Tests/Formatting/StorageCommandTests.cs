@@ -35,7 +35,7 @@ public sealed class StorageCommandTests : IDisposable
     public void Short_options_are_read_as_by_Apache_Kafka(string clusterId, string config, string flags)
     {
         Assert.Equal(0, Run("format", clusterId, config, flags));
-        Assert.Equal(ClusterId, MetaProperties.Read(new MappedFileStore(_root["b"]))!.ClusterId);
+        Assert.Equal(ClusterId, MetaProperties.Read(new LocalFileStore(_root["b"]))!.ClusterId);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class StorageCommandTests : IDisposable
     {
         Assert.Equal(0, Run("format", "-t", ClusterId, "-c", "x", "--standalone"));
 
-        var meta = MetaProperties.Read(new MappedFileStore(_root["b"]))!;
+        var meta = MetaProperties.Read(new LocalFileStore(_root["b"]))!;
         Assert.Equal((ClusterId, 1), (meta.ClusterId, meta.NodeId));
         var snapshot = ReadBootstrap(_root["b"]);
         var voter = Assert.Single(snapshot.Voters!.Voters);
@@ -219,6 +219,6 @@ public sealed class StorageCommandTests : IDisposable
 
     private static Snapshot ReadBootstrap(string directory) =>
         SnapshotReader.Read(
-            new MappedFileStore(directory), Path.Combine(directory, "__cluster_metadata-0", "00000000000000000000-0000000000.checkpoint"),
+            new LocalFileStore(directory), Path.Combine(directory, "__cluster_metadata-0", "00000000000000000000-0000000000.checkpoint"),
             SnapshotName.Bootstrap);
 }

@@ -41,7 +41,7 @@ public sealed class GroupCoordinator(ClusterView cluster)
             AppendLingerMs = values.Int("group.coordinator.append.linger.ms"),
             KeptBufferBytesMax = () => cluster.BrokerValues().Int("group.coordinator.cached.buffer.max.bytes"),
             LoadBufferBytes = values.Int("offsets.load.buffer.size"),
-            Effects = (partition, _, effect) => CarryOut(runtime, partition, effect, logger),
+            Effects = (partition, _, effect) => RunEffect(runtime, partition, effect, logger),
             LoadsAtOnce = Math.Min(values.Int("group.coordinator.threads"), Environment.ProcessorCount),
         };
         runtime = new CoordinatorRuntime<GroupShard>(
@@ -49,7 +49,7 @@ public sealed class GroupCoordinator(ClusterView cluster)
         return runtime;
     }
 
-    private void CarryOut(CoordinatorRuntime<GroupShard> runtime, int partition, ShardEffect effect, ILogger logger)
+    private void RunEffect(CoordinatorRuntime<GroupShard> runtime, int partition, ShardEffect effect, ILogger logger)
     {
         switch (effect)
         {
@@ -76,7 +76,7 @@ public sealed class GroupCoordinator(ClusterView cluster)
     private static void Resolve(CoordinatorRuntime<GroupShard> runtime, int partition, TopicResolution resolution) => Task.Run(() =>
     {
         IReadOnlyDictionary<string, IReadOnlySet<string>> found = resolution.Run();
-        return runtime.AskAsync<TopicResolution>(
+        return runtime.ExecuteAsync<TopicResolution>(
             partition, (shard, step, reply) => shard.TopicsResolved(step, resolution, found, reply)).AsTask();
     });
     /// <summary>The current settings, parsed once for each configuration change.</summary>

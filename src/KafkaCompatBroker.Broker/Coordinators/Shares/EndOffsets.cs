@@ -17,10 +17,10 @@ public sealed class EndOffsets(PartitionHost host, PeerConnections peers, TimeSp
         if (leader < 0)
             return null;
         if (leader == host.BrokerId)
-            return FindHere(name);
+            return FindLocal(name);
         try
         {
-            return await FindThereAsync(leader, name).ConfigureAwait(false);
+            return await FindRemoteAsync(leader, name).ConfigureAwait(false);
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
@@ -28,7 +28,7 @@ public sealed class EndOffsets(PartitionHost host, PeerConnections peers, TimeSp
         }
     }
 
-    private long? FindHere(TopicPartition name)
+    private long? FindLocal(TopicPartition name)
     {
         host.Find(name.Topic, name.Partition, out Partition? partition);
         if (partition is null)
@@ -37,7 +37,7 @@ public sealed class EndOffsets(PartitionHost host, PeerConnections peers, TimeSp
         return view.Error == ErrorCode.None ? view.EndOffset : null;
     }
 
-    private async Task<long?> FindThereAsync(int leader, TopicPartition name)
+    private async Task<long?> FindRemoteAsync(int leader, TopicPartition name)
     {
         ListOffsetsRequest request = new OffsetListing().Request([name], OffsetListing.Latest);
         ListOffsetsResponse response = await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leader, request, timeout)

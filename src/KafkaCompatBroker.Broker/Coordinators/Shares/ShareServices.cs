@@ -15,15 +15,15 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 /// <summary>Builds and owns a broker's share coordinator and its related services (KIP-932).</summary>
 public sealed class ShareServices : CoordinatorServices<ShareStateShard>
 {
-    private readonly Attempts _attempts;
+    private readonly ShareRetries _attempts;
 
-    /// <param name="site">The dependencies that this broker's coordinators share.</param>
+    /// <param name="context">The dependencies that this broker's coordinators share.</param>
     /// <param name="peerListener">The inter-broker listener.</param>
     /// <param name="creation">Creates the coordinator's topic and dead-letter topics.</param>
-    public ShareServices(CoordinatorSite site, PeerListener peerListener, TopicCreation creation)
-        : base(site, peerListener)
+    public ShareServices(CoordinatorContext context, PeerListener peerListener, TopicCreation creation)
+        : base(context, peerListener)
     {
-        ClusterView cluster = site.Cluster;
+        ClusterView cluster = context.Cluster;
         ConfigValues values = cluster.BrokerValues();
         CoordinatorOptions options = new()
         {
@@ -32,7 +32,7 @@ public sealed class ShareServices : CoordinatorServices<ShareStateShard>
             Log = CoordinatorLog.Share,
             Topic = TopicName.ShareGroupState,
             Codec = (CompressionType)values.Int("share.coordinator.state.topic.compression.codec"),
-            Effects = (partition, _, effect) => Prune(site.Partitions, partition, (PruneShareState)effect),
+            Effects = (partition, _, effect) => Prune(context.Partitions, partition, (PruneShareState)effect),
             CommitTimeoutMs = () => cluster.BrokerValues().Int("share.coordinator.write.timeout.ms"),
             AppendLingerMs = values.Int("share.coordinator.append.linger.ms"),
             KeptBufferBytesMax = () => cluster.BrokerValues().Int("share.coordinator.cached.buffer.max.bytes"),
@@ -43,12 +43,12 @@ public sealed class ShareServices : CoordinatorServices<ShareStateShard>
             values.Int("share.coordinator.snapshot.update.records.per.snapshot"),
             values.Int("share.coordinator.cold.partition.snapshot.interval.ms"),
             values.Int("share.coordinator.state.topic.prune.interval.ms")));
-        _attempts = new Attempts(site.Time);
+        _attempts = new ShareRetries(context.Time);
         PeerConnections peers = Connect("shares");
-        EndOffsets = new EndOffsets(site.Partitions, peers, RequestTimeout);
+        EndOffsets = new EndOffsets(context.Partitions, peers, RequestTimeout);
         States = new ShareStates(cluster, runtime, peers, creation, _attempts);
-        DeadLetterQueue deadLetters = new(site, Connect("dead-letters"), creation, _attempts);
-        Delivery = new ShareDelivery(site, States, deadLetters, new DiskReadThreads(site.Timers));
+        DeadLetterQueue deadLetters = new(context, Connect("dead-letters"), creation, _attempts);
+        Delivery = new ShareDelivery(context, States, deadLetters, new DiskReadThreads(context.Timers));
     }
 
     /// <summary>Looks up the end offsets of partitions on their leaders.</summary>
@@ -60,7 +60,7 @@ public sealed class ShareServices : CoordinatorServices<ShareStateShard>
     /// <summary>Delivers records to the members of share groups.</summary>
     public ShareDelivery Delivery { get; }
 
-    protected override void GiveUp() => _attempts.Stop();
+    protected override void StopRetries() => _attempts.Stop();
 
     // Runs on the thread pool, because it deletes files. If it fails, the next prune deletes the records.
     private static void Prune(PartitionHost host, int index, PruneShareState prune)

@@ -14,12 +14,12 @@ public sealed class ShareStateInitializer(ShareStates states, CoordinatorRuntime
     private const long NoOffset = -1;
 
     /// <summary>Handles one initialization request of a shard.</summary>
-    public async Task RunAsync(int shardPartition, InitializeShareState asked)
+    public async Task RunAsync(int shardPartition, InitializeShareState request)
     {
-        ErrorCode[] answers = await Task.WhenAll(asked.Partitions.Select(partition => states.InitializeAsync(
-            new(asked.GroupId, partition.Topic, partition.Partition), asked.StateEpoch, NoOffset))).ConfigureAwait(false);
-        (Uuid Topic, int Partition)[] done = [.. asked.Partitions.Where((_, index) => answers[index] == ErrorCode.None)];
-        await groups.AskAsync<InitializeShareState>(
-            shardPartition, (shard, step, reply) => shard.ShareStateInitialized(step, asked, done, reply)).ConfigureAwait(false);
+        ErrorCode[] errors = await Task.WhenAll(request.Partitions.Select(partition => states.InitializeAsync(
+            new(request.GroupId, partition.Topic, partition.Partition), request.StateEpoch, NoOffset))).ConfigureAwait(false);
+        (Uuid Topic, int Partition)[] done = [.. request.Partitions.Where((_, index) => errors[index] == ErrorCode.None)];
+        await groups.ExecuteAsync<InitializeShareState>(
+            shardPartition, (shard, step, reply) => shard.ShareStateInitialized(step, request, done, reply)).ConfigureAwait(false);
     }
 }

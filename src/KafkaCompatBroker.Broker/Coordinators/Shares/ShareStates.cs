@@ -12,51 +12,51 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
 /// <summary>A client of the share coordinator that owns a share partition, on this broker or another. Thread-safe.</summary>
 public sealed class ShareStates(
-    ClusterView cluster, CoordinatorRuntime<ShareStateShard> runtime, PeerConnections peers, TopicCreation creation, Attempts attempts)
+    ClusterView cluster, CoordinatorRuntime<ShareStateShard> runtime, PeerConnections peers, TopicCreation creation, ShareRetries attempts)
 {
-    private static readonly ShareStateAnswer NoCoordinator = ShareStateAnswer.Refused(ErrorCode.CoordinatorNotAvailable);
+    private static readonly ShareStateResult NoCoordinator = ShareStateResult.Refused(ErrorCode.CoordinatorNotAvailable);
 
     // Without a persister, a group's delivery state lasts only while it has members that read.
     private readonly bool _keepsNothing = cluster.BrokerValues().Text("group.share.persister.class.name")
         is "" or "org.apache.kafka.server.share.persister.NoOpStatePersister";
 
     /// <summary>Reads the summary of a share partition's state.</summary>
-    public Task<ShareStateAnswer> ReadAsync(SharePartitionKey key) =>
-        AskAsync(key, (shard, step, reply) => shard.ReadSummary(step, key, reply), leader => ReadThereAsync(leader, key));
+    public Task<ShareStateResult> ReadAsync(SharePartitionKey key) =>
+        ExecuteAsync(key, (shard, step, reply) => shard.ReadSummary(step, key, reply), leader => ReadRemoteAsync(leader, key));
 
     /// <summary>Reads the full state of a share partition, for the partition's leader.</summary>
-    public Task<ShareStateAnswer> LoadAsync(SharePartitionKey key, int leaderEpoch) => AskAsync(
-        key, (shard, step, reply) => shard.Read(step, key, leaderEpoch, reply), leader => LoadThereAsync(leader, key, leaderEpoch));
+    public Task<ShareStateResult> LoadAsync(SharePartitionKey key, int leaderEpoch) => ExecuteAsync(
+        key, (shard, step, reply) => shard.Read(step, key, leaderEpoch, reply), leader => LoadRemoteAsync(leader, key, leaderEpoch));
 
     /// <summary>Persists changes of the delivery state.</summary>
-    public Task<ShareStateAnswer> WriteAsync(SharePartitionKey key, WriteShareGroupStateRequest.PartitionData data) =>
-        AskAsync(key, (shard, step, reply) => shard.Write(step, key, data, reply), leader => WriteThereAsync(leader, key, data));
+    public Task<ShareStateResult> WriteAsync(SharePartitionKey key, WriteShareGroupStateRequest.PartitionData data) =>
+        ExecuteAsync(key, (shard, step, reply) => shard.Write(step, key, data, reply), leader => WriteRemoteAsync(leader, key, data));
 
     /// <summary>Initializes the state of a share partition with a start offset (-1: wherever the first member begins).</summary>
-    public async Task<ErrorCode> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) => (await AskAsync(
+    public async Task<ErrorCode> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) => (await ExecuteAsync(
         key, (shard, step, reply) => shard.Initialize(step, key, stateEpoch, startOffset, reply),
-        leader => InitializeThereAsync(leader, key, stateEpoch, startOffset)).ConfigureAwait(false)).Error;
+        leader => InitializeRemoteAsync(leader, key, stateEpoch, startOffset)).ConfigureAwait(false)).Error;
 
     /// <summary>Deletes the state of a partition.</summary>
-    public Task<ShareStateAnswer> DeleteAsync(SharePartitionKey key) =>
-        AskAsync(key, (shard, step, reply) => shard.Delete(step, key, reply), leader => DeleteThereAsync(leader, key));
+    public Task<ShareStateResult> DeleteAsync(SharePartitionKey key) =>
+        ExecuteAsync(key, (shard, step, reply) => shard.Delete(step, key, reply), leader => DeleteRemoteAsync(leader, key));
 
     /// <summary>Runs a command only if this broker is the coordinator; NOT_COORDINATOR otherwise.</summary>
-    public async ValueTask<ShareStateAnswer> AskHereAsync(
-        SharePartitionKey key, Action<ShareStateShard, ShardStep, Reply<ShareStateAnswer>> command)
+    public async ValueTask<ShareStateResult> ExecuteLocalAsync(
+        SharePartitionKey key, Action<ShareStateShard, ShardStep, Reply<ShareStateResult>> command)
     {
-        ShardAnswer<ShareStateAnswer> answer = await runtime.AskAsync(key.CoordinatorKey, command).ConfigureAwait(false);
-        return answer.Response ?? ShareStateAnswer.Refused(answer.Error);
+        ShardResult<ShareStateResult> response = await runtime.ExecuteAsync(key.CoordinatorKey, command).ConfigureAwait(false);
+        return response.Response ?? ShareStateResult.Refused(response.Error);
     }
 
-    private async Task<ShareStateAnswer> AskAsync(
-        SharePartitionKey key, Action<ShareStateShard, ShardStep, Reply<ShareStateAnswer>> command,
-        Func<int, Task<ShareStateAnswer>> askThere)
+    private async Task<ShareStateResult> ExecuteAsync(
+        SharePartitionKey key, Action<ShareStateShard, ShardStep, Reply<ShareStateResult>> command,
+        Func<int, Task<ShareStateResult>> sendRemote)
     {
-        return _keepsNothing ? ShareStateAnswer.Done
-            : await attempts.RunAsync(AskOnceAsync, static answer => answer.Error, NoCoordinator).ConfigureAwait(false);
+        return _keepsNothing ? ShareStateResult.Done
+            : await attempts.RunAsync(ExecuteOnceAsync, static response => response.Error, NoCoordinator).ConfigureAwait(false);
 
-        async ValueTask<ShareStateAnswer> AskOnceAsync()
+        async ValueTask<ShareStateResult> ExecuteOnceAsync()
         {
             if (cluster.Image.Topic(TopicName.ShareGroupState) is not { } topic)
             {
@@ -65,17 +65,17 @@ public sealed class ShareStates(
             }
 
             int leader = topic.Partitions[JavaHash.CoordinatorPartition(key.CoordinatorKey, topic.Partitions.Length)].Leader;
-            ShareStateAnswer answer = leader < 0 ? NoCoordinator
-                : leader == cluster.NodeId ? await AskHereAsync(key, command).ConfigureAwait(false)
-                : await askThere(leader).ConfigureAwait(false);
+            ShareStateResult response = leader < 0 ? NoCoordinator
+                : leader == cluster.NodeId ? await ExecuteLocalAsync(key, command).ConfigureAwait(false)
+                : await sendRemote(leader).ConfigureAwait(false);
 
             // The coordinator may learn of a new topic later than this broker.
-            return answer.Error == ErrorCode.UnknownTopicOrPartition
-                && cluster.Image.Topic(key.TopicId)?.Partition(key.Partition) is not null ? NoCoordinator : answer;
+            return response.Error == ErrorCode.UnknownTopicOrPartition
+                && cluster.Image.Topic(key.TopicId)?.Partition(key.Partition) is not null ? NoCoordinator : response;
         }
     }
 
-    private async Task<ShareStateAnswer> InitializeThereAsync(
+    private async Task<ShareStateResult> InitializeRemoteAsync(
         int leader, SharePartitionKey key, int stateEpoch, long startOffset)
     {
         InitializeShareGroupStateRequest request = new()
@@ -91,13 +91,14 @@ public sealed class ShareStates(
             ],
         };
         InitializeShareGroupStateResponse response =
-            await peers.CallAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(leader, request, Attempts.Timeout)
+            await peers.CallAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(
+                leader, request, ShareRetries.Timeout)
                 .ConfigureAwait(false);
-        return ShareStateAnswer.Refused(
+        return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
     }
 
-    private async Task<ShareStateAnswer> LoadThereAsync(int leader, SharePartitionKey key, int leaderEpoch)
+    private async Task<ShareStateResult> LoadRemoteAsync(int leader, SharePartitionKey key, int leaderEpoch)
     {
         ReadShareGroupStateRequest request = new()
         {
@@ -105,7 +106,7 @@ public sealed class ShareStates(
             Topics = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition, LeaderEpoch = leaderEpoch }] }],
         };
         ReadShareGroupStateResponse response =
-            await peers.CallAsync<ReadShareGroupStateRequest, ReadShareGroupStateResponse>(leader, request, Attempts.Timeout)
+            await peers.CallAsync<ReadShareGroupStateRequest, ReadShareGroupStateResponse>(leader, request, ShareRetries.Timeout)
                 .ConfigureAwait(false);
         return response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { } result
             ? new(result.ErrorCode, new ShareState(result.StateEpoch, leaderEpoch, result.StartOffset, 0)
@@ -113,10 +114,10 @@ public sealed class ShareStates(
                 Batches = [.. result.StateBatches.Select(static batch =>
                     new ShareStateBatch(batch.FirstOffset, batch.LastOffset, batch.DeliveryState, batch.DeliveryCount))],
             })
-            : ShareStateAnswer.Refused(ErrorCode.UnknownServerError);
+            : ShareStateResult.Refused(ErrorCode.UnknownServerError);
     }
 
-    private async Task<ShareStateAnswer> WriteThereAsync(
+    private async Task<ShareStateResult> WriteRemoteAsync(
         int leader, SharePartitionKey key, WriteShareGroupStateRequest.PartitionData data)
     {
         WriteShareGroupStateRequest request = new()
@@ -125,13 +126,13 @@ public sealed class ShareStates(
             Topics = [new() { TopicId = key.TopicId, Partitions = [data] }],
         };
         WriteShareGroupStateResponse response =
-            await peers.CallAsync<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(leader, request, Attempts.Timeout)
+            await peers.CallAsync<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(leader, request, ShareRetries.Timeout)
                 .ConfigureAwait(false);
-        return ShareStateAnswer.Refused(
+        return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
     }
 
-    private async Task<ShareStateAnswer> ReadThereAsync(int leader, SharePartitionKey key)
+    private async Task<ShareStateResult> ReadRemoteAsync(int leader, SharePartitionKey key)
     {
         ReadShareGroupStateSummaryRequest request = new()
         {
@@ -139,14 +140,15 @@ public sealed class ShareStates(
             Topics = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition, LeaderEpoch = -1 }] }],
         };
         ReadShareGroupStateSummaryResponse response =
-            await peers.CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(leader, request, Attempts.Timeout)
+            await peers.CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(
+                leader, request, ShareRetries.Timeout)
                 .ConfigureAwait(false);
         return response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { } result
             ? new(result.ErrorCode, new ShareState(result.StateEpoch, result.LeaderEpoch, result.StartOffset, result.DeliveryCompleteCount))
-            : ShareStateAnswer.Refused(ErrorCode.UnknownServerError);
+            : ShareStateResult.Refused(ErrorCode.UnknownServerError);
     }
 
-    private async Task<ShareStateAnswer> DeleteThereAsync(int leader, SharePartitionKey key)
+    private async Task<ShareStateResult> DeleteRemoteAsync(int leader, SharePartitionKey key)
     {
         DeleteShareGroupStateRequest request = new()
         {
@@ -154,9 +156,9 @@ public sealed class ShareStates(
             Topics = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition }] }],
         };
         DeleteShareGroupStateResponse response =
-            await peers.CallAsync<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>(leader, request, Attempts.Timeout)
+            await peers.CallAsync<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>(leader, request, ShareRetries.Timeout)
                 .ConfigureAwait(false);
-        return ShareStateAnswer.Refused(
+        return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
     }
 }

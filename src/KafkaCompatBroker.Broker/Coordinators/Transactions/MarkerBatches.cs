@@ -55,16 +55,16 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
         await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (WriteTxnMarkersResponse.WritableTxnMarkerResult result in call.IsCompletedSuccessfully ? call.Result.Markers : [])
         {
-            if (batch.Remove(result.ProducerId, out Waiting? answered))
-                answered.Answer.SetResult(result);
+            if (batch.Remove(result.ProducerId, out Waiting? completed))
+                completed.Answer.SetResult(result);
         }
 
-        foreach (Waiting unanswered in batch.Values)
+        foreach (Waiting missing in batch.Values)
         {
             if (call.Exception is { } failure)
-                unanswered.Answer.SetException(failure.InnerExceptions);
+                missing.Answer.SetException(failure.InnerExceptions);
             else
-                unanswered.Answer.SetResult(null);
+                missing.Answer.SetResult(null);
         }
     }
 

@@ -19,10 +19,10 @@ namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 public sealed class MarkerDelivery(
     PartitionHost host, TransactionCoordinator coordinator, MarkerWriter writer, PeerConnections peers, TimeProvider time, ILogger logger)
 {
-    private const int Nobody = -1;
-    private const int Gone = -2;
-    private const int FirstPauseMs = 20;
-    private const int LongestPauseMs = 1_000;
+    private const int NoLeader = -1;
+    private const int Deleted = -2;
+    private const int InitialBackoffMs = 20;
+    private const int BackoffMsMax = 1_000;
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<(ProducerClaim Producer, int CoordinatorEpoch, long DecidedMs), bool> _active = new();
@@ -67,7 +67,7 @@ public sealed class MarkerDelivery(
     private async Task<bool> WriteAllAsync(WriteMarkers markers)
     {
         TopicPartition[] left = [.. markers.Partitions];
-        for (int pauseMs = FirstPauseMs; ; pauseMs = Math.Min(pauseMs * 2, LongestPauseMs))
+        for (int backoffMs = InitialBackoffMs; ; backoffMs = Math.Min(backoffMs * 2, BackoffMsMax))
         {
             (TopicPartition Partition, ErrorCode Error)[] outcomes = await WriteOnceAsync(left, markers).ConfigureAwait(false);
             if (outcomes.Any(static outcome => outcome.Error == ErrorCode.TransactionCoordinatorFenced))
@@ -76,18 +76,18 @@ public sealed class MarkerDelivery(
             left = [.. outcomes.Where(static outcome => !IsSettled(outcome.Error)).Select(static outcome => outcome.Partition)];
             if (left.Length == 0)
                 return true;
-            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), time, _stopped.Token).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time, _stopped.Token).ConfigureAwait(false);
         }
     }
 
     private async Task CompleteAsync(int shardPartition, WriteMarkers markers)
     {
-        for (int pauseMs = FirstPauseMs; ; pauseMs = Math.Min(pauseMs * 2, LongestPauseMs))
+        for (int backoffMs = InitialBackoffMs; ; backoffMs = Math.Min(backoffMs * 2, BackoffMsMax))
         {
             ErrorCode error = await coordinator.MarkersWrittenAsync(shardPartition, markers).ConfigureAwait(false);
             if (error is ErrorCode.None or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress)
                 return;
-            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), time, _stopped.Token).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time, _stopped.Token).ConfigureAwait(false);
         }
     }
 
@@ -99,12 +99,12 @@ public sealed class MarkerDelivery(
         List<Task<(TopicPartition, ErrorCode)[]>> works = [];
         foreach (IGrouping<int, TopicPartition> group in partitions.GroupBy(LeaderOf))
         {
-            if (group.Key == Nobody)
+            if (group.Key == NoLeader)
                 works.Add(Task.FromResult(group.Select(static partition => (partition, ErrorCode.LeaderNotAvailable)).ToArray()));
             else if (group.Key == host.BrokerId)
-                works.AddRange(group.Select(partition => WriteHereAsync(partition, markers)));
-            else if (group.Key != Gone)
-                works.Add(WriteThereAsync(group.Key, [.. group], markers));
+                works.AddRange(group.Select(partition => WriteLocalAsync(partition, markers)));
+            else if (group.Key != Deleted)
+                works.Add(WriteRemoteAsync(group.Key, [.. group], markers));
         }
 
         return [.. (await Task.WhenAll(works).ConfigureAwait(false)).SelectMany(static outcomes => outcomes)];
@@ -113,10 +113,10 @@ public sealed class MarkerDelivery(
     private int LeaderOf(TopicPartition name)
     {
         PartitionImage? partition = host.Image.Topic(name.Topic)?.Partition(name.Partition);
-        return partition is null ? Gone : partition.Leader < 0 ? Nobody : partition.Leader;
+        return partition is null ? Deleted : partition.Leader < 0 ? NoLeader : partition.Leader;
     }
 
-    private async Task<(TopicPartition Partition, ErrorCode Error)[]> WriteHereAsync(TopicPartition partition, WriteMarkers markers)
+    private async Task<(TopicPartition Partition, ErrorCode Error)[]> WriteLocalAsync(TopicPartition partition, WriteMarkers markers)
     {
         TransactionMarker marker = new(
             markers.Producer.ProducerId, markers.Producer.ProducerEpoch, markers.CoordinatorEpoch, markers.IsCommit,
@@ -124,7 +124,7 @@ public sealed class MarkerDelivery(
         return [(partition, await writer.WriteAsync(partition, marker).ConfigureAwait(false))];
     }
 
-    private async Task<(TopicPartition Partition, ErrorCode Error)[]> WriteThereAsync(
+    private async Task<(TopicPartition Partition, ErrorCode Error)[]> WriteRemoteAsync(
         int brokerId, TopicPartition[] partitions, WriteMarkers markers)
     {
         WriteTxnMarkersRequest.WritableTxnMarker marker = new()
@@ -147,11 +147,11 @@ public sealed class MarkerDelivery(
         {
             WriteTxnMarkersResponse.WritableTxnMarkerResult? result = await batches.SendAsync(marker)
                 .WaitAsync(_stopped.Token).ConfigureAwait(false);
-            Dictionary<TopicPartition, ErrorCode> answers = (result?.Topics ?? [])
+            Dictionary<TopicPartition, ErrorCode> errors = (result?.Topics ?? [])
                 .SelectMany(static topic =>
                     topic.Partitions.Select(partition => (new TopicPartition(topic.Name, partition.PartitionIndex), partition.ErrorCode)))
-                .ToDictionary(static answer => answer.Item1, static answer => answer.ErrorCode);
-            return [.. partitions.Select(partition => (partition, answers.GetValueOrDefault(partition, ErrorCode.UnknownServerError)))];
+                .ToDictionary(static response => response.Item1, static response => response.ErrorCode);
+            return [.. partitions.Select(partition => (partition, errors.GetValueOrDefault(partition, ErrorCode.UnknownServerError)))];
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {

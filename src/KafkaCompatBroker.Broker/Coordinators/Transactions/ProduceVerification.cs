@@ -21,8 +21,9 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
     /// <summary>Adds a partition if its records need verification.</summary>
     public void Add(Partition partition, ReadOnlyMemory<byte> records, long nowMs)
     {
-        bool mustAsk = support == TransactionSupport.AddsPartitions || partition.Log.Config.VerifiesTransactions;
-        if (!mustAsk || RecordBatchView.TryRead(records.Span, out RecordBatchView batch) != RecordBatchStatus.Ok || !batch.IsTransactional)
+        bool mustVerify = support == TransactionSupport.AddsPartitions || partition.Log.Config.VerifiesTransactions;
+        if (!mustVerify || RecordBatchView.TryRead(records.Span, out RecordBatchView batch) != RecordBatchStatus.Ok
+            || !batch.IsTransactional)
             return;
 
         if (partition.Log.Producers.BeginVerification(batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence,
@@ -40,24 +41,24 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
     }
 
     /// <summary>Verifies the partitions with the coordinator.</summary>
-    public async Task AskAsync(TransactionVerifier verifier, CancellationToken token)
+    public async Task VerifyAsync(TransactionVerifier verifier, CancellationToken token)
     {
-        Partition[] asked = [.. _partitions.Where(static pair => pair.Value.Error == ErrorCode.None).Select(static pair => pair.Key)];
-        ErrorCode[] answers = await verifier.AskAsync(_claim, [.. asked.Select(static partition => partition.Name)], support, token)
+        Partition[] unverified = [.. _partitions.Where(static pair => pair.Value.Error == ErrorCode.None).Select(static pair => pair.Key)];
+        ErrorCode[] errors = await verifier.VerifyAsync(_claim, [.. unverified.Select(static partition => partition.Name)], support, token)
             .ConfigureAwait(false);
-        for (int i = 0; i < asked.Length; i++)
-            _partitions[asked[i]] = (_partitions[asked[i]].Guard, support.Translate(answers[i]));
+        for (int i = 0; i < unverified.Length; i++)
+            _partitions[unverified[i]] = (_partitions[unverified[i]].Guard, support.Translate(errors[i]));
     }
 
     /// <summary>Gets the verification guard for the append, or the error and its message if verification failed.</summary>
     public ErrorCode Check(Partition partition, out VerificationGuard? guard, out string? message)
     {
-        bool isAsked = _partitions.TryGetValue(partition, out (VerificationGuard Guard, ErrorCode Error) found);
-        guard = isAsked ? found.Guard : null;
-        bool isPassing = TransactionSupports.IsPassing(found.Error);
-        message = isPassing ? $"The transaction cannot be verified: {found.Error.Message()}"
+        bool isTracked = _partitions.TryGetValue(partition, out (VerificationGuard Guard, ErrorCode Error) found);
+        guard = isTracked ? found.Guard : null;
+        bool isRetriable = TransactionSupports.IsRetriable(found.Error);
+        message = isRetriable ? $"The transaction cannot be verified: {found.Error.Message()}"
             : found.Error == ErrorCode.InvalidTxnState ? "The partition was not added to the transaction."
             : null;
-        return isPassing ? ErrorCode.NotEnoughReplicas : found.Error;
+        return isRetriable ? ErrorCode.NotEnoughReplicas : found.Error;
     }
 }

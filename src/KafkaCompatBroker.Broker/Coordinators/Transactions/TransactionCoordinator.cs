@@ -15,79 +15,79 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
     private const long NoSpare = -1;
 
     /// <summary>Allocates a producer id, or returns the one that belongs to the request's transactional id.</summary>
-    public async Task<ProducerAnswer> InitProducerIdAsync(InitProducerIdRequest request, CancellationToken token)
+    public async Task<ProducerResult> InitProducerIdAsync(InitProducerIdRequest request, CancellationToken token)
     {
         if (request.TransactionalId is not null)
         {
-            return await AskAsync(
+            return await ExecuteAsync(
                 request.TransactionalId, (shard, step, spare, reply) => shard.InitProducerId(step, request, spare, reply), token)
                     .ConfigureAwait(false);
         }
 
         (ErrorCode error, long producerId) = await producerIds.NextAsync(token).ConfigureAwait(false);
-        return error == ErrorCode.None ? new ProducerAnswer(ErrorCode.None, producerId, 0) : new ProducerAnswer(error);
+        return error == ErrorCode.None ? new ProducerResult(ErrorCode.None, producerId, 0) : new ProducerResult(error);
     }
 
     /// <summary>Adds partitions to a transaction.</summary>
     public async Task<ErrorCode> AddPartitionsAsync(
         ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, short clientVersion, CancellationToken token) =>
-        (await AskAsync(claim.TransactionalId, (shard, step, _, reply) =>
+        (await ExecuteAsync(claim.TransactionalId, (shard, step, _, reply) =>
             shard.AddPartitions(step, claim, partitions, clientVersion, reply), token).ConfigureAwait(false)).Error;
 
     /// <summary>Checks which partitions are part of a transaction.</summary>
-    public async Task<VerificationAnswer> VerifyAsync(ProducerClaim claim, IReadOnlyList<TopicPartition> partitions)
+    public async Task<VerificationResult> VerifyAsync(ProducerClaim claim, IReadOnlyList<TopicPartition> partitions)
     {
-        ShardAnswer<VerificationAnswer> answer = await runtime.AskAsync<VerificationAnswer>(
+        ShardResult<VerificationResult> response = await runtime.ExecuteAsync<VerificationResult>(
             claim.TransactionalId, (shard, step, reply) => shard.Verify(step, claim, partitions, reply)).ConfigureAwait(false);
-        return answer.Response ?? new VerificationAnswer(answer.Error, []);
+        return response.Response ?? new VerificationResult(response.Error, []);
     }
 
     /// <summary>Commits or aborts.</summary>
-    public Task<ProducerAnswer> EndAsync(ProducerClaim claim, bool isCommit, bool bumpsEpoch, CancellationToken token) =>
-        AskAsync(
+    public Task<ProducerResult> EndAsync(ProducerClaim claim, bool isCommit, bool bumpsEpoch, CancellationToken token) =>
+        ExecuteAsync(
             claim.TransactionalId, (shard, step, spare, reply) => shard.EndTransaction(step, claim, isCommit, bumpsEpoch, spare, reply),
             token);
 
     /// <summary>Describes one transactional id.</summary>
     public async Task<DescribeTransactionsResponse.TransactionStateData> DescribeAsync(string transactionalId)
     {
-        ShardAnswer<DescribeTransactionsResponse.TransactionStateData> answer =
+        ShardResult<DescribeTransactionsResponse.TransactionStateData> response =
             await runtime.ReadAsync<DescribeTransactionsResponse.TransactionStateData>(
             transactionalId, (shard, step, reply) => shard.Describe(step, transactionalId, reply)).ConfigureAwait(false);
-        return answer.Response
-            ?? new DescribeTransactionsResponse.TransactionStateData { TransactionalId = transactionalId, ErrorCode = answer.Error };
+        return response.Response
+            ?? new DescribeTransactionsResponse.TransactionStateData { TransactionalId = transactionalId, ErrorCode = response.Error };
     }
 
     /// <summary>Lists the transactions that this broker coordinates; an error if a shard is unavailable.</summary>
     public async Task<ListTransactionsResponse> ListAsync(TransactionFilter filter)
     {
-        ShardAnswer<ListTransactionsResponse>[] answers = await runtime.ReadAllAsync<ListTransactionsResponse>(
+        ShardResult<ListTransactionsResponse>[] results = await runtime.ReadAllAsync<ListTransactionsResponse>(
             (shard, step, reply) => shard.List(step, filter, reply)).ConfigureAwait(false);
         // A shard that has moved meanwhile is listed by its new coordinator.
-        ErrorCode error = Array.Find(answers, answer => answer.Error is not (ErrorCode.None or ErrorCode.NotCoordinator)).Error;
+        ErrorCode error = Array.Find(results, response => response.Error is not (ErrorCode.None or ErrorCode.NotCoordinator)).Error;
         return error != ErrorCode.None
             ? new ListTransactionsResponse { ErrorCode = error }
             : new ListTransactionsResponse
             {
-                TransactionStates = [.. answers.SelectMany(static answer => answer.Response?.TransactionStates ?? [])],
+                TransactionStates = [.. results.SelectMany(static response => response.Response?.TransactionStates ?? [])],
             };
     }
 
     /// <summary>Completes a transaction after its markers are written to all its partitions.</summary>
     public async Task<ErrorCode> MarkersWrittenAsync(int shardPartition, WriteMarkers markers)
     {
-        ShardAnswer<ProducerAnswer> answer = await runtime.AskAsync<ProducerAnswer>(
+        ShardResult<ProducerResult> response = await runtime.ExecuteAsync<ProducerResult>(
             shardPartition, (shard, step, reply) => shard.MarkersWritten(step, markers.Producer, markers.DecidedMs, reply))
                 .ConfigureAwait(false);
-        if (answer.Error != ErrorCode.None)
-            return answer.Error;
+        if (response.Error != ErrorCode.None)
+            return response.Error;
 
         // Resume the requests that wait for the completion now, not at the next deadline.
-        _ = runtime.AskAsync<ProducerAnswer>(shardPartition, (shard, step, reply) =>
+        _ = runtime.ExecuteAsync<ProducerResult>(shardPartition, (shard, step, reply) =>
         {
             if (shard.DeadlineMs <= step.NowMs)
                 shard.Tick(step);
-            step.Answer(reply, new ProducerAnswer(ErrorCode.None));
+            step.Respond(reply, new ProducerResult(ErrorCode.None));
         }).AsTask();
         return ErrorCode.None;
     }
@@ -98,31 +98,31 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
         (ErrorCode error, long spare) = await producerIds.NextAsync(CancellationToken.None).ConfigureAwait(false);
         if (error == ErrorCode.None)
         {
-            await runtime.AskAsync<ProducerAnswer>(
+            await runtime.ExecuteAsync<ProducerResult>(
                 shardPartition, (shard, step, reply) => shard.AbortOverdue(step, overdue, spare, reply)).ConfigureAwait(false);
         }
     }
 
-    private async Task<ProducerAnswer> AskAsync(
-        string transactionalId, Action<TransactionShard, ShardStep, long, Reply<ProducerAnswer>> command, CancellationToken token)
+    private async Task<ProducerResult> ExecuteAsync(
+        string transactionalId, Action<TransactionShard, ShardStep, long, Reply<ProducerResult>> command, CancellationToken token)
     {
-        ProducerAnswer answer = await OnceAsync(transactionalId, NoSpare, command).ConfigureAwait(false);
-        while (answer.NeedsProducerId)
+        ProducerResult response = await OnceAsync(transactionalId, NoSpare, command).ConfigureAwait(false);
+        while (response.NeedsProducerId)
         {
             (ErrorCode error, long spare) = await producerIds.NextAsync(token).ConfigureAwait(false);
             if (error != ErrorCode.None)
-                return new ProducerAnswer(error);
-            answer = await OnceAsync(transactionalId, spare, command).ConfigureAwait(false);
+                return new ProducerResult(error);
+            response = await OnceAsync(transactionalId, spare, command).ConfigureAwait(false);
         }
 
-        return answer;
+        return response;
     }
 
-    private async Task<ProducerAnswer> OnceAsync(
-        string transactionalId, long spare, Action<TransactionShard, ShardStep, long, Reply<ProducerAnswer>> command)
+    private async Task<ProducerResult> OnceAsync(
+        string transactionalId, long spare, Action<TransactionShard, ShardStep, long, Reply<ProducerResult>> command)
     {
-        ShardAnswer<ProducerAnswer> answer = await runtime.AskAsync<ProducerAnswer>(
+        ShardResult<ProducerResult> response = await runtime.ExecuteAsync<ProducerResult>(
             transactionalId, (shard, step, reply) => command(shard, step, spare, reply)).ConfigureAwait(false);
-        return answer.Response ?? new ProducerAnswer(answer.Error);
+        return response.Response ?? new ProducerResult(response.Error);
     }
 }

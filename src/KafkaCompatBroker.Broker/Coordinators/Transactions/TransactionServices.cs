@@ -15,16 +15,16 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
     private readonly MarkerDelivery _delivery;
     private readonly ClusterView _cluster;
 
-    /// <param name="site">The dependencies that this broker's coordinators share.</param>
+    /// <param name="context">The dependencies that this broker's coordinators share.</param>
     /// <param name="producerIds">Allocates producer ids.</param>
     /// <param name="peerListener">The inter-broker listener.</param>
     /// <param name="groupMarkers">Writes a marker to one partition of the offsets topic.</param>
     public TransactionServices(
-        CoordinatorSite site, ProducerIds producerIds, PeerListener peerListener,
+        CoordinatorContext context, ProducerIds producerIds, PeerListener peerListener,
         Func<int, TransactionMarker, Task<ErrorCode>> groupMarkers)
-        : base(site, peerListener)
+        : base(context, peerListener)
     {
-        _cluster = site.Cluster;
+        _cluster = context.Cluster;
         ConfigValues values = _cluster.BrokerValues();
         CoordinatorOptions options = new()
         {
@@ -33,13 +33,13 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
             Topic = TopicName.TransactionState,
             LoadBufferBytes = values.Int("transaction.state.log.load.buffer.size"),
             LoadsAtOnce = Environment.ProcessorCount,
-            Effects = (partition, _, effect) => CarryOut(partition, effect),
+            Effects = (partition, _, effect) => RunEffect(partition, effect),
         };
         Coordinator = new TransactionCoordinator(Run(options, (_, epoch) => new TransactionShard(epoch, Settings)), producerIds);
-        Markers = new MarkerWriter(site.Partitions, site.Timers, site.Time, groupMarkers, (int)RequestTimeout.TotalMilliseconds);
+        Markers = new MarkerWriter(context.Partitions, context.Timers, context.Time, groupMarkers, (int)RequestTimeout.TotalMilliseconds);
 
         // Two connections to each other broker: markers must not queue behind requests that wait for markers.
-        _delivery = new MarkerDelivery(site.Partitions, Coordinator, Markers, Connect("markers"), site.Time, site.Logger);
+        _delivery = new MarkerDelivery(context.Partitions, Coordinator, Markers, Connect("markers"), context.Time, context.Logger);
         Verifier = new TransactionVerifier(_cluster, Coordinator, Connect("verification"), RequestTimeout);
     }
 
@@ -52,9 +52,9 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
     /// <summary>Verifies transactions with their coordinators before transactional records are written.</summary>
     public TransactionVerifier Verifier { get; }
 
-    protected override void GiveUp() => _delivery.Stop();
+    protected override void StopRetries() => _delivery.Stop();
 
-    private void CarryOut(int partition, ShardEffect effect)
+    private void RunEffect(int partition, ShardEffect effect)
     {
         if (effect is WriteMarkers markers)
             _delivery.Deliver(partition, markers);

@@ -27,7 +27,7 @@ public static class TransactionSupports
     };
 
     /// <summary>Whether the coordinator was unreachable or not ready, so that the client should retry.</summary>
-    public static bool IsPassing(ErrorCode error) => error is ErrorCode.ConcurrentTransactions
+    public static bool IsRetriable(ErrorCode error) => error is ErrorCode.ConcurrentTransactions
         or ErrorCode.NetworkException
         or ErrorCode.CoordinatorLoadInProgress
         or ErrorCode.CoordinatorNotAvailable

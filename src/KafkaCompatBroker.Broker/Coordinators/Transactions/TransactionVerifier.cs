@@ -15,7 +15,7 @@ namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordinator coordinator, PeerConnections peers, TimeSpan timeout)
 {
     /// <summary>Returns the coordinator's untranslated error code for every partition, in order.</summary>
-    public async Task<ErrorCode[]> AskAsync(
+    public async Task<ErrorCode[]> VerifyAsync(
         ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, TransactionSupport support, CancellationToken token)
     {
         MetadataImage image = cluster.Image;
@@ -24,7 +24,7 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
         if (leader < 0)
             return Same(partitions, ErrorCode.CoordinatorNotAvailable);
         if (leader != cluster.NodeId)
-            return await AskThereAsync(leader, claim, partitions, support).ConfigureAwait(false);
+            return await VerifyRemoteAsync(leader, claim, partitions, support).ConfigureAwait(false);
         if (support == TransactionSupport.AddsPartitions)
         {
             return Same(
@@ -32,15 +32,15 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
                 await coordinator.AddPartitionsAsync(claim, partitions, TransactionState.EpochBumpVersion, token).ConfigureAwait(false));
         }
 
-        VerificationAnswer answer = await coordinator.VerifyAsync(claim, partitions).ConfigureAwait(false);
-        return answer.Error != ErrorCode.None
-            ? Same(partitions, answer.Error)
-            : [.. partitions.Select(partition => answer.Missing.Contains(partition) ? ErrorCode.TransactionAbortable : ErrorCode.None)];
+        VerificationResult response = await coordinator.VerifyAsync(claim, partitions).ConfigureAwait(false);
+        return response.Error != ErrorCode.None
+            ? Same(partitions, response.Error)
+            : [.. partitions.Select(partition => response.Missing.Contains(partition) ? ErrorCode.TransactionAbortable : ErrorCode.None)];
     }
 
     private static ErrorCode[] Same(IReadOnlyList<TopicPartition> partitions, ErrorCode error) => [.. partitions.Select(_ => error)];
 
-    private async Task<ErrorCode[]> AskThereAsync(
+    private async Task<ErrorCode[]> VerifyRemoteAsync(
         int leader, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, TransactionSupport support)
     {
         AddPartitionsToTxnRequest request = new()
@@ -65,14 +65,14 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
         {
             AddPartitionsToTxnResponse response = await peers.CallAsync<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
                 leader, request, timeout).ConfigureAwait(false);
-            Dictionary<TopicPartition, ErrorCode> answers = response.ResultsByTransaction
+            Dictionary<TopicPartition, ErrorCode> errors = response.ResultsByTransaction
                 .SelectMany(static transaction => transaction.TopicResults)
                 .SelectMany(static topic =>
                     topic.ResultsByPartition.Select(partition =>
                         (new TopicPartition(topic.Name, partition.PartitionIndex), partition.PartitionErrorCode)))
                 .ToDictionary(static answer => answer.Item1, static answer => answer.PartitionErrorCode);
             ErrorCode missing = response.ErrorCode != ErrorCode.None ? response.ErrorCode : ErrorCode.NetworkException;
-            return [.. partitions.Select(partition => answers.GetValueOrDefault(partition, missing))];
+            return [.. partitions.Select(partition => errors.GetValueOrDefault(partition, missing))];
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {

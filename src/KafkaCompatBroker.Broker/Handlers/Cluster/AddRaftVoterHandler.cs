@@ -25,8 +25,8 @@ public sealed class AddRaftVoterHandler(MetadataLog log, ClusterView cluster) : 
         log,
         cluster,
         request.ClusterId,
-        asked => VoterMessages.FromWire(request, asked, cluster.NodeId),
-        answer => VoterMessages.ToWire((AddVoterResponse)answer),
+        requestId => VoterMessages.FromWire(request, requestId, cluster.NodeId),
+        response => VoterMessages.ToWire((AddVoterResponse)response),
         (error, message) => new AddRaftVoterResponse { ErrorCode = error, ErrorMessage = message },
         token);
 }

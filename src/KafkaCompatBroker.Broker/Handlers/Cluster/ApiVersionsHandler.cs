@@ -37,7 +37,7 @@ public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource featur
         bool misrouted = (request.ClusterId is { } wanted && wanted != clusterId)
             || (request.NodeId != AnyNode && request.NodeId != nodeId);
         return ValueTask.FromResult(
-            misrouted ? new ApiVersionsResponse { ErrorCode = ErrorCode.RebootstrapRequired } : Answer(context.ApiVersion));
+            misrouted ? new ApiVersionsResponse { ErrorCode = ErrorCode.RebootstrapRequired } : BuildResponse(context.ApiVersion));
     }
 
     /// <summary>Letters and digits, with dots and dashes inside: it becomes part of metric names and logs.</summary>
@@ -54,7 +54,7 @@ public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource featur
     private ApiVersionsResponse.ApiVersion[] Offer(bool withHidden) =>
         [.. table.Advertised(withHidden).Select(api => api.Versions.Offer(api.Key))];
 
-    private ApiVersionsResponse Answer(short version)
+    private ApiVersionsResponse BuildResponse(short version)
     {
         FinalizedFeatures finalized = features.Finalized;
         return new ApiVersionsResponse

@@ -35,7 +35,7 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
         string[] keys = isOne ? [request.Key] : request.CoordinatorKeys;
         if (request.KeyType == ShareKey && context.ApiVersion >= FirstVersionWithShareKeys)
         {
-            return context.MayCluster(AclOperation.ClusterAction) ? default : Answer(
+            return context.MayCluster(AclOperation.ClusterAction) ? default : ErrorResponse(
                 [.. keys.Select(static key => Refuse(key, ErrorCode.ClusterAuthorizationFailed, RefusalText))], isOne);
         }
 
@@ -46,7 +46,7 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
         if (refused.Length == 0) return default;
         ErrorCode code = isGroup ? ErrorCode.GroupAuthorizationFailed : ErrorCode.TransactionalIdAuthorizationFailed;
         FindCoordinatorResponse.Coordinator[] refusals = [.. refused.Select(key => Refuse(key, code, isOne ? code.Text() : ""))];
-        if (allowed.Length == 0) return Answer(refusals, isOne);
+        if (allowed.Length == 0) return ErrorResponse(refusals, isOne);
         request.CoordinatorKeys = allowed;
         return new Action<FindCoordinatorResponse>(response => response.Coordinators = [.. response.Coordinators, .. refusals]);
     }
@@ -114,7 +114,7 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
         Port = found.Port,
     };
 
-    private static FindCoordinatorResponse Answer(FindCoordinatorResponse.Coordinator[] refusals, bool isOne) => isOne
+    private static FindCoordinatorResponse ErrorResponse(FindCoordinatorResponse.Coordinator[] refusals, bool isOne) => isOne
         ? new FindCoordinatorResponse
         {
             ErrorCode = refusals[0].ErrorCode,

@@ -26,8 +26,8 @@ public sealed class RemoveRaftVoterHandler(MetadataLog log, ClusterView cluster)
         log,
         cluster,
         request.ClusterId,
-        asked => VoterMessages.FromWire(request, asked, cluster.NodeId),
-        answer => VoterMessages.ToWire((RemoveVoterResponse)answer),
+        requestId => VoterMessages.FromWire(request, requestId, cluster.NodeId),
+        response => VoterMessages.ToWire((RemoveVoterResponse)response),
         (error, message) => new RemoveRaftVoterResponse { ErrorCode = error, ErrorMessage = message },
         token);
 }

@@ -46,8 +46,9 @@ public sealed class UpdateFeaturesHandler(ControllerShell controller, IQuorumVie
     private Task<UpdateFeaturesResponse> DecideAsync(
         RequestContext context, UpdateFeaturesRequest request, bool validateOnly, CancellationToken token)
     {
-        UpdateFeaturesRequest asked =
+        UpdateFeaturesRequest effectiveRequest =
             new() { TimeoutMs = request.TimeoutMs, FeatureUpdates = request.FeatureUpdates, ValidateOnly = validateOnly };
-        return controller.ExecuteAsync((active, _) => active.UpdateFeatures(asked, context.ApiVersion, quorum.KRaftVersion), token);
+        return controller.ExecuteAsync(
+            (active, _) => active.UpdateFeatures(effectiveRequest, context.ApiVersion, quorum.KRaftVersion), token);
     }
 }

@@ -14,24 +14,24 @@ internal static class VoterChange
         MetadataLog log,
         ClusterView cluster,
         string? clusterId,
-        Func<long, RaftMessage> ask,
-        Func<RaftResponse, TResponse> answered,
-        Func<ErrorCode, string, TResponse> refused,
+        Func<long, RaftMessage> buildRequest,
+        Func<RaftResponse, TResponse> toResponse,
+        Func<ErrorCode, string, TResponse> toErrorResponse,
         CancellationToken token)
     {
         if (clusterId is not null && clusterId != cluster.ClusterId)
         {
-            return refused(
+            return toErrorResponse(
                 ErrorCode.InconsistentClusterId, $"The given id \"{clusterId}\" doesn't match the cluster id \"{cluster.ClusterId}\"");
         }
 
         try
         {
-            return answered(await log.AskAsync(ask).WaitAsync(token).ConfigureAwait(false));
+            return toResponse(await log.HandleRequestAsync(buildRequest).WaitAsync(token).ConfigureAwait(false));
         }
         catch (NotLeaderException cause)
         {
-            return refused(ErrorCode.BrokerNotAvailable, cause.Message);
+            return toErrorResponse(ErrorCode.BrokerNotAvailable, cause.Message);
         }
     }
 }

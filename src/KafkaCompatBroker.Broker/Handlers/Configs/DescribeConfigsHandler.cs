@@ -27,15 +27,16 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
     public AuthorizationResult<DescribeConfigsResponse> Authorize(RequestContext context, DescribeConfigsRequest request)
     {
         // One unknown resource type fails the whole request.
-        bool isSpoilt = request.Resources.Any(static resource => !ConfigAuthorization.IsKnown(resource.ResourceType));
+        bool hasUnknownType = request.Resources.Any(static resource => !ConfigAuthorization.IsKnown(resource.ResourceType));
         (request.Resources, DescribeConfigsRequest.DescribeConfigsResource[] refused) = Split(request.Resources, resource =>
-            !isSpoilt && ConfigAuthorization.May(context, AclOperation.DescribeConfigs, resource.ResourceType, resource.ResourceName));
+            !hasUnknownType
+                && ConfigAuthorization.May(context, AclOperation.DescribeConfigs, resource.ResourceType, resource.ResourceName));
         if (refused.Length == 0) return default;
         return new Action<DescribeConfigsResponse>(response => response.Results =
         [
             .. response.Results,
             .. from resource in refused
-               let code = isSpoilt ? ErrorCode.InvalidRequest : ConfigAuthorization.RefusalOf(resource.ResourceType)
+               let code = hasUnknownType ? ErrorCode.InvalidRequest : ConfigAuthorization.RefusalOf(resource.ResourceType)
                select new DescribeConfigsResponse.DescribeConfigsResult
                {
                    ErrorCode = code,

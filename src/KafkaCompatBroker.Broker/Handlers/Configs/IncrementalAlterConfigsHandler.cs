@@ -35,26 +35,26 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
     public async ValueTask<IncrementalAlterConfigsResponse> HandleAsync(
         RequestContext context, IncrementalAlterConfigsRequest request, CancellationToken token)
     {
-        var answeredHere = new AlterConfigsResourceResponse?[request.Resources.Length];
-        for (int index = 0; index < answeredHere.Length; index++)
-            answeredHere[index] = await AnswerHereAsync(context, request.Resources[index], request.ValidateOnly).ConfigureAwait(false);
-        if (Array.TrueForAll(answeredHere, static one => one is null))
+        var localResults = new AlterConfigsResourceResponse?[request.Resources.Length];
+        for (int index = 0; index < localResults.Length; index++)
+            localResults[index] = await HandleLocallyAsync(context, request.Resources[index], request.ValidateOnly).ConfigureAwait(false);
+        if (Array.TrueForAll(localResults, static one => one is null))
             return await controller.IncrementalAlterConfigsAsync(request, context, token).ConfigureAwait(false);
         var others =
             new IncrementalAlterConfigsRequest
             {
-                Resources = [.. request.Resources.Where((_, index) => answeredHere[index] is null)],
+                Resources = [.. request.Resources.Where((_, index) => localResults[index] is null)],
                 ValidateOnly = request.ValidateOnly,
             };
         IncrementalAlterConfigsResponse response = others.Resources.Length == 0
             ? new() : await controller.IncrementalAlterConfigsAsync(others, context, token).ConfigureAwait(false);
         var rest = new Queue<AlterConfigsResourceResponse>(response.Responses);
-        response.Responses = [.. answeredHere.Select(one => one ?? rest.Dequeue())];
+        response.Responses = [.. localResults.Select(one => one ?? rest.Dequeue())];
         return response;
     }
 
     /// <summary>Returns null if the resource must be forwarded to the controller.</summary>
-    private async ValueTask<AlterConfigsResourceResponse?> AnswerHereAsync(
+    private async ValueTask<AlterConfigsResourceResponse?> HandleLocallyAsync(
         RequestContext context, AlterConfigsResource resource, bool validateOnly)
     {
         if (IsLogger(resource))
@@ -64,9 +64,9 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
         if (context.IsForwarded && resource.ResourceName.Length == 0)
             return null;
         if (context is { IsForwarded: false, Listener.Kind: ApiListeners.Controller } && OwnConfigRules.AddsCordons(cluster, resource))
-            return Answer(resource, ErrorCode.InvalidConfig, "A controller only removes entries from cordoned.log.dirs: ask the broker.");
+            return Result(resource, ErrorCode.InvalidConfig, "A controller only removes entries from cordoned.log.dirs: ask the broker.");
         return await OwnConfigRules.FindProblemAsync(cluster, resource, context.Listener).ConfigureAwait(false) is { } problem
-            ? Answer(resource, ErrorCode.InvalidRequest, problem) : null;
+            ? Result(resource, ErrorCode.InvalidRequest, problem) : null;
     }
 
     private static bool IsLogger(AlterConfigsResource resource) => resource.ResourceType == (sbyte)ConfigResourceType.BrokerLogger;
@@ -74,10 +74,10 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
     private AlterConfigsResourceResponse AlterLogger(AlterConfigsResource resource, bool validateOnly)
     {
         (ErrorCode code, string? message) = loggers.Alter(resource, validateOnly);
-        return Answer(resource, code, message);
+        return Result(resource, code, message);
     }
 
-    private static AlterConfigsResourceResponse Answer(AlterConfigsResource resource, ErrorCode code, string? message) => new()
+    private static AlterConfigsResourceResponse Result(AlterConfigsResource resource, ErrorCode code, string? message) => new()
     {
         ErrorCode = code,
         ErrorMessage = message,

@@ -21,7 +21,7 @@ internal static class OwnConfigRules
 
     /// <summary>Returns null if the change is valid, is not for this broker, or will be rejected by the controller anyway.</summary>
     public static async ValueTask<string?> FindProblemAsync(
-        ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, ListenerIdentity asked)
+        ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, ListenerIdentity requestListener)
     {
         if (FindProblem(cluster, resource, out IEnumerable<ListenerConfig> opened, out DynamicBrokerConfigs? good) is { } problem)
             return problem;
@@ -34,7 +34,7 @@ internal static class OwnConfigRules
         }
 
         string[] names = [.. resource.Configs.Select(static change => change.Name)];
-        return good is null ? null : await Task.Run(() => asked.FindProtectionProblem?.Invoke(good, names)).ConfigureAwait(false);
+        return good is null ? null : await Task.Run(() => requestListener.FindProtectionProblem?.Invoke(good, names)).ConfigureAwait(false);
     }
 
     /// <summary>

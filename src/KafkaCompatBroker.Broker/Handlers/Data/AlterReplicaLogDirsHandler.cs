@@ -67,7 +67,7 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
         if (partition is null)
         {
             if (error != ErrorCode.KafkaStorageError)
-                host.Directories.Wish(new(topic, index), directory);
+                host.Directories.SetPreferred(new(topic, index), directory);
             return error == ErrorCode.NotLeaderOrFollower ? ErrorCode.ReplicaNotAvailable : error;
         }
 

@@ -62,39 +62,39 @@ public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
     }
 
     private async ValueTask<DeleteRecordsResponse.DeleteRecordsPartitionResult> DeleteAsync(
-        string topic, DeleteRecordsRequest.DeleteRecordsPartition asked, WaitingDeletion pending)
+        string topic, DeleteRecordsRequest.DeleteRecordsPartition requested, WaitingDeletion pending)
     {
-        DeleteRecordsResponse.DeleteRecordsPartitionResult answer = new()
+        DeleteRecordsResponse.DeleteRecordsPartitionResult response = new()
         {
-            PartitionIndex = asked.PartitionIndex,
+            PartitionIndex = requested.PartitionIndex,
             ErrorCode = ErrorCode.InvalidTopicException,
             LowWatermark = -1,
         };
         if (TopicName.IsInternal(topic))
-            return answer;
+            return response;
 
-        answer.ErrorCode = host.Find(topic, asked.PartitionIndex, out Partition? partition);
+        response.ErrorCode = host.Find(topic, requested.PartitionIndex, out Partition? partition);
         if (partition is null)
-            return answer;
+            return response;
 
         await partition.Log.Disk.SwitchIfSlow();
-        Delete(partition, asked.Offset, answer, pending);
-        return answer;
+        Delete(partition, requested.Offset, response, pending);
+        return response;
     }
 
     private static void Delete(
-        Partition partition, long offset, DeleteRecordsResponse.DeleteRecordsPartitionResult answer, WaitingDeletion pending)
+        Partition partition, long offset, DeleteRecordsResponse.DeleteRecordsPartitionResult response, WaitingDeletion pending)
     {
         LogConfig config = partition.Log.Config;
         if (config.IsCompacted && !config.IsDeleted)
         {
-            answer.ErrorCode = ErrorCode.PolicyViolation;
+            response.ErrorCode = ErrorCode.PolicyViolation;
             return;
         }
 
-        answer.ErrorCode = partition.DeleteRecordsBefore(offset, out long requiredOffset, out long lowWatermark);
-        answer.LowWatermark = lowWatermark;
-        if (answer.ErrorCode == ErrorCode.None && lowWatermark < requiredOffset)
-            pending.Add(partition, requiredOffset, answer);
+        response.ErrorCode = partition.DeleteRecordsBefore(offset, out long requiredOffset, out long lowWatermark);
+        response.LowWatermark = lowWatermark;
+        if (response.ErrorCode == ErrorCode.None && lowWatermark < requiredOffset)
+            pending.Add(partition, requiredOffset, response);
     }
 }

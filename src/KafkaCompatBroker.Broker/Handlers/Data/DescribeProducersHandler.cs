@@ -52,25 +52,25 @@ public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandl
 
     private DescribeProducersResponse.PartitionResponse Describe(string topic, int index)
     {
-        DescribeProducersResponse.PartitionResponse answer = new() { PartitionIndex = index };
+        DescribeProducersResponse.PartitionResponse response = new() { PartitionIndex = index };
         if (TopicName.FindProblem(topic) is { } problem)
         {
-            answer.ErrorCode = ErrorCode.InvalidTopicException;
-            answer.ErrorMessage = problem;
-            return answer;
+            response.ErrorCode = ErrorCode.InvalidTopicException;
+            response.ErrorMessage = problem;
+            return response;
         }
 
-        answer.ErrorCode = host.Find(topic, index, out Partition? partition);
+        response.ErrorCode = host.Find(topic, index, out Partition? partition);
         if (partition is not null)
-            answer.ErrorCode = partition.View(-1, mustLead: false, ReadLimit.LogEnd).Error;
-        if (partition is null || answer.ErrorCode != ErrorCode.None)
+            response.ErrorCode = partition.View(-1, mustLead: false, ReadLimit.LogEnd).Error;
+        if (partition is null || response.ErrorCode != ErrorCode.None)
         {
             // Kafka sends an error message for an unknown topic, but not for an unknown partition of a known topic.
-            answer.ErrorMessage = host.Image.Topic(topic) is null ? answer.ErrorCode.Text() : null;
-            return answer;
+            response.ErrorMessage = host.Image.Topic(topic) is null ? response.ErrorCode.Text() : null;
+            return response;
         }
 
-        answer.ActiveProducers = [.. partition.Log.Producers.Active().Select(producer => new DescribeProducersResponse.ProducerState
+        response.ActiveProducers = [.. partition.Log.Producers.Active().Select(producer => new DescribeProducersResponse.ProducerState
         {
             ProducerId = producer.ProducerId,
             ProducerEpoch = producer.ProducerEpoch,
@@ -79,6 +79,6 @@ public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandl
             CoordinatorEpoch = producer.CoordinatorEpoch,
             CurrentTxnStartOffset = producer.TransactionFirstOffset,
         })];
-        return answer;
+        return response;
     }
 }

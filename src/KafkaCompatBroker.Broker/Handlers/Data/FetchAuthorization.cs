@@ -24,7 +24,7 @@ internal sealed class FetchAuthorization(
     private Dictionary<string, ErrorCode>? _byTopic;
     private Dictionary<(string, Uuid), int>? _references;
 
-    public ErrorCode Judge(FetchedPartitionKey key)
+    public ErrorCode Authorize(FetchedPartitionKey key)
     {
         if (_isOpen) return ErrorCode.None;
         if (replicaId >= 0) return _mayFollow ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed;

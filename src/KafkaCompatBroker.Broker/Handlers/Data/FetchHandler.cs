@@ -39,7 +39,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         FetchParameters parameters = Parameters(context, request);
         bool usesTopicIds = context.ApiVersion >= TopicIdVersion;
         FollowerConnection? follower = parameters.IsFollower ? FollowerAt(context) : null;
-        follower?.Asks(context.NowMs);
+        follower?.OnFetch(context.NowMs);
         FetchPlan plan = sessions.Plan(request, usesTopicIds, parameters.IsFollower, context.NowMs);
         if (plan.Error != ErrorCode.None)
             return new(new FetchResponse { ErrorCode = plan.Error });
@@ -48,7 +48,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         if (parameters.IsFollower) context.Quota?.ExemptTime();
         FetchOperation operation = new(delayed, parameters, Locate(context, plan.Partitions, usesTopicIds, parameters.ReplicaId));
         operation.Read();
-        if (plan.IsIncremental && parameters.BytesMin <= 1) follower?.LetRest(plan.Session!, operation, parameters);
+        if (plan.IsIncremental && parameters.BytesMin <= 1) follower?.ParkIdlePartitions(plan.Session!, operation, parameters);
 
         int waitMsMax = plan.Partitions.Length == 0 && (plan.Session is null || follower is null) ? 0 : request.MaxWaitMs;
         return operation.IsComplete(waitMsMax)
@@ -92,7 +92,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         RequestContext context, FetchParameters parameters, FetchPlan plan, FetchOperation operation, FollowerConnection? follower,
         int waitMsMax, CancellationToken token)
     {
-        follower?.Waits(operation);
+        follower?.SetWaitingFetch(operation);
         Func<FetchRead[]?>? changed = follower is null ? null : ChangedPartitions(context, follower, plan.Session, parameters.ReplicaId);
         await operation.WaitAsync(waitMsMax, changed, token);
         return Answer(context, parameters, plan, operation);
@@ -100,7 +100,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
     private Func<FetchRead[]?> ChangedPartitions(
         RequestContext context, FollowerConnection follower, FetchSession? session, int replicaId) =>
-        () => follower.AwakeIfRoused(session) is { } awake ? Locate(context, awake, session!.UsesTopicIds, replicaId) : null;
+        () => follower.PartitionsIfUnparked(session) is { } awake ? Locate(context, awake, session!.UsesTopicIds, replicaId) : null;
 
     private FetchParameters Parameters(RequestContext context, FetchRequest request)
     {
@@ -118,7 +118,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
             Throttle = replicaId >= 0 ? host.Throttles.Leaders : null,
             Nearby = replicaId < 0 && host.PrefersNearbyReplicas && !string.IsNullOrEmpty(request.RackId)
                 ? Nearby(request.RackId, context.ListenerName) : null,
-            Follower = replicaId >= 0 ? FollowerStandings.Of(host.Image, replicaId, replicaEpoch) : FollowerStanding.Ineligible,
+            Follower = replicaId >= 0 ? FollowerEligibilities.Of(host.Image, replicaId, replicaEpoch) : FollowerEligibility.Ineligible,
         };
     }
 
@@ -133,14 +133,14 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         {
             ref FetchRead read = ref reads[i];
             FetchedPartitionKey key = partitions[i].Key;
-            read.Asked = partitions[i];
-            read.LookupError = rights.Judge(key);
+            read.Requested = partitions[i];
+            read.LookupError = rights.Authorize(key);
             if (read.LookupError != ErrorCode.None) continue;
             read.LookupError = usesTopicIds
                 ? host.Find(key.TopicId, key.Partition, out read.Partition)
                 : host.Find(key.Topic, key.Partition, out read.Partition);
             if (read.LookupError == ErrorCode.NotLeaderOrFollower)
-                read.Elsewhere = usesTopicIds ? host.Placement(key.TopicId, key.Partition) : host.Placement(key.Topic, key.Partition);
+                read.RemotePlacement = usesTopicIds ? host.Placement(key.TopicId, key.Partition) : host.Placement(key.Topic, key.Partition);
         }
 
         return reads;
@@ -171,9 +171,9 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
         FetchResponse response = new() { SessionId = plan.Session?.Id ?? 0 };
         HashSet<int>? leaders = null;
-        response.Responses = FetchAnswers.Group(reads, isNamed, context.ApiVersion, ref leaders);
+        response.Responses = FetchResponses.Group(reads, isNamed, context.ApiVersion, ref leaders);
         if (leaders is not null)
-            response.NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(FetchAnswers.Endpoint)];
+            response.NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(FetchResponses.Endpoint)];
         return response;
     }
 }

@@ -90,25 +90,25 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
     }
 
     private ListOffsetsResponse.ListOffsetsPartitionResponse Find(
-        short version, ListOffsetsRequest request, string topic, ListOffsetsRequest.ListOffsetsPartition asked, List<Search> searches)
+        short version, ListOffsetsRequest request, string topic, ListOffsetsRequest.ListOffsetsPartition requested, List<Search> searches)
     {
-        ErrorCode error = host.Find(topic, asked.PartitionIndex, out Partition? partition);
+        ErrorCode error = host.Find(topic, requested.PartitionIndex, out Partition? partition);
         if (partition is null)
-            return Refuse(asked, error);
-        if (!OffsetSearch.IsKnown(asked.Timestamp, version))
-            return Refuse(asked, ErrorCode.UnsupportedVersion);
+            return Refuse(requested, error);
+        if (!OffsetSearch.IsKnown(requested.Timestamp, version))
+            return Refuse(requested, ErrorCode.UnsupportedVersion);
 
         ReadLimit limit = request.ReplicaId != ConsumerReplicaId
             ? ReadLimit.LogEnd
             : request.IsolationLevel == ReadCommitted ? ReadLimit.LastStableOffset : ReadLimit.HighWatermark;
-        PartitionView view = partition.View(asked.CurrentLeaderEpoch, request.ReplicaId != DebuggingReplicaId, limit);
+        PartitionView view = partition.View(requested.CurrentLeaderEpoch, request.ReplicaId != DebuggingReplicaId, limit);
         if (view.Error != ErrorCode.None)
-            return Refuse(asked, view.Error);
-        if (!view.IsHighWatermarkKnown && OffsetSearch.DependsOnEnd(asked.Timestamp) && limit != ReadLimit.LogEnd)
-            return Refuse(asked, version >= OffsetNotAvailableVersion ? ErrorCode.OffsetNotAvailable : ErrorCode.LeaderNotAvailable);
+            return Refuse(requested, view.Error);
+        if (!view.IsHighWatermarkKnown && OffsetSearch.DependsOnEnd(requested.Timestamp) && limit != ReadLimit.LogEnd)
+            return Refuse(requested, version >= OffsetNotAvailableVersion ? ErrorCode.OffsetNotAvailable : ErrorCode.LeaderNotAvailable);
 
-        Search search = new(partition.Log, view, asked.Timestamp, version, Refuse(asked, ErrorCode.None));
-        if (OffsetSearch.ReadsLog(asked.Timestamp)) searches.Add(search);
+        Search search = new(partition.Log, view, requested.Timestamp, version, Refuse(requested, ErrorCode.None));
+        if (OffsetSearch.ReadsLog(requested.Timestamp)) searches.Add(search);
         else Run(search);
         return search.Response;
     }
@@ -135,8 +135,8 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
     }
 
     private static ListOffsetsResponse.ListOffsetsPartitionResponse Refuse(
-        ListOffsetsRequest.ListOffsetsPartition asked, ErrorCode error) =>
-        new() { PartitionIndex = asked.PartitionIndex, ErrorCode = error, Timestamp = -1, Offset = -1, LeaderEpoch = -1 };
+        ListOffsetsRequest.ListOffsetsPartition requested, ErrorCode error) =>
+        new() { PartitionIndex = requested.PartitionIndex, ErrorCode = error, Timestamp = -1, Offset = -1, LeaderEpoch = -1 };
 
     private readonly record struct Search(
         PartitionLog Log, PartitionView View, long Timestamp, short Version, ListOffsetsResponse.ListOffsetsPartitionResponse Response);

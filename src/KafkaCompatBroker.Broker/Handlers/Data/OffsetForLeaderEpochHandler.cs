@@ -51,20 +51,20 @@ public sealed class OffsetForLeaderEpochHandler(PartitionHost host)
             })],
         });
 
-    private OffsetForLeaderEpochResponse.EpochEndOffset Find(string topic, OffsetForLeaderEpochRequest.OffsetForLeaderPartition asked)
+    private OffsetForLeaderEpochResponse.EpochEndOffset Find(string topic, OffsetForLeaderEpochRequest.OffsetForLeaderPartition requested)
     {
-        OffsetForLeaderEpochResponse.EpochEndOffset answer = new() { Partition = asked.Partition };
-        answer.ErrorCode = host.Find(topic, asked.Partition, out Partition? partition);
+        OffsetForLeaderEpochResponse.EpochEndOffset response = new() { Partition = requested.Partition };
+        response.ErrorCode = host.Find(topic, requested.Partition, out Partition? partition);
         if (partition is null)
-            return answer;
+            return response;
 
-        answer.ErrorCode = partition.View(asked.CurrentLeaderEpoch, mustLead: true, ReadLimit.LogEnd).Error;
-        if (answer.ErrorCode != ErrorCode.None)
-            return answer;
+        response.ErrorCode = partition.View(requested.CurrentLeaderEpoch, mustLead: true, ReadLimit.LogEnd).Error;
+        if (response.ErrorCode != ErrorCode.None)
+            return response;
 
-        EpochStart end = partition.Log.OffsetForEpoch(asked.LeaderEpoch);
-        answer.LeaderEpoch = end.Epoch;
-        answer.EndOffset = end.StartOffset;
-        return answer;
+        EpochStart end = partition.Log.OffsetForEpoch(requested.LeaderEpoch);
+        response.LeaderEpoch = end.Epoch;
+        response.EndOffset = end.StartOffset;
+        return response;
     }
 }

@@ -45,7 +45,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
     {
         if (HasTransactional(request) && (request.TransactionalId is not { } id || !context.MayTransact(AclOperation.Write, id)))
         {
-            return Answer(request, new ProduceResponse
+            return ResponseOrClose(request, new ProduceResponse
             {
                 Responses = [.. request.TopicData.Select(static topic => Refuse(topic, ErrorCode.TransactionalIdAuthorizationFailed))],
             });
@@ -58,10 +58,10 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
                 AclOperation.Write, context.TopicName(isById, topic.TopicId, topic.Name), topic.PartitionData.Length),
             Refuse);
         if (refusals.Length == 0) return default;
-        if (request.TopicData.Length == 0) return Answer(request, new ProduceResponse { Responses = refusals });
+        if (request.TopicData.Length == 0) return ResponseOrClose(request, new ProduceResponse { Responses = refusals });
         return new AuthorizationResult<ProduceResponse?>(null, response =>
         {
-            if (Answer(request, response) is { } answer) answer.Responses = [.. answer.Responses, .. refusals];
+            if (ResponseOrClose(request, response) is { } answer) answer.Responses = [.. answer.Responses, .. refusals];
         });
     }
 
@@ -85,13 +85,13 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         long deadlineMs = timers.NowMs + request.TimeoutMs;
         TaskCompletionSource done = new();
         context.Session.LastAppend = done.Task;
-        ValueTask<ProduceResponse?> answer;
+        ValueTask<ProduceResponse?> response;
         try
         {
             await turn.ConfigureAwait(false);
             verification ??= string.IsNullOrEmpty(request.TransactionalId) ? null : Verification(context, request);
             if (verification is not null)
-                await verification.AskAsync(verifier, token).ConfigureAwait(false);
+                await verification.VerifyAsync(verifier, token).ConfigureAwait(false);
             if (SlowDisk(context, request) is { } slow)
             {
                 // If the disk is still stalled after the wait, the append fails with REQUEST_TIMED_OUT.
@@ -100,14 +100,14 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
                 await slow.SwitchIfSlow();
             }
 
-            answer = Append(context, request, verification);
+            response = Append(context, request, verification);
         }
         finally
         {
             done.SetResult();
         }
 
-        return await answer.ConfigureAwait(false);
+        return await response.ConfigureAwait(false);
     }
 
     /// <summary>A slow disk that the request would write to; null when there is none.</summary>
@@ -143,16 +143,16 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
     {
         ErrorCode refused = ProduceChecks.OfRequest(request);
         var topics = new ProduceResponse.TopicProduceResponse[request.TopicData.Length];
-        int answered = 0;
+        int responseCount = 0;
         ProduceProgress progress = new() { Verification = verification };
         foreach (ProduceRequest.TopicProduceData topic in request.TopicData)
         {
             if (topic.PartitionData.Length > 0)
-                topics[answered++] = Append(context, request, topic, refused, ref progress);
+                topics[responseCount++] = Append(context, request, topic, refused, ref progress);
         }
 
-        ProduceResponse response = new() { Responses = answered == topics.Length ? topics : topics[..answered] };
-        TellEndpoints(context, response, progress);
+        ProduceResponse response = new() { Responses = responseCount == topics.Length ? topics : topics[..responseCount] };
+        SetNodeEndpoints(context, response, progress);
         if (request.Acks == 0)
             return progress.HasError ? throw new CloseConnectionException("produce with acks=0 failed") : default;
         return progress.Pending is { } pending ? WaitAsync(context, pending, request.TimeoutMs, response, progress) : new(response);
@@ -169,19 +169,19 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         await pending.WaitAsync(timeoutMs);
         foreach (WaitingProducePart part in pending.Parts)
         {
-            if (part.Answer.ErrorCode != ErrorCode.None) part.Partition.HasFailedAfterAppend = true;
-            if (part.Answer.ErrorCode == ErrorCode.NotLeaderOrFollower && part.Partition.Report().Assignment is var now
+            if (part.Response.ErrorCode != ErrorCode.None) part.Partition.HasFailedAfterAppend = true;
+            if (part.Response.ErrorCode == ErrorCode.NotLeaderOrFollower && part.Partition.Report().Assignment is var now
                 && now.LeaderEpoch > part.LeaderEpoch)
             {
-                TellLeader(context.ApiVersion, part.Answer, now.Leader, now.LeaderEpoch, ref progress);
+                SetCurrentLeader(context.ApiVersion, part.Response, now.Leader, now.LeaderEpoch, ref progress);
             }
         }
 
-        TellEndpoints(context, response, progress);
+        SetNodeEndpoints(context, response, progress);
         return response;
     }
 
-    private void TellEndpoints(RequestContext context, ProduceResponse response, in ProduceProgress progress)
+    private void SetNodeEndpoints(RequestContext context, ProduceResponse response, in ProduceProgress progress)
     {
         if (progress.Leaders is { } leaders) response.NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(Endpoint)];
     }
@@ -193,32 +193,32 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         ErrorCode refused,
         ref ProduceProgress progress)
     {
-        var answers = new ProduceResponse.PartitionProduceResponse[topic.PartitionData.Length];
-        for (int i = 0; i < answers.Length; i++)
+        var partitionResponses = new ProduceResponse.PartitionProduceResponse[topic.PartitionData.Length];
+        for (int i = 0; i < partitionResponses.Length; i++)
         {
             ProduceRequest.PartitionProduceData data = topic.PartitionData[i];
-            ProduceResponse.PartitionProduceResponse answer = new() { Index = data.Index, ErrorCode = refused, BaseOffset = -1 };
-            answers[i] = answer;
+            ProduceResponse.PartitionProduceResponse response = new() { Index = data.Index, ErrorCode = refused, BaseOffset = -1 };
+            partitionResponses[i] = response;
             ProducedPartition named = new(topic.Name, topic.TopicId, data.Index);
-            if (refused == ErrorCode.None && Locate(context, topic, data, answer) is { } partition)
+            if (refused == ErrorCode.None && Locate(context, topic, data, response) is { } partition)
             {
-                if (WouldOvertake(context.Session, named, data, partition)) answer.ErrorCode = ErrorCode.NotLeaderOrFollower;
-                else Append(context, request, data, partition, answer, ref progress);
+                if (WouldOvertake(context.Session, named, data, partition)) response.ErrorCode = ErrorCode.NotLeaderOrFollower;
+                else Append(context, request, data, partition, response, ref progress);
             }
-            else if (answer.ErrorCode == ErrorCode.NotLeaderOrFollower && Placement(context, topic, data.Index) is { } elsewhere)
+            else if (response.ErrorCode == ErrorCode.NotLeaderOrFollower && Placement(context, topic, data.Index) is { } elsewhere)
             {
-                TellLeader(context.ApiVersion, answer, elsewhere.Leader, elsewhere.LeaderEpoch, ref progress);
+                SetCurrentLeader(context.ApiVersion, response, elsewhere.Leader, elsewhere.LeaderEpoch, ref progress);
             }
 
-            if (answer.ErrorCode == ErrorCode.None) continue;
+            if (response.ErrorCode == ErrorCode.None) continue;
             progress.HasError = true;
-            if (answer.ErrorCode.IsRetriable() && data.Records is { } records && BatchIdentity.Of(records.Span) is { } batch)
+            if (response.ErrorCode.IsRetriable() && data.Records is { } records && BatchIdentity.Of(records.Span) is { } batch)
             {
                 (context.Session.RefusedBatches ??= new()).Add(named, batch);
             }
         }
 
-        return new() { Name = topic.Name, TopicId = topic.TopicId, PartitionResponses = answers };
+        return new() { Name = topic.Name, TopicId = topic.TopicId, PartitionResponses = partitionResponses };
     }
 
     private static bool WouldOvertake(
@@ -232,9 +232,9 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         RequestContext context,
         ProduceRequest.TopicProduceData topic,
         ProduceRequest.PartitionProduceData data,
-        ProduceResponse.PartitionProduceResponse answer)
+        ProduceResponse.PartitionProduceResponse response)
     {
-        answer.ErrorCode = context.ApiVersion >= TopicIdVersion
+        response.ErrorCode = context.ApiVersion >= TopicIdVersion
             ? host.Find(topic.TopicId, data.Index, out Partition? partition)
             : host.Find(topic.Name, data.Index, out partition);
         if (partition is null)
@@ -243,13 +243,13 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         if (TopicName.IsInternal(partition.Name.Topic) && context.ClientId != AdministratorsClientId)
         {
             // Clients must not write to an internal topic: its coordinator would not know about the records.
-            answer.ErrorCode = ErrorCode.InvalidTopicException;
+            response.ErrorCode = ErrorCode.InvalidTopicException;
             return null;
         }
 
         if (data.Records is not null) return partition;
 
-        (answer.ErrorCode, answer.ErrorMessage) = (ErrorCode.InvalidRecord, "A produce request must hold records.");
+        (response.ErrorCode, response.ErrorMessage) = (ErrorCode.InvalidRecord, "A produce request must hold records.");
         return null;
     }
 
@@ -261,36 +261,36 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         ProduceRequest request,
         ProduceRequest.PartitionProduceData data,
         Partition partition,
-        ProduceResponse.PartitionProduceResponse answer,
+        ProduceResponse.PartitionProduceResponse response,
         ref ProduceProgress progress)
     {
         if (ProduceChecks.OfAcks(request.Acks) is not ErrorCode.None and var refusal)
         {
-            answer.ErrorCode = ShapeError(context, data) is not ErrorCode.None and var shape ? shape : refusal;
+            response.ErrorCode = ShapeError(context, data) is not ErrorCode.None and var shape ? shape : refusal;
             return;
         }
 
         VerificationGuard? guard = null;
         if (progress.Verification is { } verification)
         {
-            answer.ErrorCode = verification.Check(partition, out guard, out string? message);
-            answer.ErrorMessage = message;
-            if (answer.ErrorCode != ErrorCode.None)
+            response.ErrorCode = verification.Check(partition, out guard, out string? message);
+            response.ErrorMessage = message;
+            if (response.ErrorCode != ErrorCode.None)
                 return;
         }
 
         AppendOutcome outcome = partition.Append(
             data.Records!.Value, request.Acks, context.NowMs, context.ApiVersion >= ZstdVersion, out PartitionView view, guard);
-        if (outcome.Error != ErrorCode.None && (answer.ErrorCode = ShapeError(context, data)) != ErrorCode.None) return;
+        if (outcome.Error != ErrorCode.None && (response.ErrorCode = ShapeError(context, data)) != ErrorCode.None) return;
 
-        answer.ErrorCode = outcome.Error;
-        answer.LogStartOffset = TellsLogStart(outcome.Error) ? outcome.LogStartOffset : -1;
+        response.ErrorCode = outcome.Error;
+        response.LogStartOffset = IncludesLogStartOffset(outcome.Error) ? outcome.LogStartOffset : -1;
         if (outcome.Error != ErrorCode.None)
         {
             host.AppendFailed(partition, outcome);
-            Explain(context.ApiVersion, answer, outcome, view, ref progress);
+            Explain(context.ApiVersion, response, outcome, view, ref progress);
             if (outcome.Error == ErrorCode.OutOfOrderSequenceNumber
-                && LateRetry.Of(partition, view.LeaderEpoch, data.Records!.Value.Span, answer) is { } retry)
+                && LateRetry.Of(partition, view.LeaderEpoch, data.Records!.Value.Span, response) is { } retry)
             {
                 (progress.LateRetries ??= []).Add(retry);
                 progress.Pending ??= new(timers);
@@ -299,39 +299,39 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
             return;
         }
 
-        answer.BaseOffset = outcome.BaseOffset;
-        answer.LogAppendTimeMs = outcome.LogAppendTimeMs;
+        response.BaseOffset = outcome.BaseOffset;
+        response.LogAppendTimeMs = outcome.LogAppendTimeMs;
         if (request.Acks == -1 && view.HighWatermark <= outcome.LastOffset)
-            (progress.Pending ??= new(timers)).Add(partition, view.LeaderEpoch, outcome.LastOffset + 1, answer);
+            (progress.Pending ??= new(timers)).Add(partition, view.LeaderEpoch, outcome.LastOffset + 1, response);
         else if (request.Acks == 1 && view.Sync is { } sync)
-            (progress.Pending ??= new(timers)).Add(sync, answer);
+            (progress.Pending ??= new(timers)).Add(sync, response);
     }
 
     private static void Explain(
         short version,
-        ProduceResponse.PartitionProduceResponse answer,
+        ProduceResponse.PartitionProduceResponse response,
         in AppendOutcome outcome,
         in PartitionView view,
         ref ProduceProgress progress)
     {
-        answer.ErrorMessage = outcome.Message;
+        response.ErrorMessage = outcome.Message;
         if (outcome.RecordErrors.Count > 0)
         {
-            answer.RecordErrors = [.. outcome.RecordErrors.Select(error =>
+            response.RecordErrors = [.. outcome.RecordErrors.Select(error =>
                 new ProduceResponse.BatchIndexAndErrorMessage { BatchIndex = error.BatchIndex, BatchIndexErrorMessage = error.Message })];
         }
 
         if (outcome.Error == ErrorCode.NotLeaderOrFollower)
-            TellLeader(version, answer, view.Leader, view.LeaderEpoch, ref progress);
+            SetCurrentLeader(version, response, view.Leader, view.LeaderEpoch, ref progress);
     }
 
-    private static void TellLeader(
-        short version, ProduceResponse.PartitionProduceResponse answer, int leader, int leaderEpoch, ref ProduceProgress progress)
+    private static void SetCurrentLeader(
+        short version, ProduceResponse.PartitionProduceResponse response, int leader, int leaderEpoch, ref ProduceProgress progress)
     {
         if (leader < 0 || version < CurrentLeaderVersion)
             return;
 
-        answer.CurrentLeader = new() { LeaderId = leader, LeaderEpoch = leaderEpoch };
+        response.CurrentLeader = new() { LeaderId = leader, LeaderEpoch = leaderEpoch };
         (progress.Leaders ??= []).Add(leader);
     }
 
@@ -339,7 +339,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         context.ApiVersion >= TopicIdVersion ? host.Placement(topic.TopicId, index) : host.Placement(topic.Name, index);
 
     /// <summary>Kafka returns the log start offset with errors of single records, but not with errors of the batch or the log.</summary>
-    private static bool TellsLogStart(ErrorCode error) => error is not (
+    private static bool IncludesLogStartOffset(ErrorCode error) => error is not (
         ErrorCode.NotLeaderOrFollower
         or ErrorCode.NotEnoughReplicas
         or ErrorCode.CorruptMessage
@@ -368,7 +368,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         topic.PartitionData.Any(static partition => ProduceChecks.IsTransactional(partition.Records)));
 
     // With acks=0 there is no response, so the client learns of an error when the connection closes.
-    private static ProduceResponse? Answer(ProduceRequest request, ProduceResponse? response) => request.Acks == 0
+    private static ProduceResponse? ResponseOrClose(ProduceRequest request, ProduceResponse? response) => request.Acks == 0
         ? throw new CloseConnectionException("produce with acks=0 is not allowed") : response;
 
     /// <summary>The state collected so far from the partitions of one request.</summary>

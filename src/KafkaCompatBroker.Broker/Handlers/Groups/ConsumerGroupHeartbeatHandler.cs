@@ -30,8 +30,8 @@ public sealed class ConsumerGroupHeartbeatHandler(CoordinatorRuntime<GroupShard>
             return new() { ErrorCode = ErrorCode.UnsupportedVersion };
 
         GroupClient client = context.Client();
-        ShardAnswer<ConsumerGroupHeartbeatResponse> answer = await groups.AskAsync<ConsumerGroupHeartbeatResponse>(
+        ShardResult<ConsumerGroupHeartbeatResponse> response = await groups.ExecuteAsync<ConsumerGroupHeartbeatResponse>(
             request.GroupId, (shard, step, reply) => shard.ConsumerGroupHeartbeat(step, client, request, reply));
-        return answer.Response ?? new() { ErrorCode = answer.Error };
+        return response.Response ?? new() { ErrorCode = response.Error };
     }
 }

@@ -49,19 +49,19 @@ public sealed class DeleteGroupsHandler(CoordinatorRuntime<GroupShard> groups, S
         if (error != ErrorCode.None)
             return new() { GroupId = groupId, ErrorCode = error };
 
-        ShardAnswer<DeletableGroupResult> answer = await groups.AskAsync<DeletableGroupResult>(
+        ShardResult<DeletableGroupResult> response = await groups.ExecuteAsync<DeletableGroupResult>(
             groupId, (shard, step, reply) => shard.DeleteGroups(step, client, groupId, reply)).ConfigureAwait(false);
-        return answer.Response ?? new() { GroupId = groupId, ErrorCode = answer.Error };
+        return response.Response ?? new() { GroupId = groupId, ErrorCode = response.Error };
     }
 
     private async Task<ErrorCode> DeleteShareStateAsync(string groupId)
     {
-        ShardAnswer<SharePartitions> answer = await groups.AskAsync<SharePartitions>(
+        ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
             groupId, (shard, step, reply) => shard.BeginShareDeletion(step, groupId, reply)).ConfigureAwait(false);
-        if (answer.Response is not { Error: ErrorCode.None } state)
-            return answer.Response?.Error ?? answer.Error;
+        if (response.Response is not { Error: ErrorCode.None } state)
+            return response.Response?.Error ?? response.Error;
 
-        ShareStateAnswer[] deleted = await Task.WhenAll(
+        ShareStateResult[] deleted = await Task.WhenAll(
             state.Partitions.Select(partition => shares.DeleteAsync(new(groupId, partition.Topic, partition.Partition))))
                 .ConfigureAwait(false);
         return Array.Find(deleted, static partition =>

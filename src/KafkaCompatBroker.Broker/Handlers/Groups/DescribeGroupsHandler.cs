@@ -26,7 +26,7 @@ public sealed class DescribeGroupsHandler(CoordinatorRuntime<GroupShard> groups)
         RequestContext context, DescribeGroupsRequest request, CancellationToken token)
     {
         GroupClient client = context.Client();
-        DescribedGroup[] described = await groups.AskEachAsync<string, DescribedGroup>(
+        DescribedGroup[] described = await groups.ReadEachAsync<string, DescribedGroup>(
             request.Groups,
             static groupId => groupId,
             (shard, step, groupId, reply) => shard.DescribeGroups(step, client, groupId, reply),

@@ -19,10 +19,10 @@ internal static class GroupAuthorization
 
     /// <summary>The groups that the client may describe, and a function that adds the errors for the others to the response.</summary>
     public static (string[] Allowed, Func<TGroup[], TGroup[]> Complete) SplitDescribable<TGroup>(
-        RequestContext context, string[] asked, Func<string, ErrorCode, string?, TGroup> refuse,
+        RequestContext context, string[] groupIds, Func<string, ErrorCode, string?, TGroup> refuse,
         Action<TGroup, Func<int, int>> correctOperations, Func<TGroup, (string Id, IEnumerable<string> Topics)> read)
     {
-        (string[] allowed, string[] refused) = Split(asked, id => context.MayGroup(AclOperation.Describe, id));
+        (string[] allowed, string[] refused) = Split(groupIds, id => context.MayGroup(AclOperation.Describe, id));
         return (allowed, groups => [.. refused.Select(id => refuse(id, ErrorCode.GroupAuthorizationFailed, null)), .. groups.Select(Show)]);
 
         TGroup Show(TGroup group)

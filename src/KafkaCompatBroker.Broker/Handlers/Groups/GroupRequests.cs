@@ -15,30 +15,30 @@ internal static class GroupRequests
     public static GroupClient Client(this RequestContext context) =>
         new(context.ClientId ?? "", "/" + context.ClientHost, context.ApiVersion)
         {
-            MaySee = context.Authorizer.IsOn ? RightsOf(context) : null,
+            MaySee = context.Authorizer.IsOn ? TopicFilterOf(context) : null,
         };
 
     /// <summary>Reads from the shard of each group concurrently; the results are in the order of the items.</summary>
     /// <param name="groups">The coordinator.</param>
-    /// <param name="asked">The requested items.</param>
+    /// <param name="items">The requested items.</param>
     /// <param name="groupId">The group of an item.</param>
     /// <param name="command">Runs on a shard for one item.</param>
     /// <param name="refuse">Builds the error result when the shard is unavailable.</param>
-    public static Task<TAnswer[]> AskEachAsync<TAsked, TAnswer>(
+    public static Task<TAnswer[]> ReadEachAsync<TAsked, TAnswer>(
         this CoordinatorRuntime<GroupShard> groups,
-        IEnumerable<TAsked> asked,
+        IEnumerable<TAsked> items,
         Func<TAsked, string> groupId,
         Action<GroupShard, ShardStep, TAsked, Reply<TAnswer>> command,
         Func<TAsked, ErrorCode, TAnswer> refuse)
         where TAnswer : class
     {
-        return Task.WhenAll(asked.Select(AskAsync));
+        return Task.WhenAll(items.Select(AskAsync));
 
         async Task<TAnswer> AskAsync(TAsked item)
         {
-            ShardAnswer<TAnswer> answer = await groups.ReadAsync<TAnswer>(
+            ShardResult<TAnswer> response = await groups.ReadAsync<TAnswer>(
                 groupId(item), (shard, step, reply) => command(shard, step, item, reply));
-            return answer.Response ?? refuse(item, answer.Error);
+            return response.Response ?? refuse(item, response.Error);
         }
     }
 
@@ -54,10 +54,10 @@ internal static class GroupRequests
         where TGroup : class => !isOn ? [.. groupIds.Select(id => refuse(id, ErrorCode.UnsupportedVersion))] :
         [
             .. groupIds.Where(static id => id.Length == 0).Select(id => refuse(id, ErrorCode.InvalidGroupId)),
-            .. await groups.AskEachAsync(groupIds.Where(static id => id.Length > 0), static id => id, describe, refuse),
+            .. await groups.ReadEachAsync(groupIds.Where(static id => id.Length > 0), static id => id, describe, refuse),
         ];
 
     // A separate method, so that no closure is allocated without an authorizer.
-    private static Func<string, bool> RightsOf(RequestContext context) =>
+    private static Func<string, bool> TopicFilterOf(RequestContext context) =>
         name => context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, name);
 }

@@ -20,15 +20,15 @@ public sealed class HeartbeatHandler(CoordinatorRuntime<GroupShard> groups) : IR
     public ValueTask<HeartbeatResponse> HandleAsync(RequestContext context, HeartbeatRequest request, CancellationToken token)
     {
         GroupClient client = context.Client();
-        ValueTask<ShardAnswer<HeartbeatResponse>> answer = groups.AskAsync<HeartbeatResponse>(
+        ValueTask<ShardResult<HeartbeatResponse>> response = groups.ExecuteAsync<HeartbeatResponse>(
             request.GroupId, (shard, step, reply) => shard.Heartbeat(step, client, request, reply));
 
         // Fast path: with many consumers most requests are heartbeats, and they complete synchronously.
-        return answer.IsCompletedSuccessfully ? new(Of(answer.Result)) : FinishAsync(answer);
+        return response.IsCompletedSuccessfully ? new(Of(response.Result)) : FinishAsync(response);
     }
 
-    private static async ValueTask<HeartbeatResponse> FinishAsync(ValueTask<ShardAnswer<HeartbeatResponse>> answer) => Of(await answer);
+    private static async ValueTask<HeartbeatResponse> FinishAsync(ValueTask<ShardResult<HeartbeatResponse>> response) => Of(await response);
 
-    private static HeartbeatResponse Of(in ShardAnswer<HeartbeatResponse> answer) =>
-        answer.Response ?? new() { ErrorCode = answer.Error == ErrorCode.CoordinatorLoadInProgress ? ErrorCode.None : answer.Error };
+    private static HeartbeatResponse Of(in ShardResult<HeartbeatResponse> response) =>
+        response.Response ?? new() { ErrorCode = response.Error == ErrorCode.CoordinatorLoadInProgress ? ErrorCode.None : response.Error };
 }

@@ -33,9 +33,9 @@ public sealed class JoinGroupHandler(CoordinatorRuntime<GroupShard> groups) : IR
         foreach (JoinGroupRequest.JoinGroupRequestProtocol protocol in request.Protocols)
             protocol.Metadata = protocol.Metadata.ToArray();
         GroupClient client = context.Client();
-        ShardAnswer<JoinGroupResponse> answer = await groups.AskAsync<JoinGroupResponse>(
+        ShardResult<JoinGroupResponse> response = await groups.ExecuteAsync<JoinGroupResponse>(
             request.GroupId, (shard, step, reply) => shard.JoinGroup(step, client, request, reply));
         string? noProtocol = context.ApiVersion < FirstVersionWithNullProtocol ? "" : null;
-        return answer.Response ?? new() { ErrorCode = answer.Error, ProtocolName = noProtocol };
+        return response.Response ?? new() { ErrorCode = response.Error, ProtocolName = noProtocol };
     }
 }

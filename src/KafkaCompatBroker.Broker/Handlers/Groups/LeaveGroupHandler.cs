@@ -23,14 +23,14 @@ public sealed class LeaveGroupHandler(CoordinatorRuntime<GroupShard> groups) : I
     public async ValueTask<LeaveGroupResponse> HandleAsync(RequestContext context, LeaveGroupRequest request, CancellationToken token)
     {
         GroupClient client = context.Client();
-        ShardAnswer<LeaveGroupResponse> answer = await groups.AskAsync<LeaveGroupResponse>(
+        ShardResult<LeaveGroupResponse> answer = await groups.ExecuteAsync<LeaveGroupResponse>(
             request.GroupId, (shard, step, reply) => shard.LeaveGroup(step, client, request, reply));
         LeaveGroupResponse response = answer.Response ?? new() { ErrorCode = answer.Error };
-        bool isNobodyKnown = context.ApiVersion >= FirstVersionWithManyMembers && response.ErrorCode == ErrorCode.UnknownMemberId;
-        return isNobodyKnown ? NobodyKnown(request) : response;
+        bool isGroupUnknown = context.ApiVersion >= FirstVersionWithManyMembers && response.ErrorCode == ErrorCode.UnknownMemberId;
+        return isGroupUnknown ? AllMembersUnknown(request) : response;
     }
 
-    private static LeaveGroupResponse NobodyKnown(LeaveGroupRequest request) => new()
+    private static LeaveGroupResponse AllMembersUnknown(LeaveGroupRequest request) => new()
     {
         Members =
         [

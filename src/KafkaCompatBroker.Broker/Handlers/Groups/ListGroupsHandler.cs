@@ -22,17 +22,17 @@ public sealed class ListGroupsHandler(CoordinatorRuntime<GroupShard> groups) : I
     public async ValueTask<ListGroupsResponse> HandleAsync(RequestContext context, ListGroupsRequest request, CancellationToken token)
     {
         GroupClient client = context.Client();
-        ShardAnswer<ListGroupsResponse>[] answers = await groups.ReadAllAsync<ListGroupsResponse>(
+        ShardResult<ListGroupsResponse>[] results = await groups.ReadAllAsync<ListGroupsResponse>(
             (shard, step, reply) => shard.ListGroups(step, client, request, reply));
-        foreach (ShardAnswer<ListGroupsResponse> answer in answers)
+        foreach (ShardResult<ListGroupsResponse> response in results)
         {
-            ErrorCode error = answer.Response?.ErrorCode ?? answer.Error;
+            ErrorCode error = response.Response?.ErrorCode ?? response.Error;
 
             // A shard that moved away meanwhile is listed by its new coordinator.
             if (error is not (ErrorCode.None or ErrorCode.NotCoordinator))
                 return new() { ErrorCode = error };
         }
 
-        return new() { Groups = [.. answers.SelectMany(static answer => answer.Response?.Groups ?? [])] };
+        return new() { Groups = [.. results.SelectMany(static response => response.Response?.Groups ?? [])] };
     }
 }

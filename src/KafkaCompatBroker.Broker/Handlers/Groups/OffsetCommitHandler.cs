@@ -48,9 +48,9 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
             return new() { Topics = [.. topics] };
 
         GroupClient client = context.Client();
-        ShardAnswer<OffsetCommitResponse> answer = await groups.AskAsync<OffsetCommitResponse>(
+        ShardResult<OffsetCommitResponse> response = await groups.ExecuteAsync<OffsetCommitResponse>(
             request.GroupId, (shard, step, reply) => shard.OffsetCommit(step, client, request, reply));
-        foreach (OffsetCommitResponseTopic topic in answer.Response?.Topics ?? Refuse(request, answer.Error))
+        foreach (OffsetCommitResponseTopic topic in response.Response?.Topics ?? Refuse(request, response.Error))
         {
             if (topics.Find(known => known.Name == topic.Name && known.TopicId == topic.TopicId) is { } partly)
                 partly.Partitions = [.. partly.Partitions, .. topic.Partitions];
@@ -73,7 +73,7 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
             OffsetCommitRequest.OffsetCommitRequestPartition[] found =
                 [.. topic.Partitions.Where(partition => known?.Partition(partition.PartitionIndex) is not null)];
             if (found.Length < topic.Partitions.Length || known is null)
-                missing.Add(Answer(topic, topic.Partitions.Except(found), error, isById));
+                missing.Add(ErrorResult(topic, topic.Partitions.Except(found), error, isById));
             if (found.Length == 0)
                 continue;
 
@@ -87,9 +87,9 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
     }
 
     private static IEnumerable<OffsetCommitResponseTopic> Refuse(OffsetCommitRequest request, ErrorCode error) =>
-        request.Topics.Select(topic => Answer(topic, topic.Partitions, error, isById: topic.TopicId != default));
+        request.Topics.Select(topic => ErrorResult(topic, topic.Partitions, error, isById: topic.TopicId != default));
 
-    private static OffsetCommitResponseTopic Answer(
+    private static OffsetCommitResponseTopic ErrorResult(
         OffsetCommitRequest.OffsetCommitRequestTopic topic,
         IEnumerable<OffsetCommitRequest.OffsetCommitRequestPartition> partitions,
         ErrorCode error,

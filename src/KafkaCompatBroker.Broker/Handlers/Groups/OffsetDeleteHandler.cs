@@ -50,7 +50,7 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
 
         List<OffsetDeleteResponseTopic> topics = TakeMissing(request, cluster.Image);
         GroupClient client = context.Client();
-        ShardAnswer<OffsetDeleteResponse> answer = await groups.AskAsync<OffsetDeleteResponse>(
+        ShardResult<OffsetDeleteResponse> answer = await groups.ExecuteAsync<OffsetDeleteResponse>(
             request.GroupId, (shard, step, reply) => shard.OffsetDelete(step, client, request, reply));
         if (answer.Response is not { ErrorCode: ErrorCode.None } response)
             return answer.Response ?? new() { ErrorCode = answer.Error };
@@ -77,7 +77,7 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
             OffsetDeleteRequest.OffsetDeleteRequestPartition[] found =
                 [.. topic.Partitions.Where(partition => known?.Partition(partition.PartitionIndex) is not null)];
             if (found.Length < topic.Partitions.Length || known is null)
-                missing.Add(Answer(topic.Name, topic.Partitions.Except(found)));
+                missing.Add(ErrorResult(topic.Name, topic.Partitions.Except(found)));
             if (found.Length == 0)
                 continue;
 
@@ -89,7 +89,7 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
         return missing;
     }
 
-    private static OffsetDeleteResponseTopic Answer(
+    private static OffsetDeleteResponseTopic ErrorResult(
         string name, IEnumerable<OffsetDeleteRequest.OffsetDeleteRequestPartition> partitions) => new()
         {
             Name = name,

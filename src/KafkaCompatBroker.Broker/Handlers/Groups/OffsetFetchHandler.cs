@@ -43,11 +43,11 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
                 : [.. request.Topics.Select(static topic =>
                     new OffsetFetchRequest.OffsetFetchRequestTopics { Name = topic.Name, PartitionIndexes = topic.PartitionIndexes })],
         };
-        OffsetFetchResponseGroup answer = await FetchAsync(context, only, request.RequireStable);
-        if (context.ApiVersion < FirstVersionWithError && answer.ErrorCode != ErrorCode.None)
-            return new() { Topics = [.. (only.Topics ?? []).Select(topic => ForOneGroup(Refuse(topic, answer.ErrorCode)))] };
+        OffsetFetchResponseGroup response = await FetchAsync(context, only, request.RequireStable);
+        if (context.ApiVersion < FirstVersionWithError && response.ErrorCode != ErrorCode.None)
+            return new() { Topics = [.. (only.Topics ?? []).Select(topic => ForOneGroup(Refuse(topic, response.ErrorCode)))] };
 
-        return new() { ErrorCode = answer.ErrorCode, Topics = [.. answer.Topics.Select(ForOneGroup)] };
+        return new() { ErrorCode = response.ErrorCode, Topics = [.. response.Topics.Select(ForOneGroup)] };
     }
 
     private async Task<OffsetFetchResponseGroup> FetchAsync(
@@ -58,8 +58,8 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
         GroupClient client = context.Client();
         void Fetch(GroupShard shard, ShardStep step, Reply<OffsetFetchResponseGroup> reply) =>
             shard.OffsetFetch(step, client, request, requireStable, reply);
-        ShardAnswer<OffsetFetchResponseGroup> answer = requireStable
-            ? await groups.AskAsync<OffsetFetchResponseGroup>(request.GroupId, Fetch)
+        ShardResult<OffsetFetchResponseGroup> answer = requireStable
+            ? await groups.ExecuteAsync<OffsetFetchResponseGroup>(request.GroupId, Fetch)
             : await groups.ReadAsync<OffsetFetchResponseGroup>(request.GroupId, Fetch);
         if (answer.Response is not { ErrorCode: ErrorCode.None } response)
             return answer.Response ?? new() { GroupId = request.GroupId, ErrorCode = ErrorOf(answer.Error) };
@@ -215,15 +215,15 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
     {
         if (group.Topics is null)
         {
-            return answer => answer.Topics = [.. answer.Topics.Where(topic =>
+            return response => response.Topics = [.. response.Topics.Where(topic =>
                 context.TopicName(isById, topic.TopicId, topic.Name) is { } name && MayDescribeQuietly(context, name))];
         }
 
         (group.Topics, OffsetFetchRequest.OffsetFetchRequestTopics[] refused) = Split(group.Topics, topic =>
             context.TopicName(isById, topic.TopicId, topic.Name) is not { } name || context.MayTopic(AclOperation.Describe, name));
-        return answer => answer.Topics =
+        return response => response.Topics =
         [
-            .. answer.Topics,
+            .. response.Topics,
             .. refused.Select(static topic => new OffsetFetchResponse.OffsetFetchResponseTopics
             {
                 Name = topic.Name,

@@ -30,8 +30,8 @@ public sealed class SyncGroupHandler(CoordinatorRuntime<GroupShard> groups) : IR
         foreach (SyncGroupRequest.SyncGroupRequestAssignment assignment in request.Assignments)
             assignment.Assignment = assignment.Assignment.ToArray();
         GroupClient client = context.Client();
-        ShardAnswer<SyncGroupResponse> answer = await groups.AskAsync<SyncGroupResponse>(
+        ShardResult<SyncGroupResponse> response = await groups.ExecuteAsync<SyncGroupResponse>(
             request.GroupId, (shard, step, reply) => shard.SyncGroup(step, client, request, reply));
-        return answer.Response ?? new() { ErrorCode = answer.Error };
+        return response.Response ?? new() { ErrorCode = response.Error };
     }
 }

@@ -27,14 +27,14 @@ public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster
     public async ValueTask<BeginQuorumEpochResponse> HandleAsync(
         RequestContext context, BeginQuorumEpochRequest request, CancellationToken token)
     {
-        RaftBeginQuorumEpochRequest? asked = ElectionMessages.FromWire(request, 0, cluster.NodeId);
-        var (answer, leader, error) = await _quorum.AskAsync<RaftBeginQuorumEpochResponse>(request.ClusterId, asked, token)
+        RaftBeginQuorumEpochRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
+        var (answer, leader, error) = await _quorum.SubmitAsync<RaftBeginQuorumEpochResponse>(request.ClusterId, raftRequest, token)
             .ConfigureAwait(false);
         if (answer is null) return new() { ErrorCode = error };
         if (answer.Error == RaftError.None)
         {
             endpoints.Learn(
-                asked!.Source, [.. request.LeaderEndpoints.Select(static one => new VoterEndpoint(one.Name, one.Host, one.Port))]);
+                raftRequest!.Source, [.. request.LeaderEndpoints.Select(static one => new VoterEndpoint(one.Name, one.Host, one.Port))]);
             leader = endpoints.Find(answer.LeaderId);
         }
 

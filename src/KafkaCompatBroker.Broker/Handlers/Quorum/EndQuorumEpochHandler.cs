@@ -27,8 +27,8 @@ public sealed class EndQuorumEpochHandler(MetadataLog log, ClusterView cluster, 
     public async ValueTask<EndQuorumEpochResponse> HandleAsync(
         RequestContext context, EndQuorumEpochRequest request, CancellationToken token)
     {
-        RaftEndQuorumEpochRequest? asked = ElectionMessages.FromWire(request, 0, cluster.NodeId);
-        var (answer, leader, error) = await _quorum.AskAsync<RaftEndQuorumEpochResponse>(request.ClusterId, asked, token)
+        RaftEndQuorumEpochRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
+        var (answer, leader, error) = await _quorum.SubmitAsync<RaftEndQuorumEpochResponse>(request.ClusterId, raftRequest, token)
             .ConfigureAwait(false);
         if (answer is null) return new() { ErrorCode = error };
         EndQuorumEpochResponse response = ElectionMessages.ToWire(answer);

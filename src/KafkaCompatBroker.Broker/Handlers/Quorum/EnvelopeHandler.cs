@@ -47,11 +47,11 @@ public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controll
             if (!controller.IsActive) return new EnvelopeResponse { ErrorCode = ErrorCode.NotController };
             ValueTask<IMessage?> call = entry.CallAsync(inner, body);
             if (!call.IsCompleted) inner.Quota?.Pause();
-            IMessage? answer = await call.ConfigureAwait(false);
-            inner.Quota?.Settle(inner.ApiKey, answer);
-            return answer is null
+            IMessage? response = await call.ConfigureAwait(false);
+            inner.Quota?.Settle(inner.ApiKey, response);
+            return response is null
                 ? new EnvelopeResponse { ErrorCode = ErrorCode.InvalidRequest }
-                : new EnvelopeResponse { ResponseData = ForwardedRequest.Encode(answer, inner) };
+                : new EnvelopeResponse { ResponseData = ForwardedRequest.Encode(response, inner) };
         }
         catch (Exception refusal) when (refusal is WireFormatException or CloseConnectionException)
         {

@@ -30,7 +30,7 @@ public sealed class FetchHandler(MetadataLog log, ClusterView cluster, QuorumEnd
         context.Quota?.ExemptTime();
         context.IsOfFollower = true;
         RaftFetchRequest? asked = FetchMessages.FromWire(request, context.ApiVersion, 0, cluster.NodeId);
-        var (answer, leader, error) = await _quorum.AskAsync<RaftFetchResponse>(request.ClusterId, asked, token, request.MaxBytes)
+        var (answer, leader, error) = await _quorum.SubmitAsync<RaftFetchResponse>(request.ClusterId, asked, token, request.MaxBytes)
             .ConfigureAwait(false);
         if (answer is null) return new() { ErrorCode = error };
         FetchResponse response = FetchMessages.ToWire(answer, log.StartOffset);

@@ -27,8 +27,9 @@ public sealed class FetchSnapshotHandler(MetadataLog log, ClusterView cluster, Q
 
     public async ValueTask<FetchSnapshotResponse> HandleAsync(RequestContext context, FetchSnapshotRequest request, CancellationToken token)
     {
-        RaftFetchSnapshotRequest? asked = SnapshotMessages.FromWire(request, 0, cluster.NodeId);
-        var (answer, leader, error) = await _quorum.AskAsync<RaftFetchSnapshotResponse>(request.ClusterId, asked, token, request.MaxBytes)
+        RaftFetchSnapshotRequest? raftRequest = SnapshotMessages.FromWire(request, 0, cluster.NodeId);
+        var (answer, leader, error) = await _quorum.SubmitAsync<RaftFetchSnapshotResponse>(
+            request.ClusterId, raftRequest, token, request.MaxBytes)
             .ConfigureAwait(false);
         if (answer is null) return new() { ErrorCode = error };
         FetchSnapshotResponse response = SnapshotMessages.ToWire(answer);

@@ -15,7 +15,7 @@ internal sealed class QuorumRequests(MetadataLog log, ClusterView cluster, Quoru
     /// <param name="token">Cancels the wait.</param>
     /// <param name="bytesMax">The most bytes of records in the response.</param>
     /// <returns>The core's response and the leader's endpoint, if known; or no response and a top-level error.</returns>
-    public async Task<(TAnswer? Answer, DnsEndPoint? Leader, ErrorCode Error)> AskAsync<TAnswer>(
+    public async Task<(TAnswer? Answer, DnsEndPoint? Leader, ErrorCode Error)> SubmitAsync<TAnswer>(
         string? clusterId, RaftMessage? request, CancellationToken token, int bytesMax = int.MaxValue)
         where TAnswer : RaftResponse
     {
@@ -23,9 +23,9 @@ internal sealed class QuorumRequests(MetadataLog log, ClusterView cluster, Quoru
         if (request is null) return (null, null, ErrorCode.InvalidRequest);
         try
         {
-            RaftResponse answer = await log.AskAsync(id => request with { CorrelationId = id }, bytesMax).WaitAsync(token)
+            RaftResponse response = await log.HandleRequestAsync(id => request with { CorrelationId = id }, bytesMax).WaitAsync(token)
                 .ConfigureAwait(false);
-            return ((TAnswer)answer, endpoints.Find(answer.LeaderId), ErrorCode.None);
+            return ((TAnswer)response, endpoints.Find(response.LeaderId), ErrorCode.None);
         }
         catch (NotLeaderException)
         {

@@ -25,14 +25,14 @@ public sealed class UpdateRaftVoterHandler(MetadataLog log, ClusterView cluster,
     public async ValueTask<UpdateRaftVoterResponse> HandleAsync(
         RequestContext context, UpdateRaftVoterRequest request, CancellationToken token)
     {
-        var (answer, leader, error) = await _quorum.AskAsync<UpdateVoterResponse>(
+        var (response, leader, error) = await _quorum.SubmitAsync<UpdateVoterResponse>(
             request.ClusterId, VoterMessages.FromWire(request, 0, cluster.NodeId), token).ConfigureAwait(false);
-        if (answer is null) return new() { ErrorCode = error };
+        if (response is null) return new() { ErrorCode = error };
         return new()
         {
-            ErrorCode = RaftErrors.ToWire(answer.Error),
+            ErrorCode = RaftErrors.ToWire(response.Error),
             CurrentLeader =
-                new() { LeaderId = answer.LeaderId, LeaderEpoch = answer.Epoch, Host = leader?.Host ?? "", Port = leader?.Port ?? 0 },
+                new() { LeaderId = response.LeaderId, LeaderEpoch = response.Epoch, Host = leader?.Host ?? "", Port = leader?.Port ?? 0 },
         };
     }
 }

@@ -26,8 +26,8 @@ public sealed class VoteHandler(MetadataLog log, ClusterView cluster, QuorumEndp
 
     public async ValueTask<VoteResponse> HandleAsync(RequestContext context, VoteRequest request, CancellationToken token)
     {
-        RaftVoteRequest? asked = ElectionMessages.FromWire(request, 0, cluster.NodeId);
-        var (answer, leader, error) = await _quorum.AskAsync<RaftVoteResponse>(request.ClusterId, asked, token)
+        RaftVoteRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
+        var (answer, leader, error) = await _quorum.SubmitAsync<RaftVoteResponse>(request.ClusterId, raftRequest, token)
             .ConfigureAwait(false);
         if (answer is null) return new() { ErrorCode = error };
         VoteResponse response = ElectionMessages.ToWire(answer);

@@ -24,7 +24,7 @@ public sealed class CreateDelegationTokenHandler(ControllerShell controller)
     public async ValueTask<CreateDelegationTokenResponse> HandleAsync(
         RequestContext context, CreateDelegationTokenRequest request, CancellationToken token)
     {
-        if (!TokenRequests.MayAsk(context)) return Refuse(context, ErrorCode.DelegationTokenRequestNotAllowed);
+        if (!TokenRequests.IsAllowed(context)) return Refuse(context, ErrorCode.DelegationTokenRequestNotAllowed);
         Principal owner = context.ApiVersion >= FirstVersionWithOwner && !string.IsNullOrEmpty(request.OwnerPrincipalName)
             ? new Principal(request.OwnerPrincipalType ?? Principal.UserType, request.OwnerPrincipalName) : context.Principal;
         if (owner.Text != context.Principal.Text

@@ -23,7 +23,7 @@ public sealed class DescribeDelegationTokenHandler(ClusterView cluster, TokenSec
     public ValueTask<DescribeDelegationTokenResponse> HandleAsync(
         RequestContext context, DescribeDelegationTokenRequest request, CancellationToken token)
     {
-        if (!TokenRequests.MayAsk(context))
+        if (!TokenRequests.IsAllowed(context))
             return new(new DescribeDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed });
         if (secret is null) return new(new DescribeDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenAuthDisabled });
         string[]? owners = request.Owners is { } named ? [.. named.Select(static one => $"{one.PrincipalType}:{one.PrincipalName}")] : null;

@@ -17,7 +17,7 @@ public sealed class RenewDelegationTokenHandler(ControllerShell controller)
         RequestContext context, RenewDelegationTokenRequest request) => default;
 
     public async ValueTask<RenewDelegationTokenResponse> HandleAsync(
-        RequestContext context, RenewDelegationTokenRequest request, CancellationToken token) => !TokenRequests.MayAsk(context)
+        RequestContext context, RenewDelegationTokenRequest request, CancellationToken token) => !TokenRequests.IsAllowed(context)
         ? new RenewDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed, ExpiryTimestampMs = -1 }
         : await controller.ExecuteAsync(
             (active, nowMs) => active.RenewDelegationToken(request, context.Principal.Text, nowMs), token).ConfigureAwait(false);

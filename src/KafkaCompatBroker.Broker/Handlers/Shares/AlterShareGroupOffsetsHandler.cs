@@ -56,23 +56,23 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
             return new() { ErrorCode = invalid, ErrorMessage = invalid.Text() };
 
         MetadataImage image = cluster.Image;
-        Dictionary<(Uuid Topic, int Partition), long> asked = [];
+        Dictionary<(Uuid Topic, int Partition), long> startOffsets = [];
         foreach (AlterShareGroupOffsetsRequestTopic topic in request.Topics)
         {
             foreach (AlterShareGroupOffsetsRequestPartition partition in topic.Partitions)
             {
                 if (image.Topic(topic.TopicName) is { } known && known.Partition(partition.PartitionIndex) is not null)
-                    asked[(known.Id, partition.PartitionIndex)] = partition.StartOffset;
+                    startOffsets[(known.Id, partition.PartitionIndex)] = partition.StartOffset;
             }
         }
 
-        ShardAnswer<SharePartitions> answer = await groups.AskAsync<SharePartitions>(
-            request.GroupId, (shard, step, reply) => shard.BeginShareAlteration(step, request.GroupId, [.. asked.Keys], reply))
+        ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
+            request.GroupId, (shard, step, reply) => shard.BeginShareAlteration(step, request.GroupId, [.. startOffsets.Keys], reply))
                 .ConfigureAwait(false);
-        if (answer.Response is not { Error: ErrorCode.None } begun)
-            return new() { ErrorCode = answer.RefusedWith(), ErrorMessage = answer.Message() };
+        if (response.Response is not { Error: ErrorCode.None } begun)
+            return new() { ErrorCode = response.RefusedWith(), ErrorMessage = response.Message() };
 
-        Dictionary<(Uuid Topic, int Partition), ErrorCode> altered = await AlterAsync(request.GroupId, begun.StateEpoch, asked)
+        Dictionary<(Uuid Topic, int Partition), ErrorCode> altered = await AlterAsync(request.GroupId, begun.StateEpoch, startOffsets)
             .ConfigureAwait(false);
         return new()
         {
@@ -94,16 +94,17 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
     };
 
     private async Task<Dictionary<(Uuid Topic, int Partition), ErrorCode>> AlterAsync(
-        string groupId, int stateEpoch, Dictionary<(Uuid Topic, int Partition), long> asked)
+        string groupId, int stateEpoch, Dictionary<(Uuid Topic, int Partition), long> startOffsets)
     {
-        KeyValuePair<(Uuid Topic, int Partition), ErrorCode>[] answers = await Task.WhenAll(asked.Select(async item => KeyValuePair.Create(
+        KeyValuePair<(Uuid Topic, int Partition), ErrorCode>[] results = await Task.WhenAll(
+            startOffsets.Select(async item => KeyValuePair.Create(
             item.Key,
             await states.InitializeAsync(new(groupId, item.Key.Topic, item.Key.Partition), stateEpoch, item.Value).ConfigureAwait(false))))
                 .ConfigureAwait(false);
         (Uuid Topic, int Partition)[] done =
-            [.. answers.Where(static item => item.Value == ErrorCode.None).Select(static item => item.Key)];
-        await groups.AskAsync<InitializeShareState>(groupId, (shard, step, reply) =>
+            [.. results.Where(static item => item.Value == ErrorCode.None).Select(static item => item.Key)];
+        await groups.ExecuteAsync<InitializeShareState>(groupId, (shard, step, reply) =>
             shard.ShareStateInitialized(step, new InitializeShareState(groupId, stateEpoch, done), done, reply)).ConfigureAwait(false);
-        return new(answers);
+        return new(results);
     }
 }

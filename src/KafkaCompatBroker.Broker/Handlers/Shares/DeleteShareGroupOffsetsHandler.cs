@@ -50,12 +50,12 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
             return new() { ErrorCode = invalid, ErrorMessage = invalid.Text() };
 
         TopicImage[] topics = [.. request.Topics.Select(topic => cluster.Image.Topic(topic.TopicName)).OfType<TopicImage>()];
-        ShardAnswer<SharePartitions> answer = await groups.AskAsync<SharePartitions>(
+        ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
             request.GroupId, (shard, step, reply) =>
                 shard.BeginShareOffsetDeletion(step, request.GroupId, [.. topics.Select(static topic => topic.Id)], reply))
                     .ConfigureAwait(false);
-        if (answer.Response is not { Error: ErrorCode.None } begun)
-            return new() { ErrorCode = answer.RefusedWith(), ErrorMessage = answer.Message() };
+        if (response.Response is not { Error: ErrorCode.None } begun)
+            return new() { ErrorCode = response.RefusedWith(), ErrorMessage = response.Message() };
 
         Dictionary<Uuid, ErrorCode> deleted = await DeleteAsync(request.GroupId, begun.Partitions).ConfigureAwait(false);
         return new()
@@ -88,13 +88,13 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
 
     private async Task<Dictionary<Uuid, ErrorCode>> DeleteAsync(string groupId, IReadOnlyList<(Uuid Topic, int Partition)> partitions)
     {
-        ShareStateAnswer[] answers = await Task.WhenAll(partitions.Select(partition =>
+        ShareStateResult[] results = await Task.WhenAll(partitions.Select(partition =>
             states.DeleteAsync(new(groupId, partition.Topic, partition.Partition)))).ConfigureAwait(false);
-        Dictionary<Uuid, ErrorCode> deleted = partitions.Zip(answers).GroupBy(static item => item.First.Topic).ToDictionary(
+        Dictionary<Uuid, ErrorCode> deleted = partitions.Zip(results).GroupBy(static item => item.First.Topic).ToDictionary(
             static topic => topic.Key,
             static topic => topic.Select(static item => item.Second.Error).FirstOrDefault(static error => error != ErrorCode.None));
         Uuid[] done = [.. deleted.Where(static topic => topic.Value == ErrorCode.None).Select(static topic => topic.Key)];
-        await groups.AskAsync<SharePartitions>(
+        await groups.ExecuteAsync<SharePartitions>(
             groupId, (shard, step, reply) => shard.EndShareOffsetDeletion(step, groupId, done, reply)).ConfigureAwait(false);
         return deleted;
     }

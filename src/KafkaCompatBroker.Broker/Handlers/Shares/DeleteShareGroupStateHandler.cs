@@ -24,21 +24,21 @@ public sealed class DeleteShareGroupStateHandler(ShareStates states)
     public async ValueTask<DeleteShareGroupStateResponse> HandleAsync(
         RequestContext context, DeleteShareGroupStateRequest request, CancellationToken token) => new()
         {
-            Results = await ShareStateRequests.AnswerEachAsync(
+            Results = await ShareStateRequests.HandleEachAsync(
                 request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), DeleteAsync,
                 static (id, partitions) => new DeleteStateResult { TopicId = id, Partitions = partitions }),
         };
 
-    private async Task<PartitionResult> DeleteAsync(string groupId, Uuid topicId, DeleteShareGroupStateRequest.PartitionData asked)
+    private async Task<PartitionResult> DeleteAsync(string groupId, Uuid topicId, DeleteShareGroupStateRequest.PartitionData requested)
     {
-        SharePartitionKey key = new(groupId, topicId, asked.Partition);
-        ShareStateAnswer answer = await states.AskHereAsync(key, (shard, step, reply) => shard.Delete(step, key, reply))
+        SharePartitionKey key = new(groupId, topicId, requested.Partition);
+        ShareStateResult response = await states.ExecuteLocalAsync(key, (shard, step, reply) => shard.Delete(step, key, reply))
             .ConfigureAwait(false);
         return new()
         {
             Partition = key.Partition,
-            ErrorCode = answer.Error,
-            ErrorMessage = answer.Message(),
+            ErrorCode = response.Error,
+            ErrorMessage = response.Message(),
         };
     }
 

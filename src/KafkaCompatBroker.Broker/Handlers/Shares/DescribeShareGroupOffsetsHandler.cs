@@ -34,13 +34,13 @@ public sealed class DescribeShareGroupOffsetsHandler(
         if (!ShareGroupProtocol.IsOn(cluster)) return default;
         (request.Groups, DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup[] refused) = Split(
             request.Groups, group => context.MayGroup(AclOperation.Describe, group.GroupId));
-        DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup[] asked = request.Groups;
-        var hidden = new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic[asked.Length][];
-        for (int at = 0; at < asked.Length; at++)
+        DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup[] requested = request.Groups;
+        var hidden = new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic[requested.Length][];
+        for (int at = 0; at < requested.Length; at++)
         {
             hidden[at] = [];
-            if (asked[at].Topics is { } topics)
-                (asked[at].Topics, hidden[at]) = Split(topics, topic => context.MayTopic(AclOperation.Describe, topic.TopicName));
+            if (requested[at].Topics is { } topics)
+                (requested[at].Topics, hidden[at]) = Split(topics, topic => context.MayTopic(AclOperation.Describe, topic.TopicName));
         }
 
         return new Action<DescribeShareGroupOffsetsResponse>(response =>
@@ -49,7 +49,7 @@ public sealed class DescribeShareGroupOffsetsHandler(
             {
                 DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup group = response.Groups[at];
                 if (group.ErrorCode != ErrorCode.None) continue;
-                group.Topics = asked[at].Topics is null
+                group.Topics = requested[at].Topics is null
                     ? [.. group.Topics.Where(topic => context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, topic.TopicName))]
                     : [.. group.Topics, .. hidden[at].Select(Refuse)];
             }
@@ -73,55 +73,58 @@ public sealed class DescribeShareGroupOffsetsHandler(
             Groups = await Task.WhenAll(request.Groups.Select(group => DescribeAsync(group, context.ApiVersion >= FirstVersionWithLag))),
         };
 
-    private async Task<DescribeShareGroupOffsetsResponseGroup> DescribeAsync(DescribeShareGroupOffsetsRequestGroup asked, bool tellsLag)
+    private async Task<DescribeShareGroupOffsetsResponseGroup> DescribeAsync(
+        DescribeShareGroupOffsetsRequestGroup requested, bool includesLag)
     {
         if (!ShareGroupProtocol.IsOn(cluster))
-            return Refuse(asked.GroupId, ErrorCode.UnsupportedVersion);
+            return Refuse(requested.GroupId, ErrorCode.UnsupportedVersion);
 
-        ShardAnswer<SharePartitions> answer = await groups.AskAsync<SharePartitions>(
-            asked.GroupId, (shard, step, reply) => shard.SharePartitions(step, asked.GroupId, reply)).ConfigureAwait(false);
-        if (answer.Response is not { } initialized)
-            return Refuse(asked.GroupId, answer.Error);
+        ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
+            requested.GroupId, (shard, step, reply) => shard.SharePartitions(step, requested.GroupId, reply)).ConfigureAwait(false);
+        if (response.Response is not { } initialized)
+            return Refuse(requested.GroupId, response.Error);
 
         MetadataImage image = cluster.Image;
-        IEnumerable<(string Name, Uuid Id, IEnumerable<int> Partitions)> topics = asked.Topics is { } named
+        IEnumerable<(string Name, Uuid Id, IEnumerable<int> Partitions)> topics = requested.Topics is { } named
             ? named.Select(topic => (topic.TopicName, image.Topic(topic.TopicName)?.Id ?? Uuid.Zero, (IEnumerable<int>)topic.Partitions))
             : initialized.Partitions.GroupBy(static partition => partition.Topic)
                 .Where(topic => image.Topic(topic.Key) is not null)
                 .Select(topic => (image.Topic(topic.Key)!.Name, topic.Key, topic.Select(static partition => partition.Partition)));
         return new()
         {
-            GroupId = asked.GroupId,
+            GroupId = requested.GroupId,
             Topics = await Task.WhenAll(topics.Select(async topic => new DescribeShareGroupOffsetsResponseTopic
             {
                 TopicName = topic.Name,
                 TopicId = topic.Id,
                 Partitions = await Task.WhenAll(topic.Partitions.Select(partition =>
                     DescribeAsync(
-                        new SharePartitionKey(asked.GroupId, topic.Id, partition), new TopicPartition(topic.Name, partition), tellsLag)))
+                        new SharePartitionKey(requested.GroupId, topic.Id, partition), new TopicPartition(topic.Name, partition),
+                        includesLag)))
                             .ConfigureAwait(false),
             })).ConfigureAwait(false),
         };
     }
 
-    private async Task<DescribeShareGroupOffsetsResponsePartition> DescribeAsync(SharePartitionKey key, TopicPartition name, bool tellsLag)
+    private async Task<DescribeShareGroupOffsetsResponsePartition> DescribeAsync(
+        SharePartitionKey key, TopicPartition name, bool includesLag)
     {
-        ShareStateAnswer answer = key.TopicId == Uuid.Zero
-            ? new ShareStateAnswer(ErrorCode.None, ShareState.None)
+        ShareStateResult response = key.TopicId == Uuid.Zero
+            ? new ShareStateResult(ErrorCode.None, ShareState.None)
             : await states.ReadAsync(key).ConfigureAwait(false);
         DescribeShareGroupOffsetsResponsePartition described = new()
         {
             PartitionIndex = key.Partition,
-            StartOffset = answer.Error == ErrorCode.None ? answer.State.StartOffset : Unknown,
-            LeaderEpoch = answer.State.LeaderEpoch,
+            StartOffset = response.Error == ErrorCode.None ? response.State.StartOffset : Unknown,
+            LeaderEpoch = response.State.LeaderEpoch,
             Lag = Unknown,
-            ErrorCode = answer.Error,
-            ErrorMessage = answer.Error == ErrorCode.None ? null : answer.Error.Text(),
+            ErrorCode = response.Error,
+            ErrorMessage = response.Error == ErrorCode.None ? null : response.Error.Text(),
         };
-        if (tellsLag && described.StartOffset >= 0 && answer.State.DeliveryCompleteCount >= 0
+        if (includesLag && described.StartOffset >= 0 && response.State.DeliveryCompleteCount >= 0
             && await endOffsets.FindAsync(name).ConfigureAwait(false) is { } endOffset)
         {
-            described.Lag = Math.Max(0, endOffset - described.StartOffset - answer.State.DeliveryCompleteCount);
+            described.Lag = Math.Max(0, endOffset - described.StartOffset - response.State.DeliveryCompleteCount);
         }
 
         return described;

@@ -25,21 +25,23 @@ public sealed class InitializeShareGroupStateHandler(ShareStates states)
     public async ValueTask<InitializeShareGroupStateResponse> HandleAsync(
         RequestContext context, InitializeShareGroupStateRequest request, CancellationToken token) => new()
         {
-            Results = await ShareStateRequests.AnswerEachAsync(
+            Results = await ShareStateRequests.HandleEachAsync(
                 request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), InitializeAsync,
                 static (id, partitions) => new InitializeStateResult { TopicId = id, Partitions = partitions }),
         };
 
-    private async Task<PartitionResult> InitializeAsync(string groupId, Uuid topicId, InitializeShareGroupStateRequest.PartitionData asked)
+    private async Task<PartitionResult> InitializeAsync(
+        string groupId, Uuid topicId, InitializeShareGroupStateRequest.PartitionData requested)
     {
-        SharePartitionKey key = new(groupId, topicId, asked.Partition);
-        ShareStateAnswer answer = await states.AskHereAsync(
-            key, (shard, step, reply) => shard.Initialize(step, key, asked.StateEpoch, asked.StartOffset, reply)).ConfigureAwait(false);
+        SharePartitionKey key = new(groupId, topicId, requested.Partition);
+        ShareStateResult response = await states.ExecuteLocalAsync(
+            key, (shard, step, reply) => shard.Initialize(step, key, requested.StateEpoch, requested.StartOffset, reply))
+                .ConfigureAwait(false);
         return new()
         {
             Partition = key.Partition,
-            ErrorCode = answer.Error,
-            ErrorMessage = answer.Message(),
+            ErrorCode = response.Error,
+            ErrorMessage = response.Message(),
         };
     }
 

@@ -24,24 +24,24 @@ public sealed class ReadShareGroupStateHandler(ShareStates states)
     public async ValueTask<ReadShareGroupStateResponse> HandleAsync(
         RequestContext context, ReadShareGroupStateRequest request, CancellationToken token) => new()
         {
-            Results = await ShareStateRequests.AnswerEachAsync(
+            Results = await ShareStateRequests.HandleEachAsync(
                 request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), ReadAsync,
                 static (id, partitions) => new ReadStateResult { TopicId = id, Partitions = partitions }),
         };
 
-    private async Task<PartitionResult> ReadAsync(string groupId, Uuid topicId, ReadShareGroupStateRequest.PartitionData asked)
+    private async Task<PartitionResult> ReadAsync(string groupId, Uuid topicId, ReadShareGroupStateRequest.PartitionData requested)
     {
-        SharePartitionKey key = new(groupId, topicId, asked.Partition);
-        ShareStateAnswer answer = await states.AskHereAsync(
-            key, (shard, step, reply) => shard.Read(step, key, asked.LeaderEpoch, reply)).ConfigureAwait(false);
+        SharePartitionKey key = new(groupId, topicId, requested.Partition);
+        ShareStateResult response = await states.ExecuteLocalAsync(
+            key, (shard, step, reply) => shard.Read(step, key, requested.LeaderEpoch, reply)).ConfigureAwait(false);
         return new()
         {
             Partition = key.Partition,
-            ErrorCode = answer.Error,
-            ErrorMessage = answer.Message(),
-            StateEpoch = answer.State.StateEpoch,
-            StartOffset = answer.Error == ErrorCode.None ? answer.State.StartOffset : 0,
-            StateBatches = [.. answer.State.Batches.Select(static batch => new StateBatch
+            ErrorCode = response.Error,
+            ErrorMessage = response.Message(),
+            StateEpoch = response.State.StateEpoch,
+            StartOffset = response.Error == ErrorCode.None ? response.State.StartOffset : 0,
+            StateBatches = [.. response.State.Batches.Select(static batch => new StateBatch
             {
                 FirstOffset = batch.FirstOffset,
                 LastOffset = batch.LastOffset,

@@ -23,25 +23,25 @@ public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
     public async ValueTask<ReadShareGroupStateSummaryResponse> HandleAsync(
         RequestContext context, ReadShareGroupStateSummaryRequest request, CancellationToken token) => new()
         {
-            Results = await ShareStateRequests.AnswerEachAsync(
+            Results = await ShareStateRequests.HandleEachAsync(
                 request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), ReadAsync,
                 static (id, partitions) => new ReadStateSummaryResult { TopicId = id, Partitions = partitions }),
         };
 
-    private async Task<PartitionResult> ReadAsync(string groupId, Uuid topicId, ReadShareGroupStateSummaryRequest.PartitionData asked)
+    private async Task<PartitionResult> ReadAsync(string groupId, Uuid topicId, ReadShareGroupStateSummaryRequest.PartitionData requested)
     {
-        SharePartitionKey key = new(groupId, topicId, asked.Partition);
-        ShareStateAnswer answer = await states.AskHereAsync(key, (shard, step, reply) => shard.ReadSummary(step, key, reply))
+        SharePartitionKey key = new(groupId, topicId, requested.Partition);
+        ShareStateResult response = await states.ExecuteLocalAsync(key, (shard, step, reply) => shard.ReadSummary(step, key, reply))
             .ConfigureAwait(false);
         return new()
         {
             Partition = key.Partition,
-            ErrorCode = answer.Error,
-            ErrorMessage = answer.Message(),
-            StateEpoch = answer.State.StateEpoch,
-            LeaderEpoch = answer.State.LeaderEpoch,
-            StartOffset = answer.Error == ErrorCode.None ? answer.State.StartOffset : 0,
-            DeliveryCompleteCount = answer.State.DeliveryCompleteCount,
+            ErrorCode = response.Error,
+            ErrorMessage = response.Message(),
+            StateEpoch = response.State.StateEpoch,
+            LeaderEpoch = response.State.LeaderEpoch,
+            StartOffset = response.Error == ErrorCode.None ? response.State.StartOffset : 0,
+            DeliveryCompleteCount = response.State.DeliveryCompleteCount,
         };
     }
 

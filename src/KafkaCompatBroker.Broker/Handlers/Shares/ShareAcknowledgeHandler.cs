@@ -76,14 +76,14 @@ public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHos
             AcquisitionLockTimeoutMs = session.Settings.Limits.LockMs,
             Responses = [.. acknowledged.GroupBy(static one => one.TopicId).Select(topic => new ShareAcknowledgeTopicResponse
             {
-                TopicId = topic.Key, Partitions = [.. topic.Select(one => Answer(one, leaders))],
+                TopicId = topic.Key, Partitions = [.. topic.Select(one => PartitionResponse(one, leaders))],
             })],
             NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(static one =>
                 new NodeEndpoint { NodeId = one.NodeId, Host = one.Host, Port = one.Port, Rack = one.Rack })],
         };
     }
 
-    private PartitionData Answer(AcknowledgedPartition one, HashSet<int> leaders) => new()
+    private PartitionData PartitionResponse(AcknowledgedPartition one, HashSet<int> leaders) => new()
     {
         PartitionIndex = one.Partition,
         ErrorCode = one.Error,

@@ -68,7 +68,7 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
             Limits(context, request), forbidden.Length == 0 ? request.MaxWaitMs : 0, token);
         AcknowledgedPartition[] acknowledged = await acknowledging;
         if (request.ShareSessionEpoch == LastEpoch) delivery.End(session);
-        ShareFetchResponse response = Answer(context, session, reads.Where(read =>
+        ShareFetchResponse response = BuildResponse(context, session, reads.Where(read =>
             request.ShareSessionEpoch == FirstEpoch || read.Error != ErrorCode.None || read.Acquired.Count > 0), forbidden, acknowledged);
         context.Quota?.ChargeDelivered(response.Size(context.ApiVersion));
         return response;
@@ -112,7 +112,7 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
             ? error : ErrorCode.InvalidRequest;
     }
 
-    private ShareFetchResponse Answer(
+    private ShareFetchResponse BuildResponse(
         RequestContext context, ShareSession session, IEnumerable<SharedRead> reads, Refused[] forbidden,
         AcknowledgedPartition[] acknowledged)
     {

@@ -32,8 +32,8 @@ public sealed class ShareGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> gr
         if (request.MemberId.Length > ShareMembers.MemberIdLengthMax)
             return new() { ErrorCode = ErrorCode.InvalidRequest };
         GroupClient client = context.Client();
-        ShardAnswer<ShareGroupHeartbeatResponse> answer = await groups.AskAsync<ShareGroupHeartbeatResponse>(
+        ShardResult<ShareGroupHeartbeatResponse> response = await groups.ExecuteAsync<ShareGroupHeartbeatResponse>(
             request.GroupId, (shard, step, reply) => shard.ShareGroupHeartbeat(step, client, request, reply));
-        return answer.Response ?? new() { ErrorCode = answer.Error };
+        return response.Response ?? new() { ErrorCode = response.Error };
     }
 }

@@ -18,12 +18,12 @@ internal static class ShareGroupProtocol
         !IsOn(cluster) ? ErrorCode.UnsupportedVersion : groupId.Length == 0 ? ErrorCode.InvalidGroupId : ErrorCode.None;
 
     /// <summary>The error with which the group coordinator returned no partitions.</summary>
-    public static ErrorCode RefusedWith(this ShardAnswer<SharePartitions> answer) => answer.Response?.Error ?? answer.Error;
+    public static ErrorCode RefusedWith(this ShardResult<SharePartitions> response) => response.Response?.Error ?? response.Error;
 
     /// <summary>The error message for the response.</summary>
-    public static string Message(this ShardAnswer<SharePartitions> answer) => answer.Response?.Reason ?? answer.RefusedWith().Text();
+    public static string Message(this ShardResult<SharePartitions> response) => response.Response?.Reason ?? response.RefusedWith().Text();
 
     /// <summary>The message for a share coordinator error; null if there is no error.</summary>
-    public static string? Message(this ShareStateAnswer answer) =>
-        answer.Error == ErrorCode.None ? null : answer.Reason ?? answer.Error.Text();
+    public static string? Message(this ShareStateResult response) =>
+        response.Error == ErrorCode.None ? null : response.Reason ?? response.Error.Text();
 }

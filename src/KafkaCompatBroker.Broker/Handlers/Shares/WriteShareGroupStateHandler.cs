@@ -24,17 +24,17 @@ public sealed class WriteShareGroupStateHandler(ShareStates states)
     public async ValueTask<WriteShareGroupStateResponse> HandleAsync(
         RequestContext context, WriteShareGroupStateRequest request, CancellationToken token) => new()
         {
-            Results = await ShareStateRequests.AnswerEachAsync(
+            Results = await ShareStateRequests.HandleEachAsync(
                 request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), WriteAsync,
                 static (id, partitions) => new WriteStateResult { TopicId = id, Partitions = partitions }),
         };
 
-    private async Task<PartitionResult> WriteAsync(string groupId, Uuid topicId, WriteShareGroupStateRequest.PartitionData asked)
+    private async Task<PartitionResult> WriteAsync(string groupId, Uuid topicId, WriteShareGroupStateRequest.PartitionData requested)
     {
-        SharePartitionKey key = new(groupId, topicId, asked.Partition);
-        ShareStateAnswer answer = await states.AskHereAsync(key, (shard, step, reply) => shard.Write(step, key, asked, reply))
+        SharePartitionKey key = new(groupId, topicId, requested.Partition);
+        ShareStateResult response = await states.ExecuteLocalAsync(key, (shard, step, reply) => shard.Write(step, key, requested, reply))
             .ConfigureAwait(false);
-        return new() { Partition = key.Partition, ErrorCode = answer.Error, ErrorMessage = answer.Message() };
+        return new() { Partition = key.Partition, ErrorCode = response.Error, ErrorMessage = response.Message() };
     }
 
     private static WriteShareGroupStateResponse Refuse(WriteShareGroupStateRequest request, ErrorCode code, string text) => new()

@@ -19,7 +19,7 @@ namespace KafkaCompatBroker.Broker.Handlers.Streams;
 public sealed class StreamsGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, TopicCreation creation)
     : IRequestHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>
 {
-    private const int RefusalsTold = 3;
+    private const int ReportedErrorsMax = 3;
 
     /// <summary>Requires READ on the group and DESCRIBE on every topic of the topology; one denied topic fails the request.</summary>
     public AuthorizationResult<StreamsGroupHeartbeatResponse> Authorize(RequestContext context, StreamsGroupHeartbeatRequest request)
@@ -39,9 +39,9 @@ public sealed class StreamsGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> 
         if (StreamsGroupProtocol.Refuse(StreamsGroupProtocol.Topics(request)) is { } refused) return refused;
 
         GroupClient client = context.Client();
-        ShardAnswer<StreamsHeartbeatAnswer> answer = await groups.AskAsync<StreamsHeartbeatAnswer>(
+        ShardResult<StreamsHeartbeatResult> response = await groups.ExecuteAsync<StreamsHeartbeatResult>(
             request.GroupId, (shard, step, reply) => shard.StreamsGroupHeartbeat(step, client, request, reply));
-        if (answer.Response is not { } given) return new() { ErrorCode = answer.Error };
+        if (response.Response is not { } given) return new() { ErrorCode = response.Error };
         if (given.MissingTopics.Count > 0) Create(context, given);
         return given.Response;
     }
@@ -49,9 +49,9 @@ public sealed class StreamsGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> 
     /// <summary>
     /// Starts creating the missing internal topics if the member is authorized. A later response shows that they exist, or why not.
     /// </summary>
-    private void Create(RequestContext context, StreamsHeartbeatAnswer answer)
+    private void Create(RequestContext context, StreamsHeartbeatResult response)
     {
-        string[] names = [.. answer.MissingTopics.Select(static topic => topic.Name)];
+        string[] names = [.. response.MissingTopics.Select(static topic => topic.Name)];
         string[] forbidden = context.MayQuietly(AclOperation.Create, AclResourceType.Cluster) ? []
             : [.. names.Where(name => !context.MayTopic(AclOperation.Create, name))];
         string? problem;
@@ -61,21 +61,21 @@ public sealed class StreamsGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> 
         }
         else
         {
-            creation.Begin(answer.MissingTopics, context);
+            creation.Begin(response.MissingTopics, context);
             problem = Refusals(names);
         }
 
         if (problem is null) return;
-        StreamsGroupHeartbeatResponse.StatusData status = answer.Response.Status!
+        StreamsGroupHeartbeatResponse.StatusData status = response.Response.Status!
             .First(static status => status.StatusCode == (sbyte)StreamsStatus.MissingInternalTopics);
         status.StatusDetail += $"; {problem}.";
     }
 
     private string? Refusals(string[] names)
     {
-        string[] refusals = [.. names.Select(name => (Name: name, Refusal: creation.RefusalOf(name)))
+        string[] refusals = [.. names.Select(name => (Name: name, Refusal: creation.LastErrorOf(name)))
             .Where(static topic => topic.Refusal is not null).Select(static topic => $"{topic.Name} ({topic.Refusal})")];
-        string more = refusals.Length > RefusalsTold ? $" and {refusals.Length - RefusalsTold} more" : "";
-        return refusals.Length == 0 ? null : $"Creation failed: {string.Join(", ", refusals.Take(RefusalsTold))}{more}";
+        string more = refusals.Length > ReportedErrorsMax ? $" and {refusals.Length - ReportedErrorsMax} more" : "";
+        return refusals.Length == 0 ? null : $"Creation failed: {string.Join(", ", refusals.Take(ReportedErrorsMax))}{more}";
     }
 }

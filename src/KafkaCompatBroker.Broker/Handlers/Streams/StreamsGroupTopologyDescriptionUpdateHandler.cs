@@ -33,8 +33,8 @@ public sealed class StreamsGroupTopologyDescriptionUpdateHandler(CoordinatorRunt
             };
         }
 
-        var answer = await groups.AskAsync<StreamsGroupTopologyDescriptionUpdateResponse>(
+        var response = await groups.ExecuteAsync<StreamsGroupTopologyDescriptionUpdateResponse>(
             request.GroupId, (shard, step, reply) => shard.DescribeTopology(step, request, reply));
-        return answer.Response ?? new() { ErrorCode = answer.Error };
+        return response.Response ?? new() { ErrorCode = response.Error };
     }
 }

@@ -33,11 +33,11 @@ public sealed class DeleteTopicsHandler(ControllerShell controller, ClusterView 
         return new Action<DeleteTopicsResponse>(response => response.Responses = [.. response.Responses, .. refusals]);
 
         // A missing topic needs the permission too: it may exist by the time the controller runs the command.
-        bool Keep(string? asked, Uuid id)
+        bool Keep(string? requestedName, Uuid id)
         {
-            bool isAllowed = (id == default ? asked : cluster.Image.Topic(id)?.Name) is { } name
+            bool isAllowed = (id == default ? requestedName : cluster.Image.Topic(id)?.Name) is { } name
                 && (id != default || context.MayTopic(AclOperation.Describe, name)) && context.MayTopic(AclOperation.Delete, name);
-            if (!isAllowed) refused.Add((asked, id));
+            if (!isAllowed) refused.Add((requestedName, id));
             return isAllowed;
         }
     }
@@ -56,13 +56,14 @@ public sealed class DeleteTopicsHandler(ControllerShell controller, ClusterView 
         return response;
     }
 
-    private DeletableTopicResult RefuseDeletion(RequestContext context, string? asked, Uuid id, bool isTwice)
+    private DeletableTopicResult RefuseDeletion(RequestContext context, string? requestedName, Uuid id, bool isTwice)
     {
-        string? name = asked ?? cluster.Image.Topic(id)?.Name;
-        (ErrorCode code, string? told) = isTwice || (asked is null) == (id == default) ? (ErrorCode.InvalidRequest, asked)
+        string? name = requestedName ?? cluster.Image.Topic(id)?.Name;
+        (ErrorCode code, string? reportedName) = isTwice || (requestedName is null) == (id == default)
+            ? (ErrorCode.InvalidRequest, requestedName)
             : name is null ? (ErrorCode.UnknownTopicId, null)
-            : !context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, name) ? (ErrorCode.TopicAuthorizationFailed, asked)
+            : !context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, name) ? (ErrorCode.TopicAuthorizationFailed, requestedName)
             : (cluster.Image.Topic(name) is null ? ErrorCode.UnknownTopicOrPartition : ErrorCode.TopicAuthorizationFailed, name);
-        return new DeletableTopicResult { Name = told, TopicId = id, ErrorCode = code, ErrorMessage = code.Text() };
+        return new DeletableTopicResult { Name = reportedName, TopicId = id, ErrorCode = code, ErrorMessage = code.Text() };
     }
 }

@@ -27,8 +27,8 @@ public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
     {
         MetadataImage image = cluster.Image;
         bool isAll = request.Topics.Length == 0;
-        IEnumerable<string> asked = isAll ? image.TopicsByName.Keys : request.Topics.Select(static topic => topic.Name);
-        string[] names = [.. asked.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+        IEnumerable<string> requested = isAll ? image.TopicsByName.Keys : request.Topics.Select(static topic => topic.Name);
+        string[] names = [.. requested.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
         if (request.Cursor is { } cursor)
         {
             if (cursor.PartitionIndex < 0 || (!isAll && !names.Contains(cursor.TopicName, StringComparer.Ordinal)))

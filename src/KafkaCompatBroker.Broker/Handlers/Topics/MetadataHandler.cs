@@ -38,7 +38,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
             {
                 response.Topics =
                     [.. response.Topics.Where(topic => context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, topic.Name!))];
-                TellOperations(context, response);
+                SetAuthorizedOperations(context, response);
             });
         }
 
@@ -47,7 +47,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
         bool isNothingLeft = request.Topics.Length == 0;
         return new Action<MetadataResponse>(response =>
         {
-            TellOperations(context, response);
+            SetAuthorizedOperations(context, response);
             response.Topics =
             [
                 // In v0 an empty list means all topics.
@@ -66,20 +66,20 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
     public async ValueTask<MetadataResponse> HandleAsync(RequestContext context, MetadataRequest request, CancellationToken token)
     {
         await cluster.Failover.ConfigureAwait(false);
-        return await AnswerAsync(context, request, token).ConfigureAwait(false);
+        return await RespondAsync(context, request, token).ConfigureAwait(false);
     }
 
-    private ValueTask<MetadataResponse> AnswerAsync(RequestContext context, MetadataRequest request, CancellationToken token)
+    private ValueTask<MetadataResponse> RespondAsync(RequestContext context, MetadataRequest request, CancellationToken token)
     {
         short version = context.ApiVersion;
         if (IsEverything(request, version))
-            return ValueTask.FromResult(Answer(context, request, cluster.Image, cluster.Image.TopicsByName.Values, []));
+            return ValueTask.FromResult(BuildResponse(context, request, cluster.Image, cluster.Image.TopicsByName.Values, []));
         MetadataRequest.MetadataRequestTopic[] topics = request.Topics!;
         if (HasUnusableIds(topics, version)) return ValueTask.FromResult(Refuse(topics));
         string[] unknown = UnknownNames(topics);
         return unknown.Length > 0 && request.AllowAutoTopicCreation && cluster.BrokerValues().Boolean("auto.create.topics.enable")
-            ? CreateThenAnswerAsync(context, request, unknown, token)
-            : ValueTask.FromResult(AnswerNamed(context, request, cluster.Image));
+            ? CreateThenRespondAsync(context, request, unknown, token)
+            : ValueTask.FromResult(BuildResponseForNamed(context, request, cluster.Image));
     }
 
     private static bool IsEverything(MetadataRequest request, short version) =>
@@ -133,15 +133,15 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
         return unknown is null ? [] : [.. unknown.Distinct(StringComparer.Ordinal)];
     }
 
-    private async ValueTask<MetadataResponse> CreateThenAnswerAsync(
+    private async ValueTask<MetadataResponse> CreateThenRespondAsync(
         RequestContext context, MetadataRequest request, string[] unknown, CancellationToken token)
     {
         MetadataImage before = cluster.Image;
         await creation.CreateAsync(unknown, token, context).ConfigureAwait(false);
-        return AnswerNamed(context, request, before);
+        return BuildResponseForNamed(context, request, before);
     }
 
-    private MetadataResponse AnswerNamed(RequestContext context, MetadataRequest request, MetadataImage image)
+    private MetadataResponse BuildResponseForNamed(RequestContext context, MetadataRequest request, MetadataImage image)
     {
         var found = new List<TopicImage>();
         var missing = new List<MetadataResponseTopic>();
@@ -155,7 +155,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
             else missing.Add(Missing(request, topic, isById));
         }
 
-        return Answer(context, request, image, found, missing);
+        return BuildResponse(context, request, image, found, missing);
     }
 
     private static MetadataResponseTopic Missing(MetadataRequest request, MetadataRequest.MetadataRequestTopic topic, bool isById)
@@ -176,7 +176,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
     private static int TopicOperations(MetadataRequest request, bool isKnown) =>
         request.IncludeTopicAuthorizedOperations && isKnown ? AuthorizedOperations.EveryTopicOperation : AuthorizedOperations.Omitted;
 
-    private MetadataResponse Answer(
+    private MetadataResponse BuildResponse(
         RequestContext context, MetadataRequest request, MetadataImage image, IEnumerable<TopicImage> topics,
         IEnumerable<MetadataResponseTopic> missing) => new()
         {
@@ -249,7 +249,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
         || !request.AllowAutoTopicCreation || !cluster.BrokerValues().Boolean("auto.create.topics.enable")
         || context.MayQuietly(AclOperation.Create, AclResourceType.Cluster) || context.MayTopic(AclOperation.Create, topic.Name!);
 
-    private static void TellOperations(RequestContext context, MetadataResponse response)
+    private static void SetAuthorizedOperations(RequestContext context, MetadataResponse response)
     {
         foreach (MetadataResponseTopic topic in response.Topics)
         {

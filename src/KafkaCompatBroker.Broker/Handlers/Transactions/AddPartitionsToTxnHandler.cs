@@ -34,10 +34,10 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
 
         AddPartitionsToTxnRequest.AddPartitionsToTxnTopic[] topics = request.V3AndBelowTopics;
         if (!context.MayTransact(AclOperation.Write, request.V3AndBelowTransactionalId))
-            return Answer(topics, static (_, _) => ErrorCode.TransactionalIdAuthorizationFailed);
+            return ErrorResponse(topics, static (_, _) => ErrorCode.TransactionalIdAuthorizationFailed);
         HashSet<string> refused = [.. topics.Select(static topic => topic.Name).Distinct(StringComparer.Ordinal)
             .Where(name => TopicName.IsInternal(name) || !context.MayTopic(AclOperation.Write, name))];
-        return refused.Count == 0 ? default : Answer(topics, (name, index) =>
+        return refused.Count == 0 ? default : ErrorResponse(topics, (name, index) =>
             refused.Contains(name) ? ErrorCode.TopicAuthorizationFailed
             : cluster.Image.Topic(name)?.Partition(index) is null ? ErrorCode.UnknownTopicOrPartition
             : ErrorCode.OperationNotAttempted);
@@ -52,7 +52,7 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
             bool knowsFenced = context.ApiVersion >= FencedVersion;
             return new AddPartitionsToTxnResponse
             {
-                ResultsByTopicV3AndBelow = await AnswerAsync(
+                ResultsByTopicV3AndBelow = await AddOrVerifyAsync(
                     claim, request.V3AndBelowTopics, clientVersion: 0, isVerification: false, knowsFenced, token),
             };
         }
@@ -62,22 +62,22 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
 
         return new AddPartitionsToTxnResponse
         {
-            ResultsByTransaction = await Task.WhenAll(request.Transactions.Select(transaction => AnswerAsync(transaction, token))),
+            ResultsByTransaction = await Task.WhenAll(request.Transactions.Select(transaction => AddOrVerifyAsync(transaction, token))),
         };
     }
 
-    private async Task<AddPartitionsToTxnResult> AnswerAsync(AddPartitionsToTxnTransaction transaction, CancellationToken token)
+    private async Task<AddPartitionsToTxnResult> AddOrVerifyAsync(AddPartitionsToTxnTransaction transaction, CancellationToken token)
     {
         ProducerClaim claim = new(transaction.TransactionalId, transaction.ProducerId, transaction.ProducerEpoch);
         return new AddPartitionsToTxnResult
         {
             TransactionalId = transaction.TransactionalId,
-            TopicResults = await AnswerAsync(
+            TopicResults = await AddOrVerifyAsync(
                 claim, transaction.Topics, TransactionState.EpochBumpVersion, transaction.VerifyOnly, knowsFenced: true, token),
         };
     }
 
-    private async Task<AddPartitionsToTxnTopicResult[]> AnswerAsync(
+    private async Task<AddPartitionsToTxnTopicResult[]> AddOrVerifyAsync(
         ProducerClaim claim, AddPartitionsToTxnTopic[] topics, short clientVersion, bool isVerification, bool knowsFenced,
         CancellationToken token)
     {
@@ -90,8 +90,8 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
         }
         else if (isVerification)
         {
-            VerificationAnswer answer = await coordinator.VerifyAsync(claim, partitions).ConfigureAwait(false);
-            errorOf = partition => answer.Missing.Contains(partition) ? ErrorCode.TransactionAbortable : answer.Error;
+            VerificationResult response = await coordinator.VerifyAsync(claim, partitions).ConfigureAwait(false);
+            errorOf = partition => response.Missing.Contains(partition) ? ErrorCode.TransactionAbortable : response.Error;
         }
         else
         {
@@ -113,7 +113,7 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
 
     private bool IsUnknown(TopicPartition partition) => cluster.Image.Topic(partition.Topic)?.Partition(partition.Partition) is null;
 
-    private static AddPartitionsToTxnResponse Answer(
+    private static AddPartitionsToTxnResponse ErrorResponse(
         AddPartitionsToTxnRequest.AddPartitionsToTxnTopic[] topics, Func<string, int, ErrorCode> errorOf) => new()
         {
             ResultsByTopicV3AndBelow = [.. topics.Select(topic => new AddPartitionsToTxnTopicResult

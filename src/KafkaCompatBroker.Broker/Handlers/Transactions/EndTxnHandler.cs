@@ -24,12 +24,12 @@ public sealed class EndTxnHandler(TransactionCoordinator coordinator) : IRequest
     public async ValueTask<EndTxnResponse> HandleAsync(RequestContext context, EndTxnRequest request, CancellationToken token)
     {
         ProducerClaim claim = new(request.TransactionalId, request.ProducerId, request.ProducerEpoch);
-        ProducerAnswer answer = await coordinator.EndAsync(claim, request.Committed, context.ApiVersion >= EpochBumpVersion, token);
+        ProducerResult response = await coordinator.EndAsync(claim, request.Committed, context.ApiVersion >= EpochBumpVersion, token);
         return new EndTxnResponse
         {
-            ErrorCode = TransactionRequests.Fencing(answer.Error, context.ApiVersion >= FencedVersion),
-            ProducerId = answer.ProducerId,
-            ProducerEpoch = answer.ProducerEpoch,
+            ErrorCode = TransactionRequests.Fencing(response.Error, context.ApiVersion >= FencedVersion),
+            ProducerId = response.ProducerId,
+            ProducerEpoch = response.ProducerEpoch,
         };
     }
 }

@@ -34,7 +34,7 @@ public sealed class InitProducerIdHandler(TransactionCoordinator coordinator, bo
         }
 
         return context.MayQuietly(AclOperation.IdempotentWrite, AclResourceType.Cluster)
-            || context.Authorizer.AllowsSomewhere(context, AclOperation.Write, AclResourceType.Topic)
+            || context.Authorizer.AllowsAnyResource(context, AclOperation.Write, AclResourceType.Topic)
             ? default : Refuse(ErrorCode.ClusterAuthorizationFailed);
 
         static InitProducerIdResponse Refuse(ErrorCode code) => new() { ErrorCode = code, ProducerEpoch = -1 };
@@ -44,13 +44,13 @@ public sealed class InitProducerIdHandler(TransactionCoordinator coordinator, bo
         RequestContext context, InitProducerIdRequest request, CancellationToken token)
     {
         bool hasHalf = request.ProducerId == TransactionState.NoProducerId != (request.ProducerEpoch == TransactionState.NoProducerEpoch);
-        ProducerAnswer answer = hasHalf
-            ? new ProducerAnswer(ErrorCode.InvalidRequest) : await coordinator.InitProducerIdAsync(request, token);
+        ProducerResult response = hasHalf
+            ? new ProducerResult(ErrorCode.InvalidRequest) : await coordinator.InitProducerIdAsync(request, token);
         return new InitProducerIdResponse
         {
-            ErrorCode = TransactionRequests.Fencing(answer.Error, context.ApiVersion >= FencedVersion),
-            ProducerId = answer.ProducerId,
-            ProducerEpoch = answer.ProducerEpoch,
+            ErrorCode = TransactionRequests.Fencing(response.Error, context.ApiVersion >= FencedVersion),
+            ProducerId = response.ProducerId,
+            ProducerEpoch = response.ProducerEpoch,
         };
     }
 }

@@ -51,10 +51,10 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
     public async ValueTask<TxnOffsetCommitResponse> HandleAsync(
         RequestContext context, TxnOffsetCommitRequest request, CancellationToken token)
     {
-        TxnOffsetCommitRequestTopic[] asked = request.Topics;
-        Dictionary<(TxnOffsetCommitRequestTopic Topic, int Partition), ErrorCode> answers = [];
+        TxnOffsetCommitRequestTopic[] requested = request.Topics;
+        Dictionary<(TxnOffsetCommitRequestTopic Topic, int Partition), ErrorCode> errors = [];
         bool isById = context.ApiVersion >= TopicIdVersion;
-        request.Topics = [.. asked.Select(topic => Existing(topic, isById, answers)).Where(static topic => topic.Partitions.Length > 0)];
+        request.Topics = [.. requested.Select(topic => Existing(topic, isById, errors)).Where(static topic => topic.Partitions.Length > 0)];
         if (request.Topics.Length > 0)
         {
             (ErrorCode error, TxnOffsetCommitResponse? response) = await CommitAsync(context, request, token).ConfigureAwait(false);
@@ -63,11 +63,11 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
                     topic.Partitions.Select(partition => (topic.Name, partition.PartitionIndex, partition.ErrorCode)))
                 .DistinctBy(static answer => (answer.Name, answer.PartitionIndex))
                 .ToDictionary(static answer => (answer.Name, answer.PartitionIndex), static answer => answer.ErrorCode);
-            foreach (TxnOffsetCommitRequestTopic topic in asked)
+            foreach (TxnOffsetCommitRequestTopic topic in requested)
             {
                 foreach (TxnOffsetCommitRequestPartition partition in topic.Partitions)
                 {
-                    answers.TryAdd(
+                    errors.TryAdd(
                         (topic, partition.PartitionIndex), given.GetValueOrDefault((topic.Name, partition.PartitionIndex), error));
                 }
             }
@@ -75,14 +75,14 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
 
         return new TxnOffsetCommitResponse
         {
-            Topics = [.. asked.Select(topic => new TxnOffsetCommitResponseTopic
+            Topics = [.. requested.Select(topic => new TxnOffsetCommitResponseTopic
             {
                 Name = topic.Name,
                 TopicId = topic.TopicId,
                 Partitions = [.. topic.Partitions.Select(partition => new TxnOffsetCommitResponsePartition
                 {
                     PartitionIndex = partition.PartitionIndex,
-                    ErrorCode = answers[(topic, partition.PartitionIndex)],
+                    ErrorCode = errors[(topic, partition.PartitionIndex)],
                 })],
             })],
         };
@@ -90,7 +90,7 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
 
     /// <summary>Returns the topic with its name filled in and only its existing partitions, and records errors for the others.</summary>
     private TxnOffsetCommitRequestTopic Existing(
-        TxnOffsetCommitRequestTopic topic, bool isById, Dictionary<(TxnOffsetCommitRequestTopic Topic, int Partition), ErrorCode> answers)
+        TxnOffsetCommitRequestTopic topic, bool isById, Dictionary<(TxnOffsetCommitRequestTopic Topic, int Partition), ErrorCode> errors)
     {
         TopicImage? known = isById ? host.Image.Topic(topic.TopicId) : host.Image.Topic(topic.Name);
         ErrorCode error = isById && known is null ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition;
@@ -99,7 +99,7 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
         foreach (TxnOffsetCommitRequestPartition partition in topic.Partitions)
         {
             if (known?.Partition(partition.PartitionIndex) is null)
-                answers[(topic, partition.PartitionIndex)] = error;
+                errors[(topic, partition.PartitionIndex)] = error;
         }
 
         return new TxnOffsetCommitRequestTopic
@@ -134,14 +134,14 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
         {
             ProducerClaim claim = new(request.TransactionalId, request.ProducerId, request.ProducerEpoch);
             ErrorCode error = support.Translate(
-                (await verifier.AskAsync(claim, [partition.Name], support, token).ConfigureAwait(false))[0]);
+                (await verifier.VerifyAsync(claim, [partition.Name], support, token).ConfigureAwait(false))[0]);
             if (error != ErrorCode.None)
-                return (TransactionSupports.IsPassing(error) ? ErrorCode.CoordinatorLoadInProgress : error, null);
+                return (TransactionSupports.IsRetriable(error) ? ErrorCode.CoordinatorLoadInProgress : error, null);
         }
 
         GroupClient client = context.Client();
         bool isVerified = true;
-        ShardAnswer<TxnOffsetCommitResponse> answer = await groups.AskAsync<TxnOffsetCommitResponse>(
+        ShardResult<TxnOffsetCommitResponse> response = await groups.ExecuteAsync<TxnOffsetCommitResponse>(
             request.GroupId, (shard, step, reply) =>
         {
             // This runs in the shard's mailbox, where markers are written too, so the transaction cannot end between this check and the
@@ -150,9 +150,9 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
             if (isVerified)
                 shard.TxnOffsetCommit(step, client, request, reply);
             else
-                step.Answer(reply, new TxnOffsetCommitResponse());
+                step.Respond(reply, new TxnOffsetCommitResponse());
         }).ConfigureAwait(false);
-        return isVerified ? (answer.Error, answer.Response) : (ErrorCode.InvalidTxnState, null);
+        return isVerified ? (response.Error, response.Response) : (ErrorCode.InvalidTxnState, null);
     }
 
     private static TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic Refuse(

@@ -46,14 +46,15 @@ public sealed class WriteTxnMarkersHandler(MarkerWriter writer) : IRequestHandle
         RequestContext context, WriteTxnMarkersRequest request, CancellationToken token) =>
         new() { Markers = await Task.WhenAll(request.Markers.Select(WriteAsync)) };
 
-    private async Task<WritableTxnMarkerResult> WriteAsync(WritableTxnMarker asked)
+    private async Task<WritableTxnMarkerResult> WriteAsync(WritableTxnMarker requested)
     {
         TransactionMarker marker = new(
-            asked.ProducerId, asked.ProducerEpoch, asked.CoordinatorEpoch, asked.TransactionResult, asked.TransactionVersion);
+            requested.ProducerId, requested.ProducerEpoch, requested.CoordinatorEpoch, requested.TransactionResult,
+            requested.TransactionVersion);
         return new WritableTxnMarkerResult
         {
-            ProducerId = asked.ProducerId,
-            Topics = await Task.WhenAll(asked.Topics.Select(topic => WriteAsync(topic, marker))).ConfigureAwait(false),
+            ProducerId = requested.ProducerId,
+            Topics = await Task.WhenAll(requested.Topics.Select(topic => WriteAsync(topic, marker))).ConfigureAwait(false),
         };
     }
 

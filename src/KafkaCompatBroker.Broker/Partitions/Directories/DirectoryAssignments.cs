@@ -17,7 +17,7 @@ internal sealed class DirectoryAssignments(
 {
     private const int PartitionsMax = 2_000;
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _lock = new();
     private readonly HashSet<TopicIdPartition> _pending = [];
@@ -34,21 +34,21 @@ internal sealed class DirectoryAssignments(
         host.Moves.Moved = partition =>
         {
             host.Fetchers?.Relocate(partition);
-            Tell([partition.Id]);
+            Report([partition.Id]);
         };
         host.Withdrawals.Changed += changed =>
         {
-            Tell(changed);
+            Report(changed);
             _reviews.Start(stopping);
         };
         _reviews.Start(stopping);
         publisher.Follow(
-            image => Tell(Misplaced(image, image, image.TopicsById.Keys)),
+            image => Report(Misplaced(image, image, image.TopicsById.Keys)),
             (before, after, changes) =>
             {
                 if (changes.ChangedTopics.Count > 0) host.Withdrawals.Review();
                 bool keptDirectories = RecordVersions.KeepsDirectories(before.MetadataVersion);
-                Tell(Misplaced(before, after, keptDirectories ? changes.ChangedTopics : after.TopicsById.Keys));
+                Report(Misplaced(before, after, keptDirectories ? changes.ChangedTopics : after.TopicsById.Keys));
             });
     }
 
@@ -95,7 +95,7 @@ internal sealed class DirectoryAssignments(
         return replica is not null && logs.DirectoryOf(replica.Log).Id is var directory && directory != Uuid.Zero ? directory : null;
     }
 
-    private void Tell(IReadOnlyList<TopicIdPartition> partitions)
+    private void Report(IReadOnlyList<TopicIdPartition> partitions)
     {
         lock (_lock)
         {
@@ -122,7 +122,7 @@ internal sealed class DirectoryAssignments(
                 continue;
             lock (_lock)
                 _pending.UnionWith(batch);
-            await Task.Delay(RetryPause, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(RetryBackoff, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

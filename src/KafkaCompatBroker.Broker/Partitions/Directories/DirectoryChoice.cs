@@ -14,15 +14,15 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 /// </summary>
 public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
 {
-    private const int WishesMax = 100_000;
+    private const int PreferredMax = 100_000;
     private const string All = "*";
 
-    private readonly ConcurrentDictionary<TopicPartition, string> _wishes = new();
+    private readonly ConcurrentDictionary<TopicPartition, string> _preferred = new();
 
     /// <summary>Sets the preferred directory of a replica that is not on this broker yet.</summary>
-    public void Wish(TopicPartition name, LogDirectory directory)
+    public void SetPreferred(TopicPartition name, LogDirectory directory)
     {
-        if (_wishes.Count < WishesMax || _wishes.ContainsKey(name)) _wishes[name] = directory.Path;
+        if (_preferred.Count < PreferredMax || _preferred.ContainsKey(name)) _preferred[name] = directory.Path;
     }
 
     /// <summary>
@@ -50,8 +50,8 @@ public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
         Uuid assigned = partition.Directories[Array.IndexOf(partition.Replicas, config.NodeId)];
         LogDirectory[] usable =
             [.. logs.Directories.Where(directory => !directory.IsOffline && config.LogDirectories.Contains(directory.Path))];
-        if (_wishes.TryRemove(name, out string? path) && usable.FirstOrDefault(directory => directory.Path == path) is { } wished)
-            return wished;
+        if (_preferred.TryRemove(name, out string? path) && usable.FirstOrDefault(directory => directory.Path == path) is { } preferred)
+            return preferred;
         if (usable.FirstOrDefault(directory => directory.Id == assigned) is { } placed)
             return placed;
 

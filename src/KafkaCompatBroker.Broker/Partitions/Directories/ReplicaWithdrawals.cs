@@ -82,7 +82,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
             foreach ((TopicIdPartition id, ReplicaWithdrawal replica) in _replicas)
             {
                 if (Decide(host.Image, id, replica, nowMs)) (changed ??= []).Add(id);
-                if (replica.IsOver(nowMs)) _replicas.Remove(id);
+                if (replica.CanBeDiscarded(nowMs)) _replicas.Remove(id);
             }
         }
 

@@ -54,7 +54,7 @@ internal sealed class StalledDirectories
     {
         for (int served = 1; served > 0; served = Interlocked.Add(ref _disconnectionsWanted, -served))
         {
-            await _network.CloseUnansweredAsync(ResponseGrace).ConfigureAwait(false);
+            await _network.CloseBlockedAsync(ResponseGrace).ConfigureAwait(false);
         }
     }
 }

@@ -14,7 +14,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
     private readonly List<Task> _loads = [];
     private readonly TimerQueue _timers;
     private readonly Wakeup _wakeup;
-    private volatile bool _isLate;
+    private volatile bool _hasTimedOut;
 
     /// <summary>Starts to load the partitions that the last read found cold.</summary>
     public ColdFetch(FetchRead[] reads, FetchParameters parameters, WaitingFetches waiting, Wakeup wakeup)
@@ -39,9 +39,9 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
     }
 
     /// <summary>Whether the wait for the disk has timed out.</summary>
-    public bool IsLate => _isLate;
+    public bool HasTimedOut => _hasTimedOut;
 
-    public bool IsOver => _isLate || _loads.TrueForAll(static load => load.IsCompleted);
+    public bool IsDone => _hasTimedOut || _loads.TrueForAll(static load => load.IsCompleted);
 
     /// <summary>Moves what was loaded for a partition into <paramref name="read"/>, if it is there and fits.</summary>
     public bool TryTake(int index, ReadBudget budget, ref FetchRead read)
@@ -69,7 +69,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
 
     protected internal override void OnDue()
     {
-        _isLate = true;
+        _hasTimedOut = true;
         _wakeup.Signal();
     }
 
@@ -96,7 +96,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
         foreach (ColdRead cold in reads)
         {
             cold.Read.Clear();
-            ReadBudget budget = ReadBudget.After(cold.CachedBytesBefore + loadedBytes, cold.Read.Asked, parameters);
+            ReadBudget budget = ReadBudget.After(cold.CachedBytesBefore + loadedBytes, cold.Read.Requested, parameters);
             PartitionReader.Read(ref cold.Read, parameters, budget, notesProgress: false);
             loadedBytes += cold.Read.Records.Length;
         }

@@ -47,8 +47,8 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
                 if (_isCold && usesDisk && !closed.IsCancellationRequested)
                 {
                     using ColdFetch cold = new(Reads, parameters, waiting, wakeup);
-                    while (!cold.IsOver && !closed.IsCancellationRequested) await wakeup.WaitAsync().ConfigureAwait(false);
-                    usesDisk = !cold.IsLate;
+                    while (!cold.IsDone && !closed.IsCancellationRequested) await wakeup.WaitAsync().ConfigureAwait(false);
+                    usesDisk = !cold.HasTimedOut;
                     Read(cold);
                 }
 
@@ -114,7 +114,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
         {
             ref FetchRead read = ref Reads[index];
             read.Clear();
-            ReadBudget budget = ReadBudget.After(size, read.Asked, parameters);
+            ReadBudget budget = ReadBudget.After(size, read.Requested, parameters);
             if (loaded?.TryTake(index, budget, ref read) != true)
             {
                 // Only the first read updates the follower's position: by the time of a later read it may have advanced or restarted.

@@ -35,8 +35,8 @@ public readonly record struct FetchParameters(int ReplicaId, ReadLimit Limit, bo
     public bool MayBlock { get; init; }
 
     /// <summary>The follower's state according to the metadata.</summary>
-    public FollowerStanding Follower { get; init; }
+    public FollowerEligibility Follower { get; init; }
 
     /// <summary>A high watermark above this value triggers a response even without records. Applies to followers only.</summary>
-    public long KnownHighWatermark(FetchedPartition asked) => IsFollower ? asked.KnownHighWatermark : long.MaxValue;
+    public long KnownHighWatermark(FetchedPartition requested) => IsFollower ? requested.KnownHighWatermark : long.MaxValue;
 }

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 public struct FetchRead
 {
     /// <summary>What the fetcher requested.</summary>
-    public FetchedPartition Asked;
+    public FetchedPartition Requested;
 
     /// <summary>The local replica, or null if <see cref="LookupError"/> is set.</summary>
     public Partition? Partition;
@@ -17,7 +17,7 @@ public struct FetchRead
     public ErrorCode LookupError;
 
     /// <summary>The partition's metadata, if <see cref="LookupError"/> is NOT_LEADER_OR_FOLLOWER.</summary>
-    public PartitionImage? Elsewhere;
+    public PartitionImage? RemotePlacement;
 
     public ErrorCode Error;
     public long HighWatermark;
@@ -60,15 +60,16 @@ public struct FetchRead
     /// <summary>Waiting would add nothing: the segment being read has ended, or the offset is beyond what the fetcher may read.</summary>
     public bool CannotGrow;
 
-    public readonly FetchedPartitionAnswer Answer =>
+    public readonly FetchedPartitionResult Result =>
         new(Error != ErrorCode.None, DivergingEpoch >= 0, Records.Length, HighWatermark,
             LogStartOffset)
-        { NamesAnotherReplica = PreferredReplica >= 0 };
+        { HasPreferredReadReplica = PreferredReplica >= 0 };
 
     /// <summary>Whether the fetch completes because of this partition, however few bytes there are.</summary>
     public readonly bool EndsWait(in FetchParameters parameters) =>
         Error != ErrorCode.None || DivergingEpoch >= 0 || PreferredReplica >= 0 || CannotGrow
-        || parameters.KnownHighWatermark(Asked) < HighWatermark || (parameters.IsFollower && Asked.KnownLogStartOffset < LogStartOffset);
+        || parameters.KnownHighWatermark(Requested) < HighWatermark
+        || (parameters.IsFollower && Requested.KnownLogStartOffset < LogStartOffset);
 
     /// <summary>Discards the result of the last read; its bytes must not be used any more.</summary>
     public void Clear()

@@ -51,17 +51,17 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         if (request.SessionEpoch is not (SessionlessEpoch or FullFetchEpoch))
             return Continue(request, usesTopicIds, nowMs);
 
-        FetchedPartition[] asked = Asked(request, usesTopicIds);
+        FetchedPartition[] requested = RequestedPartitions(request, usesTopicIds);
         lock (_lock)
         {
             if (request.SessionId != NoSession)
                 _cache.Close(request.SessionId);
-            if (request.SessionEpoch == SessionlessEpoch || asked.Length == 0)
-                return new(ErrorCode.None, asked);
+            if (request.SessionEpoch == SessionlessEpoch || requested.Length == 0)
+                return new(ErrorCode.None, requested);
 
-            FetchSession? session = _cache.TryOpen(NewId(), asked, isFollower, usesTopicIds, nowMs);
+            FetchSession? session = _cache.TryOpen(NewId(), requested, isFollower, usesTopicIds, nowMs);
             return session is null
-                ? new(ErrorCode.None, asked)
+                ? new(ErrorCode.None, requested)
                 : new(ErrorCode.None, session.Partitions(), session, IsIncremental: false, session.NextEpoch);
         }
     }
@@ -70,11 +70,11 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
     /// Marks the partitions to include in the response. Records what is sent in the session, unless <paramref name="isTrial"/> is set.
     /// </summary>
     /// <returns>INVALID_FETCH_SESSION_EPOCH when another request of the session came in between.</returns>
-    public static ErrorCode Select(in FetchPlan plan, FetchRead[] reads, Span<bool> isNamed, bool isTrial = false)
+    public static ErrorCode Select(in FetchPlan plan, FetchRead[] reads, Span<bool> isIncluded, bool isTrial = false)
     {
         if (plan.Session is not { } session)
         {
-            isNamed.Fill(true);
+            isIncluded.Fill(true);
             return ErrorCode.None;
         }
 
@@ -85,14 +85,14 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
 
             for (int i = 0; i < reads.Length; i++)
             {
-                FetchedPartition partition = reads[i].Asked;
-                FetchedPartitionAnswer answer = reads[i].Answer;
-                isNamed[i] = !plan.IsIncremental || partition.HasNews(answer);
-                if (!isNamed[i] || isTrial)
+                FetchedPartition partition = reads[i].Requested;
+                FetchedPartitionResult response = reads[i].Result;
+                isIncluded[i] = !plan.IsIncremental || partition.MustBeInResponse(response);
+                if (!isIncluded[i] || isTrial)
                     continue;
 
-                partition.Answered(answer);
-                if (plan.IsIncremental && answer.RecordsSizeBytes > 0)
+                partition.MarkSent(response);
+                if (plan.IsIncremental && response.RecordsSizeBytes > 0)
                     session.ReadLater(partition);
             }
         }
@@ -125,8 +125,8 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
             if (error != ErrorCode.None)
                 return new(error, []);
 
-            foreach (FetchedPartition partition in Asked(request, usesTopicIds))
-                session.Ask(partition);
+            foreach (FetchedPartition partition in RequestedPartitions(request, usesTopicIds))
+                session.AddOrUpdate(partition);
             foreach (FetchRequest.ForgottenTopic topic in request.ForgottenTopicsData)
             {
                 foreach (int index in topic.Partitions)
@@ -150,19 +150,19 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         }
     }
 
-    private static FetchedPartition[] Asked(FetchRequest request, bool usesTopicIds)
+    private static FetchedPartition[] RequestedPartitions(FetchRequest request, bool usesTopicIds)
     {
         int count = 0;
         foreach (FetchRequest.FetchTopic topic in request.Topics)
             count += topic.Partitions.Length;
 
-        FetchedPartition[] asked = new FetchedPartition[count];
+        FetchedPartition[] requested = new FetchedPartition[count];
         int next = 0;
         foreach (FetchRequest.FetchTopic topic in request.Topics)
         {
             foreach (FetchRequest.FetchPartition partition in topic.Partitions)
             {
-                asked[next++] = new FetchedPartition(Key(usesTopicIds, topic.TopicId, topic.Topic, partition.Partition))
+                requested[next++] = new FetchedPartition(Key(usesTopicIds, topic.TopicId, topic.Topic, partition.Partition))
                 {
                     FetchOffset = partition.FetchOffset,
                     BytesMax = partition.PartitionMaxBytes,
@@ -173,23 +173,23 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
             }
         }
 
-        return HasRepeats(asked) ? Once(asked) : asked;
+        return HasRepeats(requested) ? Deduplicate(requested) : requested;
     }
 
-    private static bool HasRepeats(FetchedPartition[] asked)
+    private static bool HasRepeats(FetchedPartition[] requested)
     {
         const int FewPartitions = 16;
-        if (asked.Length > FewPartitions)
+        if (requested.Length > FewPartitions)
         {
-            HashSet<FetchedPartitionKey> keys = new(asked.Length);
-            return !Array.TrueForAll(asked, partition => keys.Add(partition.Key));
+            HashSet<FetchedPartitionKey> keys = new(requested.Length);
+            return !Array.TrueForAll(requested, partition => keys.Add(partition.Key));
         }
 
-        for (int i = 1; i < asked.Length; i++)
+        for (int i = 1; i < requested.Length; i++)
         {
             for (int j = 0; j < i; j++)
             {
-                if (asked[i].Key.Partition == asked[j].Key.Partition && asked[i].Key == asked[j].Key)
+                if (requested[i].Key.Partition == requested[j].Key.Partition && requested[i].Key == requested[j].Key)
                     return true;
             }
         }
@@ -198,11 +198,11 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
     }
 
     /// <summary>A partition that is listed more than once keeps its first position and the values of its last entry.</summary>
-    private static FetchedPartition[] Once(FetchedPartition[] asked)
+    private static FetchedPartition[] Deduplicate(FetchedPartition[] requested)
     {
         List<FetchedPartition> once = [];
         Dictionary<FetchedPartitionKey, int> places = [];
-        foreach (FetchedPartition partition in asked)
+        foreach (FetchedPartition partition in requested)
         {
             if (places.TryAdd(partition.Key, once.Count))
                 once.Add(partition);

@@ -13,77 +13,77 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 internal sealed class FollowerConnection(long lagTimeMaxMs)
 {
     // Reading this few partitions is faster than parking and unparking them.
-    private const int AwakeMax = 16;
+    private const int UnparkedMax = 16;
     private const int RoundsInLagTime = 4;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<FetchedPartition, Rest> _resting = [];
+    private readonly Dictionary<FetchedPartition, ParkedPartition> _parked = [];
     private FetchSession? _session;
     private FetchOperation? _waiting;
     private long _roundMs;
-    private bool _hasRoused;
+    private bool _hasUnparked;
     private bool _isClosed;
 
     /// <summary>
     /// Called when a new fetch arrives. Completes a fetch that is still waiting, because the follower now has more partitions than it
     /// listed there.
     /// </summary>
-    public void Asks(long nowMs)
+    public void OnFetch(long nowMs)
     {
         Interlocked.Exchange(ref _waiting, null)?.OnDue();
         lock (_lock)
         {
-            _hasRoused = false;
+            _hasUnparked = false;
             if (Math.Abs(nowMs - _roundMs) < lagTimeMaxMs / RoundsInLagTime) return;
 
             _roundMs = nowMs;
-            RouseAll();
+            UnparkAll();
         }
     }
 
     /// <summary>Parks the unchanged partitions of a fetch after its first read, which removes them from this and later fetches.</summary>
-    public void LetRest(FetchSession session, FetchOperation fetch, in FetchParameters parameters)
+    public void ParkIdlePartitions(FetchSession session, FetchOperation fetch, in FetchParameters parameters)
     {
-        if (fetch.Reads.Length <= AwakeMax) return;
+        if (fetch.Reads.Length <= UnparkedMax) return;
 
-        List<FetchRead> awake = [];
+        List<FetchRead> active = [];
         lock (_lock)
         {
             if (_isClosed) return;
-            if (_session != session) RouseAll();
+            if (_session != session) UnparkAll();
 
             _session = session;
             lock (session)
             {
                 foreach (ref readonly FetchRead read in fetch.Reads.AsSpan())
                 {
-                    if (TryRest(read, parameters.ReplicaId)) session.Rest(read.Asked);
-                    else awake.Add(read);
+                    if (TryPark(read, parameters.ReplicaId)) session.Park(read.Requested);
+                    else active.Add(read);
                 }
             }
         }
 
-        fetch.Reads = [.. awake];
+        fetch.Reads = [.. active];
     }
 
     /// <summary>Registers a fetch that is about to wait. Unparking any partition ends the wait.</summary>
-    public void Waits(FetchOperation fetch)
+    public void SetWaitingFetch(FetchOperation fetch)
     {
         lock (_lock)
         {
             _waiting = fetch;
-            if (!_hasRoused) return;
+            if (!_hasUnparked) return;
         }
 
         fetch.OnDue();
     }
 
     /// <summary>The partitions of a session to read now; null if none was unparked since the fetch arrived.</summary>
-    public FetchedPartition[]? AwakeIfRoused(FetchSession? session)
+    public FetchedPartition[]? PartitionsIfUnparked(FetchSession? session)
     {
         lock (_lock)
         {
-            if (!_hasRoused || session is null || session != _session) return null;
+            if (!_hasUnparked || session is null || session != _session) return null;
             lock (session) return session.Partitions();
         }
     }
@@ -93,50 +93,50 @@ internal sealed class FollowerConnection(long lagTimeMaxMs)
         lock (_lock)
         {
             _isClosed = true;
-            RouseAll();
+            UnparkAll();
         }
     }
 
-    private bool TryRest(in FetchRead read, int replicaId)
+    private bool TryPark(in FetchRead read, int replicaId)
     {
-        if (read.Partition is not { } partition || read.Asked.HasNews(read.Answer)) return false;
+        if (read.Partition is not { } partition || read.Requested.MustBeInResponse(read.Result)) return false;
 
         // The follower listed the partition in a request while it was parked.
-        if (_resting.Remove(read.Asked, out Rest? earlier)) earlier.Partition.Unpark(earlier);
+        if (_parked.Remove(read.Requested, out ParkedPartition? earlier)) earlier.Partition.Unpark(earlier);
 
-        Rest rest = new(this, partition, read.Asked) { Limit = ReadLimit.LogEnd, KnownHighWatermark = read.HighWatermark };
-        return partition.TryRest(rest, read, replicaId) && _resting.TryAdd(read.Asked, rest);
+        ParkedPartition parked = new(this, partition, read.Requested) { Limit = ReadLimit.LogEnd, KnownHighWatermark = read.HighWatermark };
+        return partition.TryParkFollower(parked, read, replicaId) && _parked.TryAdd(read.Requested, parked);
     }
 
-    private void RouseAll()
+    private void UnparkAll()
     {
-        foreach ((FetchedPartition asked, Rest rest) in _resting)
+        foreach ((FetchedPartition requested, ParkedPartition parked) in _parked)
         {
-            rest.Partition.Unpark(rest);
-            lock (_session!) _session.Rouse(asked);
+            parked.Partition.Unpark(parked);
+            lock (_session!) _session.Unpark(requested);
         }
 
-        _resting.Clear();
+        _parked.Clear();
     }
 
-    private void Rouse(Rest rest, FetchedPartition asked)
+    private void Unpark(ParkedPartition parked, FetchedPartition requested)
     {
         lock (_lock)
         {
-            if (_resting.GetValueOrDefault(asked) != rest) return;
+            if (_parked.GetValueOrDefault(requested) != parked) return;
 
-            _resting.Remove(asked);
-            lock (_session!) _session.Rouse(asked);
-            _hasRoused = true;
+            _parked.Remove(requested);
+            lock (_session!) _session.Unpark(requested);
+            _hasUnparked = true;
         }
 
         Interlocked.Exchange(ref _waiting, null)?.OnDue();
     }
 
-    private sealed class Rest(FollowerConnection owner, Partition partition, FetchedPartition asked) : FetchWait
+    private sealed class ParkedPartition(FollowerConnection owner, Partition partition, FetchedPartition asked) : FetchWait
     {
         public Partition Partition => partition;
 
-        public override void Wake() => owner.Rouse(this, asked);
+        public override void Wake() => owner.Unpark(this, asked);
     }
 }

@@ -26,7 +26,7 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
             (read.Lease, read.Records) = (null, default);
             _availableBytes += read.AvailableBytes;
             Part part = _parts[index] ??=
-                new Part(this, index) { Limit = parameters.Limit, KnownHighWatermark = parameters.KnownHighWatermark(read.Asked) };
+                new Part(this, index) { Limit = parameters.Limit, KnownHighWatermark = parameters.KnownHighWatermark(read.Requested) };
             if (!part.IsParked) Park(part);
         }
     }

@@ -8,8 +8,8 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 internal readonly record struct ReadBudget(int BytesMax, bool NeedsBatch)
 {
     /// <summary>What is left after the partitions before it have returned <paramref name="usedBytes"/>.</summary>
-    public static ReadBudget After(long usedBytes, FetchedPartition asked, in FetchParameters parameters) =>
-        new((int)Math.Clamp(parameters.BytesMax - usedBytes, 0, asked.BytesMax), NeedsBatch: usedBytes == 0);
+    public static ReadBudget After(long usedBytes, FetchedPartition requested, in FetchParameters parameters) =>
+        new((int)Math.Clamp(parameters.BytesMax - usedBytes, 0, requested.BytesMax), NeedsBatch: usedBytes == 0);
 
     public bool Allows(int bytes) => NeedsBatch || bytes <= BytesMax;
 }

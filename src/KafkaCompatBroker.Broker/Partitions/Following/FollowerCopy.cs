@@ -29,25 +29,25 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
     /// A fetch reports the replica's position to the leader, which may add it to the ISR. A replica that has all committed records is not
     /// throttled, because it would drop out of the ISR.
     /// </summary>
-    public override bool IsHeldBack =>
+    public override bool IsThrottled =>
         !Partition.IsReadyToFetch || (!_hasCaughtUp && Partition.Throttled.HasFlag(ThrottledRoles.Follower) && throttle.IsExceeded);
 
     /// <summary>Rejects all further changes, so that another object may follow for the same replica in the same epoch.</summary>
     public void Retire() => _isRetired = true;
 
     /// <summary>Creates a new object for the same replica and epoch, for another fetcher.</summary>
-    public FollowerCopy Again() => new(Partition, LeaderId, LeaderEpoch, throttle);
+    public FollowerCopy CloneForNewFetcher() => new(Partition, LeaderId, LeaderEpoch, throttle);
 
     /// <summary>Appends the leader's batches and applies its high watermark and log start offset.</summary>
     /// <returns>
     /// FENCED_LEADER_EPOCH if the replica no longer follows in this epoch. CORRUPT_MESSAGE also if the bytes contain no batch.
     /// </returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
-    public ErrorCode Append(FetchResponse.PartitionData answer, long nowMs, out string? reason)
+    public ErrorCode Append(FetchResponse.PartitionData response, long nowMs, out string? reason)
     {
-        ReadOnlyMemory<byte> batches = FollowerTruncation.UpToEpoch(answer.Records ?? default, LeaderEpoch);
+        ReadOnlyMemory<byte> batches = FollowerTruncation.UpToEpoch(response.Records ?? default, LeaderEpoch);
         // This broker will learn of the later epoch from the metadata log.
-        if (batches.IsEmpty && answer.Records is { IsEmpty: false })
+        if (batches.IsEmpty && response.Records is { IsEmpty: false })
         {
             reason = "All of it is of a later epoch.";
             return ErrorCode.UnknownLeaderEpoch;
@@ -55,12 +55,12 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
 
         string? message = null;
         ErrorCode error = Follow(
-            log => batches.IsEmpty ? ErrorCode.None : Append(log, batches, answer.LogStartOffset, nowMs, out message),
-            new LeaderOffsets(answer.HighWatermark, answer.LogStartOffset, batches.Length));
+            log => batches.IsEmpty ? ErrorCode.None : Append(log, batches, response.LogStartOffset, nowMs, out message),
+            new LeaderOffsets(response.HighWatermark, response.LogStartOffset, batches.Length));
         if (error == ErrorCode.None)
         {
             if (!batches.IsEmpty) Partition.Counts.Copied(batches.Length);
-            Lag = Math.Max(0, answer.HighWatermark - Partition.Log.LogEndOffset);
+            Lag = Math.Max(0, response.HighWatermark - Partition.Log.LogEndOffset);
             _hasCaughtUp = Lag == 0;
         }
 
@@ -87,11 +87,11 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
     /// <summary>Truncates or resets the log so that its end offset is within the leader's range of offsets.</summary>
     /// <returns>The same errors as <see cref="TruncateTo"/>.</returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
-    public ErrorCode MoveInside(long leaderStartOffset, long leaderEndOffset, long nowMs) => Follow(log =>
+    public ErrorCode TruncateToLeaderRange(long leaderStartOffset, long leaderEndOffset, long nowMs) => Follow(log =>
     {
         FollowerPosition before = new(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch);
-        long end = FollowerTruncation.EndInside(before, leaderStartOffset, leaderEndOffset, out bool startsAnew);
-        if (startsAnew)
+        long end = FollowerTruncation.EndInside(before, leaderStartOffset, leaderEndOffset, out bool truncatesFully);
+        if (truncatesFully)
             log.TruncateFullyAndStartAt(end, nowMs);
         else
             log.TruncateTo(end, nowMs);

@@ -17,13 +17,13 @@ public sealed class ReplicaFetchers
 {
     private readonly ClusterView _cluster;
     private readonly PeerListener _listener;
-    private readonly ReplicaFetchSite _site;
+    private readonly ReplicaFetcherContext _context;
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Directory, int Index), PeerConnections> _connections = [];
-    private readonly Dictionary<(int LeaderId, string Directory, int Index), ReplicaFetchLane> _lanes = [];
-    private readonly Dictionary<TopicIdPartition, (FollowerCopy Copy, ReplicaFetchLane Lane)> _followed = [];
+    private readonly Dictionary<(int LeaderId, string Directory, int Index), ReplicaFetcher> _fetchers = [];
+    private readonly Dictionary<TopicIdPartition, (FollowerCopy Copy, ReplicaFetcher Lane)> _followed = [];
     private readonly int _receiveBufferBytes;
-    private int _lanesPerLeader;
+    private int _fetchersPerLeader;
     private bool _isStopped;
 
     /// <param name="cluster">The leaders' endpoints, and this broker's configuration.</param>
@@ -37,7 +37,7 @@ public sealed class ReplicaFetchers
         _listener = listener;
         ConfigValues values = cluster.BrokerValues();
         _receiveBufferBytes = values.Int("replica.socket.receive.buffer.bytes");
-        _lanesPerLeader = values.Int("num.replica.fetchers");
+        _fetchersPerLeader = values.Int("num.replica.fetchers");
         FollowerLimits limits = new(
             cluster.NodeId,
             values.Int("replica.fetch.min.bytes"),
@@ -45,9 +45,9 @@ public sealed class ReplicaFetchers
             values.Int("replica.fetch.response.max.bytes"),
             values.Int("replica.fetch.wait.max.ms"),
             values.Int("replica.fetch.backoff.ms"));
-        _site = new(limits, TimeSpan.FromMilliseconds(values.Int("replica.socket.timeout.ms")), brokerEpoch, time, logger)
+        _context = new(limits, TimeSpan.FromMilliseconds(values.Int("replica.socket.timeout.ms")), brokerEpoch, time, logger)
         {
-            LostTouchWith = cluster.LostTouchWith,
+            LostTouchWith = cluster.OnLeaderDisconnected,
         };
     }
 
@@ -65,20 +65,20 @@ public sealed class ReplicaFetchers
 
             Unfollow(partition);
             FollowerCopy copy = new(partition, leaderId, leaderEpoch, throttle);
-            BrokerLog.Following(_site.Logger, partition.Name, leaderId, leaderEpoch, copy.Position.LogEndOffset);
+            BrokerLog.Following(_context.Logger, partition.Name, leaderId, leaderEpoch, copy.Position.LogEndOffset);
             Start(id, copy);
         }
     }
 
     /// <summary>Redistributes the replicas over a new number of fetchers for each leader.</summary>
-    public void Resize(int lanesPerLeader)
+    public void Resize(int fetchersPerLeader)
     {
         lock (_lock)
         {
-            if (_isStopped || lanesPerLeader == _lanesPerLeader)
+            if (_isStopped || fetchersPerLeader == _fetchersPerLeader)
                 return;
 
-            _lanesPerLeader = lanesPerLeader;
+            _fetchersPerLeader = fetchersPerLeader;
             foreach ((FollowerCopy copy, _) in _followed.Values.ToArray())
                 Relocate(copy.Partition);
         }
@@ -89,10 +89,10 @@ public sealed class ReplicaFetchers
     {
         lock (_lock)
         {
-            if (_isStopped || !_followed.TryGetValue(partition.Id, out var known) || LaneOf(known.Copy) == known.Lane)
+            if (_isStopped || !_followed.TryGetValue(partition.Id, out var known) || FetcherOf(known.Copy) == known.Lane)
                 return;
             Unfollow(partition);
-            Start(partition.Id, known.Copy.Again());
+            Start(partition.Id, known.Copy.CloneForNewFetcher());
         }
     }
 
@@ -110,7 +110,7 @@ public sealed class ReplicaFetchers
     }
 
     /// <summary>The replicas that are being fetched, each with its fetcher.</summary>
-    internal (FollowerCopy Copy, ReplicaFetchLane Lane)[] Followed()
+    internal (FollowerCopy Copy, ReplicaFetcher Lane)[] Followed()
     {
         lock (_lock)
             return [.. _followed.Values];
@@ -123,8 +123,8 @@ public sealed class ReplicaFetchers
         lock (_lock)
         {
             _isStopped = true;
-            foreach (ReplicaFetchLane lane in _lanes.Values)
-                stopping.Add(lane.StopAsync());
+            foreach (ReplicaFetcher fetcher in _fetchers.Values)
+                stopping.Add(fetcher.StopAsync());
             foreach (PeerConnections connection in _connections.Values)
                 connection.Dispose();
         }
@@ -134,18 +134,18 @@ public sealed class ReplicaFetchers
 
     private void Start(TopicIdPartition id, FollowerCopy copy)
     {
-        ReplicaFetchLane lane = LaneOf(copy);
-        _followed[id] = (copy, lane);
-        lane.Follow(copy);
+        ReplicaFetcher fetcher = FetcherOf(copy);
+        _followed[id] = (copy, fetcher);
+        fetcher.Follow(copy);
     }
 
-    private int IndexOf(TopicPartition name) => (int)((uint)((31 * JavaHash.Of(name.Topic)) + name.Partition) % (uint)_lanesPerLeader);
+    private int IndexOf(TopicPartition name) => (int)((uint)((31 * JavaHash.Of(name.Topic)) + name.Partition) % (uint)_fetchersPerLeader);
 
-    private ReplicaFetchLane LaneOf(FollowerCopy copy)
+    private ReplicaFetcher FetcherOf(FollowerCopy copy)
     {
         (string directory, int index) = (copy.Partition.Log.LogDirectory, IndexOf(copy.Partition.Name));
-        if (_lanes.TryGetValue((copy.LeaderId, directory, index), out ReplicaFetchLane? lane))
-            return lane;
+        if (_fetchers.TryGetValue((copy.LeaderId, directory, index), out ReplicaFetcher? fetcher))
+            return fetcher;
 
         if (!_connections.TryGetValue((directory, index), out PeerConnections? connections))
         {
@@ -153,6 +153,6 @@ public sealed class ReplicaFetchers
                 new PeerConnections(_listener, $"broker-{_cluster.NodeId}-fetcher-{index}", () => _cluster.Image, _receiveBufferBytes);
         }
 
-        return _lanes[(copy.LeaderId, directory, index)] = new ReplicaFetchLane(copy.LeaderId, connections, _site);
+        return _fetchers[(copy.LeaderId, directory, index)] = new ReplicaFetcher(copy.LeaderId, connections, _context);
     }
 }

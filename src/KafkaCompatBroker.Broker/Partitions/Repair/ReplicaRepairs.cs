@@ -18,7 +18,7 @@ internal sealed class ReplicaRepairs(
     private readonly CancellationTokenSource _stopping = new();
     private readonly Dictionary<TopicPartition, ReplicaRepair> _repairs = [];
     private Thread? _thread;
-    private bool _hasNews;
+    private bool _hasNewDamage;
     private bool _isStopped;
     private long _repairedCount;
 
@@ -46,7 +46,7 @@ internal sealed class ReplicaRepairs(
     {
         lock (_lock)
         {
-            _hasNews = true;
+            _hasNewDamage = true;
             if (_thread is not null || _isStopped) return;
             _thread = new Thread(Work) { IsBackground = true, Name = "repair" };
             _thread.Start();
@@ -80,8 +80,8 @@ internal sealed class ReplicaRepairs(
     {
         lock (_lock)
         {
-            bool hasWork = !_isStopped && (_hasNews || _repairs.Count > 0);
-            _hasNews = false;
+            bool hasWork = !_isStopped && (_hasNewDamage || _repairs.Count > 0);
+            _hasNewDamage = false;
             if (!hasWork) _thread = null;
             return hasWork;
         }

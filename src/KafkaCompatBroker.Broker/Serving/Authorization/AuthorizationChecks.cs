@@ -73,17 +73,18 @@ internal static class AuthorizationChecks
             ? Bits(context, AclResourceType.Cluster, AclNames.Cluster, ClusterOperations) : 0;
 
     /// <summary>Splits items into the authorized and the others. Each is checked once, and the order is kept.</summary>
-    public static (T[] Allowed, T[] Refused) Split<T>(T[] all, Func<T, bool> mayPass)
+    public static (T[] Allowed, T[] Refused) Split<T>(T[] all, Func<T, bool> isAuthorized)
     {
-        bool[] passes = [.. all.Select(mayPass)];
-        return Array.IndexOf(passes, false) < 0 ? (all, [])
-            : ([.. all.Where((_, at) => passes[at])], [.. all.Where((_, at) => !passes[at])]);
+        bool[] authorized = [.. all.Select(isAuthorized)];
+        return Array.IndexOf(authorized, false) < 0 ? (all, [])
+            : ([.. all.Where((_, at) => authorized[at])], [.. all.Where((_, at) => !authorized[at])]);
     }
 
     /// <summary>Splits items that can fail with different errors, and builds the error result for each rejected item.</summary>
-    public static (T[] Allowed, TAnswer[] Refusals) Split<T, TAnswer>(T[] all, Func<T, ErrorCode> judge, Func<T, ErrorCode, TAnswer> refuse)
+    public static (T[] Allowed, TAnswer[] Refusals) Split<T, TAnswer>(
+        T[] all, Func<T, ErrorCode> errorOf, Func<T, ErrorCode, TAnswer> refuse)
     {
-        ErrorCode[] codes = [.. all.Select(judge)];
+        ErrorCode[] codes = [.. all.Select(errorOf)];
         return Array.TrueForAll(codes, static code => code == ErrorCode.None) ? (all, [])
             : ([.. all.Where((_, at) => codes[at] == ErrorCode.None)],
                 [.. Enumerable.Range(0, all.Length).Where(at => codes[at] != ErrorCode.None).Select(at => refuse(all[at], codes[at]))]);
@@ -100,7 +101,7 @@ internal static class AuthorizationChecks
     {
         int bits = 0;
         foreach (AclOperation operation in operations)
-            if (context.Authorizer.Knows(context, operation, type, name)) bits |= 1 << (int)operation;
+            if (context.Authorizer.AllowsWithoutAudit(context, operation, type, name)) bits |= 1 << (int)operation;
         return bits;
     }
 

@@ -93,10 +93,10 @@ public sealed class Authorizer
     }
 
     /// <summary>Whether the client may perform the operation on at least one resource of the type.</summary>
-    public bool AllowsSomewhere(RequestContext context, AclOperation operation, AclResourceType type)
+    public bool AllowsAnyResource(RequestContext context, AclOperation operation, AclResourceType type)
     {
         if (_rules is null) return true;
-        bool isAllowed = MayDecide(_rules, context) && _rules.IsAllowedSomewhere(
+        bool isAllowed = MayDecide(_rules, context) && _rules.IsAllowedForAnyResource(
             _publisher!.Image.AclIndex, context.Principal.Text, context.ClientAddress, operation, type);
         AclVerdict verdict = new(isAllowed, isAllowed ? "MatchingAcl" : "DefaultDeny", null);
         Write(isAllowed ? LogLevel.Debug : LogLevel.Information, context, verdict, operation, type, AclNames.Wildcard, 1);
@@ -104,7 +104,7 @@ public sealed class Authorizer
     }
 
     /// <summary>Authorizes and logs only at TRACE; used to compute authorized operations.</summary>
-    public bool Knows(RequestContext context, AclOperation operation, AclResourceType type, string name)
+    public bool AllowsWithoutAudit(RequestContext context, AclOperation operation, AclResourceType type, string name)
     {
         if (_rules is null) return true;
         AclVerdict verdict = Decide(_rules, context, operation, type, name);
@@ -132,9 +132,9 @@ public sealed class Authorizer
         int references)
     {
         if (_audit is not { } audit || !audit.IsEnabled(level)) return;
-        (string asked, string answer) = (AclNames.Of(operation), verdict.IsAllowed ? "Allowed" : "Denied");
+        (string operationName, string response) = (AclNames.Of(operation), verdict.IsAllowed ? "Allowed" : "Denied");
         (string resource, string reason) = ($"{type}:LITERAL:{name}", verdict.Reason);
         (string principal, string host) = (context.Principal.Text, context.ClientHost);
-        BrokerLog.Audited(audit, level, principal, answer, asked, host, resource, context.ApiKey, references, reason);
+        BrokerLog.Audited(audit, level, principal, response, operationName, host, resource, context.ApiKey, references, reason);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
 {
     private readonly long _startedTicks = Stopwatch.GetTimestamp();
     private long _waitingTicks;
-    private long _answeredTicks;
+    private long _responseReadyTicks;
     private long _sendingTicks;
     private long _sentTicks;
     private ApiMeasures? _measures;
@@ -24,27 +24,27 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
 
     private long ArrivedTicks => arrivedTicks == 0 ? _startedTicks : Math.Min(arrivedTicks, _startedTicks);
 
-    private long HandledTicks => _waitingTicks == 0 ? _answeredTicks : _waitingTicks;
+    private long HandledTicks => _waitingTicks == 0 ? _responseReadyTicks : _waitingTicks;
 
     /// <summary>The duration of a stage; valid once the response is sent.</summary>
     public TimeSpan this[RequestStage stage] => stage switch
     {
         RequestStage.Queue => Stopwatch.GetElapsedTime(ArrivedTicks, _startedTicks),
         RequestStage.Local => Stopwatch.GetElapsedTime(_startedTicks, HandledTicks),
-        RequestStage.Remote => Stopwatch.GetElapsedTime(HandledTicks, _answeredTicks),
-        RequestStage.ResponseQueue => Stopwatch.GetElapsedTime(_answeredTicks, _sendingTicks),
+        RequestStage.Remote => Stopwatch.GetElapsedTime(HandledTicks, _responseReadyTicks),
+        RequestStage.ResponseQueue => Stopwatch.GetElapsedTime(_responseReadyTicks, _sendingTicks),
         RequestStage.ResponseSend => Stopwatch.GetElapsedTime(_sendingTicks, _sentTicks),
         RequestStage.Total => Stopwatch.GetElapsedTime(ArrivedTicks, _sentTicks),
         _ => TimeSpan.FromMilliseconds(_context?.Quota?.ThrottleMs ?? 0),
     };
 
     /// <summary>Marks that the handler has started to wait.</summary>
-    public void Waits() => _waitingTicks = Stopwatch.GetTimestamp();
+    public void MarkWaiting() => _waitingTicks = Stopwatch.GetTimestamp();
 
     /// <summary>Marks that the response is ready, and sets the metrics that will receive the times.</summary>
-    public void Answered(ApiMeasures measures, RequestContext context, IMessage? response)
+    public void MarkResponseReady(ApiMeasures measures, RequestContext context, IMessage? response)
     {
-        _answeredTicks = Stopwatch.GetTimestamp();
+        _responseReadyTicks = Stopwatch.GetTimestamp();
         (_measures, _context) = (measures, context);
         if (trace is not null && response is IErrorResponse answer)
             answer.CountErrors(this);
@@ -60,13 +60,13 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
 
         _sentTicks = Stopwatch.GetTimestamp();
         _measures!.Add(this, weight);
-        trace?.Tell(_context!, this);
+        trace?.Report(_context!, this);
     }
 
     /// <summary>Ends the timing of a request that has no response.</summary>
-    public void EndWithoutAnswer()
+    public void EndWithoutResponse()
     {
-        _sendingTicks = _answeredTicks;
+        _sendingTicks = _responseReadyTicks;
         OnSent();
     }
 

@@ -24,7 +24,7 @@ internal sealed class RequestTrace(ActivitySource spans, TimeSpan? slow, TimePro
     /// <summary>Whether any tracing is enabled; every request is timed then.</summary>
     public bool IsOn => slow is not null || spans.HasListeners() || logger.IsEnabled(LogLevel.Debug);
 
-    public void Tell(RequestContext request, RequestTiming timing)
+    public void Report(RequestContext request, RequestTiming timing)
     {
         TimeSpan total = timing[RequestStage.Total];
         using Activity? span = spans.HasListeners() ? Begin(request, timing) : null;

@@ -56,7 +56,7 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
 
     private ClientLimits LimitsOf(QuotaTerm term, ClientSession session, string? clientId)
     {
-        if (session.Limits is { } known && known.HoldsFor(term, session.Principal, clientId)) return known;
+        if (session.Limits is { } known && known.IsValidFor(term, session.Principal, clientId)) return known;
         var byKind = new ClientLimit?[Enum.GetValues<QuotaKind>().Length];
         foreach (QuotaKind kind in Enum.GetValues<QuotaKind>())
         {

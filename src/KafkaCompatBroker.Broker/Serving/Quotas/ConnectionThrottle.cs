@@ -10,7 +10,7 @@ internal sealed class ConnectionThrottle(Connection connection, TimerQueue timer
 {
     private readonly Lock _gate = new();
     private long _untilMs;
-    private bool _isOver;
+    private bool _isClosed;
 
     /// <summary>Starts no further request during the throttle time. Call this before the response is sent.</summary>
     public void Mute(int throttleMs)
@@ -18,7 +18,7 @@ internal sealed class ConnectionThrottle(Connection connection, TimerQueue timer
         lock (_gate)
         {
             long untilMs = timers.NowMs + throttleMs;
-            if (_isOver || untilMs <= _untilMs) return;
+            if (_isClosed || untilMs <= _untilMs) return;
             _untilMs = untilMs;
             timers.Cancel(this);
             timers.Add(this, throttleMs);
@@ -31,7 +31,7 @@ internal sealed class ConnectionThrottle(Connection connection, TimerQueue timer
     {
         lock (_gate)
         {
-            _isOver = true;
+            _isClosed = true;
             timers.Cancel(this);
         }
     }
@@ -41,7 +41,7 @@ internal sealed class ConnectionThrottle(Connection connection, TimerQueue timer
         lock (_gate)
         {
             // The throttle may have been extended after this timer fired.
-            if (!_isOver && timers.NowMs >= _untilMs) connection.Unmute();
+            if (!_isClosed && timers.NowMs >= _untilMs) connection.Unmute();
         }
     }
 }

@@ -19,7 +19,7 @@ public sealed class RequestQuota
     private readonly int _requestBytes;
     private readonly long _startedTicks;
     private TimeSpan? _served;
-    private long _answeringTicks;
+    private long _respondingTicks;
     private int _throttleMs;
     private bool _isTimeCharged;
 
@@ -46,22 +46,22 @@ public sealed class RequestQuota
     public void Pause() => _served = _quotas.Time.GetElapsedTime(_startedTicks);
 
     /// <summary>Charges a fetch's bytes and time. If the client is throttled, the bytes are not counted and must not be sent.</summary>
-    /// <param name="answerBytes">Size of the response.</param>
+    /// <param name="responseBytes">Size of the response.</param>
     /// <returns>Whether the client is throttled.</returns>
-    public bool IsFetchThrottled(int answerBytes)
+    public bool IsFetchThrottled(int responseBytes)
     {
         ChargeTime();
         if (_limits[QuotaKind.Fetch] is not { } limit) return _throttleMs > 0;
         long nowMs = _quotas.NowMs;
-        _throttleMs = Math.Max(_throttleMs, limit.Usage.Charge(answerBytes, limit.PerSecond, nowMs));
-        if (_throttleMs > 0) limit.Usage.Note(-answerBytes, nowMs);
+        _throttleMs = Math.Max(_throttleMs, limit.Usage.Charge(responseBytes, limit.PerSecond, nowMs));
+        if (_throttleMs > 0) limit.Usage.Note(-responseBytes, nowMs);
         return _throttleMs > 0;
     }
 
     /// <summary>Charges records that are sent regardless of the quota, because they are already acquired for the client.</summary>
-    public void ChargeDelivered(int answerBytes)
+    public void ChargeDelivered(int responseBytes)
     {
-        if (_limits[QuotaKind.Fetch] is { } limit) _throttleMs = limit.Usage.Charge(answerBytes, limit.PerSecond, _quotas.NowMs);
+        if (_limits[QuotaKind.Fetch] is { } limit) _throttleMs = limit.Usage.Charge(responseBytes, limit.PerSecond, _quotas.NowMs);
     }
 
     /// <summary>The controller mutation quota of this request; null if there is none.</summary>
@@ -97,16 +97,16 @@ public sealed class RequestQuota
     /// <summary>Called when the response has been handed to the connection.</summary>
     internal void Sent()
     {
-        if (_answeringTicks != 0 && _limits[QuotaKind.Request] is { } limit)
-            limit.Usage.Note(_quotas.Time.GetElapsedTime(_answeringTicks).TotalSeconds * Percent, _quotas.NowMs);
+        if (_respondingTicks != 0 && _limits[QuotaKind.Request] is { } limit)
+            limit.Usage.Note(_quotas.Time.GetElapsedTime(_respondingTicks).TotalSeconds * Percent, _quotas.NowMs);
     }
 
     private void ChargeTime()
     {
         if (_isTimeCharged || _limits[QuotaKind.Request] is not { } limit) return;
         _isTimeCharged = true;
-        _answeringTicks = _quotas.Time.GetTimestamp();
-        TimeSpan served = _served ?? _quotas.Time.GetElapsedTime(_startedTicks, _answeringTicks);
+        _respondingTicks = _quotas.Time.GetTimestamp();
+        TimeSpan served = _served ?? _quotas.Time.GetElapsedTime(_startedTicks, _respondingTicks);
         int throttleMs = limit.Usage.Charge(served.TotalSeconds * Percent, limit.PerSecond, _quotas.NowMs);
         _throttleMs = Math.Max(_throttleMs, (int)Math.Min(throttleMs, _quotas.RateWindows.RequestThrottleMsMax));
     }

@@ -12,7 +12,7 @@ internal sealed class UniformBalancing
     /// <summary>Maximum number of passes over the topics; a few are enough in practice.</summary>
     private const int PassesMax = 16;
 
-    private const int Nobody = -1;
+    private const int NoOwner = -1;
 
     private readonly AssignorMember[] _members;
     private readonly int[] _loads;
@@ -31,7 +31,7 @@ internal sealed class UniformBalancing
                 {
                     _subscribers.Add(topic, list = []);
                     int[] owners = new int[partitionCount(topic)];
-                    Array.Fill(owners, Nobody);
+                    Array.Fill(owners, NoOwner);
                     _owners.Add(topic, owners);
                 }
 
@@ -68,7 +68,7 @@ internal sealed class UniformBalancing
                 int[] owners = _owners[topic];
                 foreach (int partition in partitions)
                 {
-                    if (partition >= owners.Length || owners[partition] != Nobody) continue;
+                    if (partition >= owners.Length || owners[partition] != NoOwner) continue;
                     owners[partition] = member;
                     _loads[member]++;
                 }
@@ -79,11 +79,11 @@ internal sealed class UniformBalancing
     private void Fill(Uuid topic)
     {
         int[] owners = _owners[topic];
-        if (!owners.Contains(Nobody)) return;
+        if (!owners.Contains(NoOwner)) return;
         SortedSet<(int Load, int Member)> byLoad = [.. _subscribers[topic].Select(member => (_loads[member], member))];
         for (int partition = 0; partition < owners.Length; partition++)
         {
-            if (owners[partition] != Nobody) continue;
+            if (owners[partition] != NoOwner) continue;
             (int load, int member) = byLoad.Min;
             byLoad.Remove((load, member));
             byLoad.Add((load + 1, member));

@@ -59,7 +59,7 @@ internal sealed class ClassicGroup : Group
 
     private bool IsOfConsumers => Type == SubscribedTopics.ConsumerProtocolType;
 
-    public void Become(ClassicGroupState state, long nowWallClockMs)
+    public void TransitionTo(ClassicGroupState state, long nowWallClockMs)
     {
         (PreviousState, State) = (State, state);
         StateSinceMs = nowWallClockMs;
@@ -71,7 +71,7 @@ internal sealed class ClassicGroup : Group
         Generation++;
         ProtocolName = Members.Count > 0 ? Members.SelectProtocol() : null;
         _subscribedTopics = IsOfConsumers ? SubscribedTopics.Of(Members.All, ProtocolName) : null;
-        Become(Members.Count > 0 ? ClassicGroupState.CompletingRebalance : ClassicGroupState.Empty, nowWallClockMs);
+        TransitionTo(Members.Count > 0 ? ClassicGroupState.CompletingRebalance : ClassicGroupState.Empty, nowWallClockMs);
     }
 
     /// <summary>Validates the sender's member id and group instance id (KIP-345). Returns the error, or None.</summary>
@@ -177,7 +177,7 @@ internal sealed class ClassicGroup : Group
             Members.Add(ClassicGroupRecords.Member(stored, value.Protocol ?? ""));
         }
 
-        Members.Lead(value.Leader);
+        Members.SetLeader(value.Leader);
         _subscribedTopics = IsOfConsumers ? SubscribedTopics.Of(Members.All, ProtocolName) : null;
     }
 
@@ -193,7 +193,7 @@ internal sealed class ClassicGroup : Group
     /// <inheritdoc/>
     public override void Unload(ShardStep step, ErrorCode error)
     {
-        foreach (ClassicMember member in Members.All) Rebalance.AnswerWaiting(step, member, error, error);
+        foreach (ClassicMember member in Members.All) Rebalance.FailPendingRequests(step, member, error, error);
         Forget();
     }
 
@@ -219,7 +219,7 @@ internal sealed class ClassicGroup : Group
             if (State == ClassicGroupState.PreparingRebalance) error = ErrorCode.RebalanceInProgress;
         }
 
-        step.Answer(reply, new HeartbeatResponse { ErrorCode = error });
+        step.Respond(reply, new HeartbeatResponse { ErrorCode = error });
     }
 
     /// <inheritdoc/>

@@ -29,7 +29,7 @@ internal static class ClassicJoin
         if (!HasRoomFor(group, memberId))
         {
             if (group.Members.TryFind(memberId, out ClassicMember? surplus)) group.Rebalance.Remove(step, surplus);
-            group.Members.DropExpected(memberId);
+            group.Members.RemovePending(memberId);
             Refuse(step, join, "", ErrorCode.GroupMaxSizeReached);
             return;
         }
@@ -45,7 +45,7 @@ internal static class ClassicJoin
     }
 
     /// <summary>A JoinGroup error response.</summary>
-    public static JoinGroupResponse Refusal(short apiVersion, string memberId, ErrorCode error) => new()
+    public static JoinGroupResponse ErrorResponse(short apiVersion, string memberId, ErrorCode error) => new()
     {
         ErrorCode = error,
         MemberId = memberId,
@@ -69,12 +69,12 @@ internal static class ClassicJoin
         string memberId = $"{request.GroupInstanceId ?? client.ClientId}-{MemberIds.Hyphenated(group.Table.NewId())}";
         if (request.GroupInstanceId is null && client.ApiVersion >= FirstVersionWithRequiredMemberId)
         {
-            group.Rebalance.Expect(step, memberId, request.SessionTimeoutMs);
+            group.Rebalance.AddPendingMember(step, memberId, request.SessionTimeoutMs);
             Refuse(step, join, memberId, ErrorCode.MemberIdRequired);
         }
         else if (request.GroupInstanceId is not null && group.Members.OfInstance(request.GroupInstanceId) is { } old)
         {
-            Succeed(group, step, old, memberId, request, join);
+            ReplaceStaticMember(group, step, old, memberId, request, join);
         }
         else
         {
@@ -86,7 +86,7 @@ internal static class ClassicJoin
         ClassicGroup group, ShardStep step, GroupClient client, JoinGroupRequest request, ClassicMember.JoinWait join)
     {
         string memberId = request.MemberId;
-        if (group.Members.IsExpected(memberId))
+        if (group.Members.IsPending(memberId))
         {
             // Only dynamic members get MEMBER_ID_REQUIRED, so only they can be pending.
             if (request.GroupInstanceId is null) Add(group, step, client, memberId, request, join);
@@ -113,14 +113,14 @@ internal static class ClassicJoin
         };
         if (isUpToDate)
         {
-            step.Answer(join.Reply, Joined(group, member, join.ApiVersion));
+            step.Respond(join.Reply, Joined(group, member, join.ApiVersion));
             return;
         }
 
         Supersede(step, group, member);
         member.RebalanceTimeoutMs = RebalanceTimeoutMs(request, join.ApiVersion);
         member.SessionTimeoutMs = request.SessionTimeoutMs;
-        group.Members.Offer(member, ProtocolsOf(request));
+        group.Members.SetProtocols(member, ProtocolsOf(request));
         group.Members.Await(member, join);
         group.Rebalance.PrepareOrComplete(step, ReasonOf($"member {memberId} rejoined", request));
     }
@@ -144,10 +144,10 @@ internal static class ClassicJoin
     }
 
     /// <summary>A static member has started again: it gets a new id, and the old one is fenced (KIP-345).</summary>
-    private static void Succeed(
+    private static void ReplaceStaticMember(
         ClassicGroup group, ShardStep step, ClassicMember old, string memberId, JoinGroupRequest request, ClassicMember.JoinWait join)
     {
-        group.Rebalance.AnswerWaiting(step, old, ErrorCode.FencedInstanceId, ErrorCode.FencedInstanceId);
+        group.Rebalance.FailPendingRequests(step, old, ErrorCode.FencedInstanceId, ErrorCode.FencedInstanceId);
         group.Rebalance.SyncArrived(old.MemberId);
         var successor = new ClassicMember(memberId, old.InstanceId, old.ClientId, old.ClientHost)
         {
@@ -161,7 +161,7 @@ internal static class ClassicJoin
             // No rebalance is needed: the member keeps its predecessor's assignment.
             group.WriteReplaced(step, old, successor);
             group.Rebalance.RenewSession(step, successor);
-            step.Answer(join.Reply, Succeeded(group, old, successor, join.ApiVersion));
+            step.Respond(join.Reply, ReplacementResponse(group, old, successor, join.ApiVersion));
             return;
         }
 
@@ -174,7 +174,7 @@ internal static class ClassicJoin
     private static string ReasonOf(string what, JoinGroupRequest request) =>
         string.IsNullOrEmpty(request.Reason) ? what : $"{what}; client reason: {request.Reason}";
 
-    private static JoinGroupResponse Succeeded(ClassicGroup group, ClassicMember old, ClassicMember successor, short apiVersion)
+    private static JoinGroupResponse ReplacementResponse(ClassicGroup group, ClassicMember old, ClassicMember successor, short apiVersion)
     {
         bool wasLeader = group.Members.IsLeader(old.MemberId);
         bool skips = apiVersion >= FirstVersionWithSkippedAssignment;
@@ -223,7 +223,7 @@ internal static class ClassicJoin
     }
 
     private static void Refuse(ShardStep step, ClassicMember.JoinWait join, string memberId, ErrorCode error) =>
-        step.Answer(join.Reply, Refusal(join.ApiVersion, memberId, error));
+        step.Respond(join.Reply, ErrorResponse(join.ApiVersion, memberId, error));
 
     /// <summary>Version 0 uses the session timeout as the rebalance timeout.</summary>
     private static int RebalanceTimeoutMs(JoinGroupRequest request, short apiVersion) =>

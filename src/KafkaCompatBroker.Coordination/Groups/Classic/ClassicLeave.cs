@@ -18,7 +18,7 @@ internal static class ClassicLeave
             .Select(static one => $"{one.First.GroupInstanceId ?? one.First.MemberId} (client reason: {one.First.Reason ?? "none"})")];
         if (!group.IsEmpty && left.Length > 0)
             group.Rebalance.PrepareOrComplete(step, $"explicit LeaveGroup of {string.Join(", ", left)}");
-        step.Answer(reply, new LeaveGroupResponse { Members = members });
+        step.Respond(reply, new LeaveGroupResponse { Members = members });
     }
 
     private static ErrorCode Remove(ClassicGroup group, ShardStep step, LeaveGroupRequest.MemberIdentity identity)
@@ -30,7 +30,7 @@ internal static class ClassicLeave
         }
         else
         {
-            if (group.Members.DropExpected(identity.MemberId)) return ErrorCode.None;
+            if (group.Members.RemovePending(identity.MemberId)) return ErrorCode.None;
             ErrorCode error = group.CheckMember(identity.MemberId, identity.GroupInstanceId);
             if (error != ErrorCode.None) return error;
             group.Members.TryFind(identity.MemberId, out member);

@@ -45,7 +45,7 @@ internal sealed class ClassicMember(string memberId, string? instanceId, string 
     public Deadline? Session { get; set; }
 
     /// <summary>A member with a pending request counts as alive.</summary>
-    public bool IsHeard => !IsNew && (Join is not null || Sync is not null);
+    public bool IsAliveByPendingRequest => !IsNew && (Join is not null || Sync is not null);
 
     public byte[] MetadataFor(string? protocolName)
     {

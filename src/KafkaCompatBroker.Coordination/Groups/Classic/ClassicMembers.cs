@@ -11,7 +11,7 @@ internal sealed class ClassicMembers
     private readonly Dictionary<string, ClassicMember> _byId = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ClassicMember> _byInstance = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _offers = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, Deadline> _expected = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Deadline> _pending = new(StringComparer.Ordinal);
 
     public int Count => _byId.Count;
 
@@ -25,7 +25,7 @@ internal sealed class ClassicMembers
     /// <summary>
     /// True when every member has joined and no pending member, which was given an id but has not joined with it, is left.
     /// </summary>
-    public bool HaveAllJoined => JoinedCount == Count && _expected.Count == 0;
+    public bool HaveAllJoined => JoinedCount == Count && _pending.Count == 0;
 
     /// <summary>The largest rebalance timeout among the members.</summary>
     public int RebalanceTimeoutMs => _byId.Count == 0 ? 0 : Math.Max(0, _byId.Values.Max(member => member.RebalanceTimeoutMs));
@@ -43,7 +43,7 @@ internal sealed class ClassicMembers
         LeaderId ??= member.MemberId;
         CountOffers(member, 1);
         if (member.Join is not null) JoinedCount++;
-        DropExpected(member.MemberId);
+        RemovePending(member.MemberId);
     }
 
     /// <summary>Removes a member, which must have no pending request. If it was the leader, another member takes over.</summary>
@@ -69,17 +69,17 @@ internal sealed class ClassicMembers
     public void Clear()
     {
         foreach (ClassicMember member in _byId.Values) member.Session?.Cancel();
-        foreach (Deadline deadline in _expected.Values) deadline.Cancel();
+        foreach (Deadline deadline in _pending.Values) deadline.Cancel();
         _byId.Clear();
         _byInstance.Clear();
         _offers.Clear();
-        _expected.Clear();
+        _pending.Clear();
         LeaderId = null;
         JoinedCount = 0;
     }
 
     /// <summary>Sets the leader from a record.</summary>
-    public void Lead(string? memberId)
+    public void SetLeader(string? memberId)
     {
         if (memberId is not null && _byId.ContainsKey(memberId)) LeaderId = memberId;
     }
@@ -104,7 +104,7 @@ internal sealed class ClassicMembers
     }
 
     /// <summary>Replaces a member's supported protocols.</summary>
-    public void Offer(ClassicMember member, IReadOnlyList<ClassicProtocol> protocols)
+    public void SetProtocols(ClassicMember member, IReadOnlyList<ClassicProtocol> protocols)
     {
         CountOffers(member, -1);
         member.Protocols = protocols;
@@ -125,13 +125,13 @@ internal sealed class ClassicMembers
         SelectProtocol([.. _byId.Values.Select(member => member == old ? successor : member)]);
 
     /// <summary>Adds a pending member: it was given a member id and must join with it before the deadline.</summary>
-    public void Expect(string memberId, Deadline deadline) => _expected.Add(memberId, deadline);
+    public void AddPending(string memberId, Deadline deadline) => _pending.Add(memberId, deadline);
 
-    public bool IsExpected(string memberId) => _expected.ContainsKey(memberId);
+    public bool IsPending(string memberId) => _pending.ContainsKey(memberId);
 
-    public bool DropExpected(string memberId)
+    public bool RemovePending(string memberId)
     {
-        if (!_expected.Remove(memberId, out Deadline? deadline)) return false;
+        if (!_pending.Remove(memberId, out Deadline? deadline)) return false;
         deadline.Cancel();
         return true;
     }

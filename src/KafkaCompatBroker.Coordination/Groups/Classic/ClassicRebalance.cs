@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Coordination.Groups.Classic;
 /// </summary>
 internal sealed class ClassicRebalance(ClassicGroup group)
 {
-    private readonly HashSet<string> _syncsOwed = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _pendingSyncs = new(StringComparer.Ordinal);
     private Deadline? _joinDeadline;
     private Deadline? _syncDeadline;
 
@@ -32,12 +32,12 @@ internal sealed class ClassicRebalance(ClassicGroup group)
     /// <param name="reason">The reason, for the log message.</param>
     public void Prepare(ShardStep step, string reason)
     {
-        step.Then(new RebalanceBegan(group.GroupId, group.Generation, reason));
+        step.AddEffect(new RebalanceBegan(group.GroupId, group.Generation, reason));
         if (group.State == ClassicGroupState.CompletingRebalance) AbandonGeneration(step);
         StopWaitingForSyncs();
 
         bool isFirst = group.IsEmpty;
-        group.Become(ClassicGroupState.PreparingRebalance, step.WallClockMs);
+        group.TransitionTo(ClassicGroupState.PreparingRebalance, step.WallClockMs);
         if (isFirst)
         {
             int delayMs = group.Table.Settings.InitialRebalanceDelayMs;
@@ -70,8 +70,8 @@ internal sealed class ClassicRebalance(ClassicGroup group)
     /// <summary>The member has sent its SyncGroup.</summary>
     public void SyncArrived(string memberId)
     {
-        _syncsOwed.Remove(memberId);
-        if (_syncsOwed.Count == 0) _syncDeadline?.Cancel();
+        _pendingSyncs.Remove(memberId);
+        if (_pendingSyncs.Count == 0) _syncDeadline?.Cancel();
     }
 
     /// <summary>Restarts the member's session timeout.</summary>
@@ -85,39 +85,39 @@ internal sealed class ClassicRebalance(ClassicGroup group)
     }
 
     /// <summary>Adds a pending member, which must join with its new member id within the session timeout.</summary>
-    public void Expect(ShardStep step, string memberId, int sessionTimeoutMs)
+    public void AddPendingMember(ShardStep step, string memberId, int sessionTimeoutMs)
     {
         Deadline deadline = group.Table.Deadlines.Make(expired =>
         {
-            Members.DropExpected(memberId);
+            Members.RemovePending(memberId);
             CompleteIfAllJoined(expired);
         });
         deadline.Set(step.NowMs + sessionTimeoutMs);
-        Members.Expect(memberId, deadline);
+        Members.AddPending(memberId, deadline);
     }
 
     /// <summary>Removes a member. Its pending requests get an error, which makes a live client rejoin.</summary>
     public void Remove(ShardStep step, ClassicMember member)
     {
-        AnswerWaiting(step, member, ErrorCode.UnknownMemberId, ErrorCode.UnknownMemberId);
-        _syncsOwed.Remove(member.MemberId);
+        FailPendingRequests(step, member, ErrorCode.UnknownMemberId, ErrorCode.UnknownMemberId);
+        _pendingSyncs.Remove(member.MemberId);
         Members.Remove(member);
     }
 
     /// <summary>Completes a member's pending JoinGroup and SyncGroup requests with errors.</summary>
-    public void AnswerWaiting(ShardStep step, ClassicMember member, ErrorCode joinError, ErrorCode syncError)
+    public void FailPendingRequests(ShardStep step, ClassicMember member, ErrorCode joinError, ErrorCode syncError)
     {
         if (member.Join is { } join)
         {
             Members.Await(member, null);
             string memberId = joinError == ErrorCode.UnknownMemberId ? "" : member.MemberId;
-            step.Answer(join.Reply, ClassicJoin.Refusal(join.ApiVersion, memberId, joinError));
+            step.Respond(join.Reply, ClassicJoin.ErrorResponse(join.ApiVersion, memberId, joinError));
         }
 
         if (member.Sync is { } sync)
         {
             member.Sync = null;
-            step.Answer(sync, new SyncGroupResponse { ErrorCode = syncError });
+            step.Respond(sync, new SyncGroupResponse { ErrorCode = syncError });
         }
     }
 
@@ -159,8 +159,8 @@ internal sealed class ClassicRebalance(ClassicGroup group)
         }
 
         group.StartGeneration(step.WallClockMs);
-        step.Then(new RebalanceEnded(group.GroupId, group.Generation, Members.Count));
-        _syncsOwed.Clear();
+        step.AddEffect(new RebalanceEnded(group.GroupId, group.Generation, Members.Count));
+        _pendingSyncs.Clear();
         if (Members.Count == 0)
         {
             group.Write(step);
@@ -172,12 +172,12 @@ internal sealed class ClassicRebalance(ClassicGroup group)
             if (member.Join is { } join)
             {
                 Members.Await(member, null);
-                step.Answer(join.Reply, ClassicJoin.Joined(group, member, join.ApiVersion));
+                step.Respond(join.Reply, ClassicJoin.Joined(group, member, join.ApiVersion));
             }
 
             RenewSession(step, member);
             member.IsNew = false;
-            _syncsOwed.Add(member.MemberId);
+            _pendingSyncs.Add(member.MemberId);
         }
 
         _syncDeadline ??= group.Table.Deadlines.Make(SyncDeadlineReached);
@@ -187,9 +187,9 @@ internal sealed class ClassicRebalance(ClassicGroup group)
     /// <summary>Removes the members that got a JoinGroup response but did not send SyncGroup in time.</summary>
     private void SyncDeadlineReached(ShardStep step)
     {
-        if (_syncsOwed.Count == 0) return;
-        string reason = $"members did not send SyncGroup in time: {string.Join(", ", _syncsOwed)}";
-        foreach (string memberId in _syncsOwed.ToArray())
+        if (_pendingSyncs.Count == 0) return;
+        string reason = $"members did not send SyncGroup in time: {string.Join(", ", _pendingSyncs)}";
+        foreach (string memberId in _pendingSyncs.ToArray())
         {
             if (Members.TryFind(memberId, out ClassicMember? member)) Remove(step, member);
         }
@@ -200,8 +200,8 @@ internal sealed class ClassicRebalance(ClassicGroup group)
     private void ExpireSession(ShardStep step, ClassicMember member)
     {
         bool isPresent = Members.TryFind(member.MemberId, out ClassicMember? present) && present == member;
-        if (!isPresent || member.IsHeard) return;
-        step.Then(new MemberFailed(group.GroupId, member.MemberId));
+        if (!isPresent || member.IsAliveByPendingRequest) return;
+        step.AddEffect(new MemberFailed(group.GroupId, member.MemberId));
         Remove(step, member);
         if (group.State == ClassicGroupState.PreparingRebalance)
         {
@@ -221,14 +221,14 @@ internal sealed class ClassicRebalance(ClassicGroup group)
             member.Assignment = [];
             if (member.Sync is not { } sync) continue;
             member.Sync = null;
-            step.Answer(sync, new SyncGroupResponse { ErrorCode = ErrorCode.RebalanceInProgress });
+            step.Respond(sync, new SyncGroupResponse { ErrorCode = ErrorCode.RebalanceInProgress });
             RenewSession(step, member);
         }
     }
 
     private void StopWaitingForSyncs()
     {
-        _syncsOwed.Clear();
+        _pendingSyncs.Clear();
         _syncDeadline?.Cancel();
     }
 

@@ -43,7 +43,7 @@ internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext con
             : ErrorCode.None;
         if (error != ErrorCode.None)
         {
-            step.Answer(reply, ClassicJoin.Refusal(client.ApiVersion, "", error));
+            step.Respond(reply, ClassicJoin.ErrorResponse(client.ApiVersion, "", error));
         }
         else if (table.TryFind(request.GroupId, out Group? group) && group is ClassicGroup classic)
         {
@@ -55,16 +55,16 @@ internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext con
         }
         else if (group is not (null or { Kind: GroupKind.Consumer or GroupKind.Streams, IsEmpty: true }))
         {
-            step.Answer(reply, new JoinGroupResponse { ErrorCode = ErrorCode.InconsistentGroupProtocol });
+            step.Respond(reply, new JoinGroupResponse { ErrorCode = ErrorCode.InconsistentGroupProtocol });
         }
         else if (request.MemberId.Length > 0)
         {
-            step.Answer(reply, ClassicJoin.Refusal(client.ApiVersion, request.MemberId, ErrorCode.UnknownMemberId));
+            step.Respond(reply, ClassicJoin.ErrorResponse(client.ApiVersion, request.MemberId, ErrorCode.UnknownMemberId));
         }
         else if (request.Protocols.Length == 0 || request.ProtocolType.Length == 0)
         {
             // Unlike Kafka, this does not create the group.
-            step.Answer(reply, ClassicJoin.Refusal(client.ApiVersion, "", ErrorCode.InconsistentGroupProtocol));
+            step.Respond(reply, ClassicJoin.ErrorResponse(client.ApiVersion, "", ErrorCode.InconsistentGroupProtocol));
         }
         else
         {
@@ -76,17 +76,17 @@ internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext con
     {
         bool lacksProtocol = client.ApiVersion >= FirstSyncVersionWithProtocol
             && (request.ProtocolType is null || request.ProtocolName is null);
-        if (lacksProtocol) step.Answer(reply, new SyncGroupResponse { ErrorCode = ErrorCode.InconsistentGroupProtocol });
-        else if (request.GroupId.Length == 0) step.Answer(reply, new SyncGroupResponse { ErrorCode = ErrorCode.InvalidGroupId });
+        if (lacksProtocol) step.Respond(reply, new SyncGroupResponse { ErrorCode = ErrorCode.InconsistentGroupProtocol });
+        else if (request.GroupId.Length == 0) step.Respond(reply, new SyncGroupResponse { ErrorCode = ErrorCode.InvalidGroupId });
         else if (table.TryFind(request.GroupId, out Group? group)) group.SyncGroup(step, client, request, reply);
-        else step.Answer(reply, new SyncGroupResponse { ErrorCode = ErrorCode.UnknownMemberId });
+        else step.Respond(reply, new SyncGroupResponse { ErrorCode = ErrorCode.UnknownMemberId });
     }
 
     public void Heartbeat(ShardStep step, GroupClient client, HeartbeatRequest request, Reply<HeartbeatResponse> reply)
     {
-        if (request.GroupId.Length == 0) step.Answer(reply, new HeartbeatResponse { ErrorCode = ErrorCode.InvalidGroupId });
+        if (request.GroupId.Length == 0) step.Respond(reply, new HeartbeatResponse { ErrorCode = ErrorCode.InvalidGroupId });
         else if (table.TryFind(request.GroupId, out Group? group)) group.Heartbeat(step, client, request, reply);
-        else step.Answer(reply, new HeartbeatResponse { ErrorCode = ErrorCode.UnknownMemberId });
+        else step.Respond(reply, new HeartbeatResponse { ErrorCode = ErrorCode.UnknownMemberId });
     }
 
     public void Leave(ShardStep step, GroupClient client, LeaveGroupRequest request, Reply<LeaveGroupResponse> reply)
@@ -95,16 +95,16 @@ internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext con
             request.Members = [new LeaveGroupRequest.MemberIdentity { MemberId = request.MemberId }];
         if (request.GroupId.Length == 0)
         {
-            step.Answer(reply, new LeaveGroupResponse { ErrorCode = ErrorCode.InvalidGroupId });
+            step.Respond(reply, new LeaveGroupResponse { ErrorCode = ErrorCode.InvalidGroupId });
             return;
         }
 
         if (table.TryFind(request.GroupId, out Group? group)) group.LeaveGroup(step, client, request, reply);
-        else step.Answer(reply, new LeaveGroupResponse { Members = [.. request.Members.Select(Unknown)] });
+        else step.Respond(reply, new LeaveGroupResponse { Members = [.. request.Members.Select(Unknown)] });
 
         // Old versions have a single member, whose error becomes the top-level error.
         bool isSingle = client.ApiVersion < FirstLeaveVersionWithBatch && reply.Response is { Members.Length: 1 };
-        if (isSingle && reply.Response is { } answer) (answer.ErrorCode, answer.Members) = (answer.Members[0].ErrorCode, []);
+        if (isSingle && reply.Response is { } response) (response.ErrorCode, response.Members) = (response.Members[0].ErrorCode, []);
     }
 
     private static LeaveGroupResponse.MemberResponse Unknown(LeaveGroupRequest.MemberIdentity member) =>

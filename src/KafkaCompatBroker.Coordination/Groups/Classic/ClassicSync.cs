@@ -11,19 +11,19 @@ internal static class ClassicSync
         ErrorCode error = Check(group, request);
         if (error != ErrorCode.None || !group.Members.TryFind(request.MemberId, out ClassicMember? member))
         {
-            step.Answer(reply, new SyncGroupResponse { ErrorCode = error });
+            step.Respond(reply, new SyncGroupResponse { ErrorCode = error });
             return;
         }
 
         group.Rebalance.SyncArrived(member.MemberId);
         if (group.State == ClassicGroupState.Stable)
         {
-            step.Answer(reply, Synced(group, member.Assignment));
+            step.Respond(reply, Synced(group, member.Assignment));
             return;
         }
 
         // The same member already has a pending SyncGroup request.
-        if (member.Sync is { } earlier) step.Answer(earlier, new SyncGroupResponse { ErrorCode = ErrorCode.RebalanceInProgress });
+        if (member.Sync is { } earlier) step.Respond(earlier, new SyncGroupResponse { ErrorCode = ErrorCode.RebalanceInProgress });
         member.Sync = reply;
         if (group.Members.IsLeader(member.MemberId)) Assign(group, step, request);
     }
@@ -40,7 +40,7 @@ internal static class ClassicSync
         {
             if (member.Sync is not { } sync) continue;
             member.Sync = null;
-            step.Answer(sync, Synced(group, assignments.GetValueOrDefault(member.MemberId) ?? []));
+            step.Respond(sync, Synced(group, assignments.GetValueOrDefault(member.MemberId) ?? []));
             group.Rebalance.RenewSession(step, member);
         }
     }

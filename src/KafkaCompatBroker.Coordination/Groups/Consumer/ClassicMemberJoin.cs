@@ -22,7 +22,7 @@ internal static class ClassicMemberJoin
         if (error == ErrorCode.None && request.MemberId.Length == 0 && request.GroupInstanceId is null
             && client.ApiVersion >= FirstVersionWithRequiredId)
         {
-            step.Answer(reply, Refusal(memberId, ErrorCode.MemberIdRequired, client));
+            step.Respond(reply, ErrorResponse(memberId, ErrorCode.MemberIdRequired, client));
             return;
         }
 
@@ -31,13 +31,13 @@ internal static class ClassicMemberJoin
         if (error == ErrorCode.None && subscription is null) error = ErrorCode.InconsistentGroupProtocol;
         JoinGroupResponse? response = null;
         if (error == ErrorCode.None) error = TryJoin(context, step, group, client, request, memberId, subscription!, out response);
-        step.Answer(reply, response ?? Refusal("", error, client));
+        step.Respond(reply, response ?? ErrorResponse("", error, client));
     }
 
     private static ErrorCode Check(ConsumerGroupContext context, ConsumerGroup group, string memberId, JoinGroupRequest request)
     {
         if (context.Table.Settings.ConsumerMigrationPolicy == GroupMigrationPolicy.Disabled) return ErrorCode.InconsistentGroupProtocol;
-        if (HeartbeatChecks.Room(context, group, memberId, request.GroupInstanceId) is { } full) return full.Code;
+        if (HeartbeatChecks.MaxSize(context, group, memberId, request.GroupInstanceId) is { } full) return full.Code;
 
         // All classic members must have a protocol in common, so that the group can become a classic one.
         bool fits = request.ProtocolType == ConsumerProtocol.Type && request.Protocols.Any(protocol =>
@@ -122,6 +122,6 @@ internal static class ClassicMemberJoin
             [.. request.Protocols.Select(static protocol => new ClassicMembership.Offer(protocol.Name, protocol.Metadata.ToArray()))]),
         };
 
-    private static JoinGroupResponse Refusal(string memberId, ErrorCode error, GroupClient client) =>
+    private static JoinGroupResponse ErrorResponse(string memberId, ErrorCode error, GroupClient client) =>
         new() { MemberId = memberId, ErrorCode = error, ProtocolName = client.ApiVersion >= 7 ? null : "" };
 }

@@ -25,7 +25,7 @@ internal static class ClassicMemberRequests
 
         if (error != ErrorCode.None)
         {
-            step.Answer(reply, new SyncGroupResponse { ErrorCode = error });
+            step.Respond(reply, new SyncGroupResponse { ErrorCode = error });
             return;
         }
 
@@ -33,7 +33,7 @@ internal static class ClassicMemberRequests
         context.Timers.RenewSession(group.GroupId, member.MemberId, step.NowMs + context.SessionTimeoutMs(group.GroupId, member));
         PartitionsByTopic assigned = PartitionsByTopic.Of(
             member.Assigned.All.Select(static partition => (partition.Topic, partition.Partition)));
-        step.Answer(reply, new SyncGroupResponse
+        step.Respond(reply, new SyncGroupResponse
         {
             ProtocolType = request.ProtocolType,
             ProtocolName = request.ProtocolName,
@@ -60,7 +60,7 @@ internal static class ClassicMemberRequests
             }
         }
 
-        step.Answer(reply, new HeartbeatResponse { ErrorCode = error });
+        step.Respond(reply, new HeartbeatResponse { ErrorCode = error });
     }
 
     /// <summary>
@@ -70,18 +70,18 @@ internal static class ClassicMemberRequests
         ConsumerGroupContext context, ShardStep step, ConsumerGroup group, LeaveGroupRequest request, Reply<LeaveGroupResponse> reply)
     {
         Dictionary<string, ConsumerMember> leaving = new(StringComparer.Ordinal);
-        List<LeaveGroupResponse.MemberResponse> answers = [];
+        List<LeaveGroupResponse.MemberResponse> responses = [];
         foreach (LeaveGroupRequest.MemberIdentity identity in request.Members)
         {
             // A static member may be identified by its instance id alone.
             string? memberId = identity.MemberId.Length == 0 ? group.StaticMember(identity.GroupInstanceId)?.MemberId : identity.MemberId;
             ErrorCode error = Find(group, memberId ?? identity.MemberId, identity.GroupInstanceId, out ConsumerMember? member);
             if (error == ErrorCode.None) leaving.TryAdd(member!.MemberId, member);
-            answers.Add(new() { MemberId = identity.MemberId, GroupInstanceId = identity.GroupInstanceId, ErrorCode = error });
+            responses.Add(new() { MemberId = identity.MemberId, GroupInstanceId = identity.GroupInstanceId, ErrorCode = error });
         }
 
         MemberRemoval.Fence(context, step, group, leaving.Values);
-        step.Answer(reply, new LeaveGroupResponse { Members = [.. answers] });
+        step.Respond(reply, new LeaveGroupResponse { Members = [.. responses] });
     }
 
     private static ErrorCode Find(ConsumerGroup group, string memberId, string? instanceId, out ConsumerMember? member)

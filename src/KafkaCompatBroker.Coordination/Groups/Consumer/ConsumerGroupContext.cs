@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 /// <summary>The state that the consumer groups of a shard share. None of it is persisted.</summary>
 internal sealed class ConsumerGroupContext
 {
-    private const int ResolutionPatienceMs = 30_000;
+    private const int ResolutionTimeoutMs = 30_000;
 
     private readonly Dictionary<string, Deadline> _resolutions = new(StringComparer.Ordinal);
     private readonly HashSet<string> _fenced = new(StringComparer.Ordinal);
@@ -91,18 +91,18 @@ internal sealed class ConsumerGroupContext
     public void ResolveSoon(ShardStep step, string groupId, Func<string, bool>? maySee)
     {
         Deadline deadline = null!;
-        bool isAsked = false;
+        bool isRequested = false;
         deadline = Table.Deadlines.Make(later =>
         {
             // A second expiry means that the resolution timed out. The next heartbeat requests it again.
-            if (isAsked || !RegexResolution.TryAsk(this, later, groupId, maySee))
+            if (isRequested || !RegexResolution.TryRequest(this, later, groupId, maySee))
             {
                 _resolutions.Remove(groupId);
                 return;
             }
 
-            isAsked = true;
-            deadline.Set(later.NowMs + ResolutionPatienceMs);
+            isRequested = true;
+            deadline.Set(later.NowMs + ResolutionTimeoutMs);
         });
         _resolutions.Add(groupId, deadline);
         deadline.Set(step.NowMs);
@@ -129,7 +129,7 @@ internal sealed class ConsumerGroupContext
         if (!_fenced.Add(groupId)) return;
         ConsumerMember[] failed =
             [.. group.Members.Values.Where(member => member.MemberId == memberId || Timers.IsOverdue(groupId, member, step.NowMs))];
-        foreach (ConsumerMember member in failed) step.Then(new MemberFailed(groupId, member.MemberId));
+        foreach (ConsumerMember member in failed) step.AddEffect(new MemberFailed(groupId, member.MemberId));
         MemberRemoval.Fence(this, step, group, failed);
     }
 }

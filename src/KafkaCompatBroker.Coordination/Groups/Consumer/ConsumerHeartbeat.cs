@@ -23,13 +23,13 @@ internal static class ConsumerHeartbeat
         if (error is null)
         {
             error = request.MemberEpoch < 0
-                ? TryLeave(context, step, request, out response) : TryBeat(context, step, client, request, out response);
+                ? TryLeave(context, step, request, out response) : TryHeartbeat(context, step, client, request, out response);
         }
 
-        step.Answer(reply, response ?? new ConsumerGroupHeartbeatResponse { ErrorCode = error!.Code, ErrorMessage = error.Message });
+        step.Respond(reply, response ?? new ConsumerGroupHeartbeatResponse { ErrorCode = error!.Code, ErrorMessage = error.Message });
     }
 
-    private static GroupError? TryBeat(
+    private static GroupError? TryHeartbeat(
         ConsumerGroupContext context, ShardStep step, GroupClient client, ConsumerGroupHeartbeatRequest request,
         out ConsumerGroupHeartbeatResponse? response)
     {
@@ -38,7 +38,7 @@ internal static class ConsumerHeartbeat
         bool isJoining = request.MemberEpoch == 0;
         if (GroupUpgrade.TryGetOrCreate(context, step, request.GroupId, isJoining, records, out ConsumerGroup group) is { } refused)
             return refused;
-        if (HeartbeatChecks.Room(context, group, request.MemberId, request.InstanceId) is { } full) return full;
+        if (HeartbeatChecks.MaxSize(context, group, request.MemberId, request.InstanceId) is { } full) return full;
 
         string memberId = request.MemberId.Length > 0 ? request.MemberId : context.Table.NewId().ToString();
         PartitionsByTopic? owned = request.TopicPartitions is null ? null
@@ -109,7 +109,7 @@ internal static class ConsumerHeartbeat
             return null;
         }
 
-        if (!current.IsClassic && current.Epoch != ConsumerMember.AwayEpoch)
+        if (!current.IsClassic && current.Epoch != ConsumerMember.StaticLeaveEpoch)
         {
             return new GroupError(
                 ErrorCode.UnreleasedInstanceId,
@@ -132,13 +132,13 @@ internal static class ConsumerHeartbeat
             return fenced;
         if (member is null) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
 
-        if (request.MemberEpoch == ConsumerMember.AwayEpoch)
+        if (request.MemberEpoch == ConsumerMember.StaticLeaveEpoch)
         {
             // The member keeps its partitions until its session expires. Its replacement may have any epoch, so the assignment epochs are
             // reset.
             step.Write(ConsumerGroupRecords.Assignment(group.GroupId, member with
             {
-                Epoch = ConsumerMember.AwayEpoch,
+                Epoch = ConsumerMember.StaticLeaveEpoch,
                 Assigned = member.Assigned.At(0),
                 PendingRevocation = OwnedPartitions.None,
             }));

@@ -7,7 +7,7 @@ internal sealed record ConsumerMember(string MemberId)
     public const int LeavingEpoch = -1;
 
     /// <summary>Epoch of a static member that has left temporarily.</summary>
-    public const int AwayEpoch = -2;
+    public const int StaticLeaveEpoch = -2;
 
     /// <summary>Epoch of the target assignment to which it was reconciled; 0 before it has joined.</summary>
     public int Epoch { get; init; }

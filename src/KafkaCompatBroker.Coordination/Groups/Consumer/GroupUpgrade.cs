@@ -59,7 +59,7 @@ internal static class GroupUpgrade
         // Members with a pending JoinGroup or SyncGroup rejoin and then find the new group.
         foreach (ClassicMember member in classic.Members.All)
         {
-            classic.Rebalance.AnswerWaiting(step, member, ErrorCode.RebalanceInProgress, ErrorCode.RebalanceInProgress);
+            classic.Rebalance.FailPendingRequests(step, member, ErrorCode.RebalanceInProgress, ErrorCode.RebalanceInProgress);
             context.Timers.RenewSession(group.GroupId, member.MemberId, step.NowMs + member.SessionTimeoutMs);
         }
 

@@ -29,9 +29,9 @@ internal static class HeartbeatChecks
                 return Invalid("TopicPartitions must be empty when (re-)joining.");
             case 0 when request.SubscribedTopicNames is null && request.SubscribedTopicRegex is null:
                 return Invalid("Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.");
-            case ConsumerMember.AwayEpoch when request.InstanceId is null:
+            case ConsumerMember.StaticLeaveEpoch when request.InstanceId is null:
                 return Invalid("InstanceId can't be null.");
-            case < ConsumerMember.AwayEpoch:
+            case < ConsumerMember.StaticLeaveEpoch:
                 return Invalid("MemberEpoch is invalid.");
         }
 
@@ -68,7 +68,7 @@ internal static class HeartbeatChecks
     }
 
     /// <returns>GROUP_MAX_SIZE_REACHED when there is no room for another member; null otherwise.</returns>
-    public static GroupError? Room(ConsumerGroupContext context, ConsumerGroup group, string memberId, string? instanceId)
+    public static GroupError? MaxSize(ConsumerGroupContext context, ConsumerGroup group, string memberId, string? instanceId)
     {
         int most = context.Table.Settings.ConsumerMaxSize;
         if (group.Members.Count < most || group.StaticMember(instanceId) is not null || group.Member(memberId) is not null) return null;

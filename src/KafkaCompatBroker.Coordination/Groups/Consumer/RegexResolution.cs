@@ -8,10 +8,10 @@ namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 internal static class RegexResolution
 {
     /// <summary>Requests the resolution of the group's current regular expressions; false when it has none.</summary>
-    public static bool TryAsk(ConsumerGroupContext context, ShardStep step, string groupId, Func<string, bool>? maySee)
+    public static bool TryRequest(ConsumerGroupContext context, ShardStep step, string groupId, Func<string, bool>? maySee)
     {
         if (context.Find(groupId) is not { Counts.Regexes.Count: > 0 } group) return false;
-        step.Then(new TopicResolution(groupId, [.. group.Counts.Regexes.Keys.Order(StringComparer.Ordinal)], context.Table.Image)
+        step.AddEffect(new TopicResolution(groupId, [.. group.Counts.Regexes.Keys.Order(StringComparer.Ordinal)], context.Table.Image)
         {
             MaySee = maySee,
         });

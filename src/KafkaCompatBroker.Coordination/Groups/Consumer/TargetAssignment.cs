@@ -38,8 +38,8 @@ internal static class TargetAssignment
         update.Records.Add(ConsumerGroupRecords.TargetEpoch(group.GroupId, update.Epoch, update.Step.WallClockMs));
         string reason = group.Members.ContainsKey(after.MemberId)
             ? "members, subscriptions or topics changed" : $"adding new member {after.MemberId}";
-        update.Step.Then(new RebalanceBegan(group.GroupId, update.Epoch, reason));
-        update.Step.Then(new RebalanceEnded(group.GroupId, update.Epoch, members.Length));
+        update.Step.AddEffect(new RebalanceBegan(group.GroupId, update.Epoch, reason));
+        update.Step.AddEffect(new RebalanceEnded(group.GroupId, update.Epoch, members.Length));
         return (update.Epoch, targets[after.MemberId]);
     }
 

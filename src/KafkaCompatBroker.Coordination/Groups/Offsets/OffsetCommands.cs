@@ -15,13 +15,13 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
 
     public void Commit(ShardStep step, GroupClient client, OffsetCommitRequest request, Reply<OffsetCommitResponse> reply)
     {
-        Committer who = new(request.GroupId, request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch);
-        ErrorCode error = Check(client, who, isTransactional: false, request.Topics.SelectMany(
+        Committer committer = new(request.GroupId, request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch);
+        ErrorCode error = Check(client, committer, isTransactional: false, request.Topics.SelectMany(
             static topic => topic.Partitions, static (topic, one) => (topic.TopicId, new TopicPartition(topic.Name, one.PartitionIndex))));
         if (error == ErrorCode.None && table.TryFind(request.GroupId, out Group? group)) group.OffsetsCommitted(step, request.MemberId);
 
         long expireTimestampMs = request.RetentionTimeMs < 0 ? -1 : step.WallClockMs + request.RetentionTimeMs;
-        step.Answer(reply, new OffsetCommitResponse
+        step.Respond(reply, new OffsetCommitResponse
         {
             Topics = Array.ConvertAll(request.Topics, topic => new OffsetCommitResponse.OffsetCommitResponseTopic
             {
@@ -41,14 +41,14 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
     public void CommitInTransaction(
         ShardStep step, GroupClient client, TxnOffsetCommitRequest request, Reply<TxnOffsetCommitResponse> reply)
     {
-        Committer who = new(request.GroupId, request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch);
-        ErrorCode error = Check(client, who, isTransactional: true, request.Topics.SelectMany(
+        Committer committer = new(request.GroupId, request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch);
+        ErrorCode error = Check(client, committer, isTransactional: true, request.Topics.SelectMany(
             static topic => topic.Partitions, static (topic, one) => (topic.TopicId, new TopicPartition(topic.Name, one.PartitionIndex))));
         if (error == ErrorCode.StaleMemberEpoch && client.ApiVersion < FirstTransactionalVersionWithEpochs)
             error = ErrorCode.IllegalGeneration;
 
-        step.BelongTo(request.ProducerId, request.ProducerEpoch);
-        step.Answer(reply, new TxnOffsetCommitResponse
+        step.MarkTransactional(request.ProducerId, request.ProducerEpoch);
+        step.Respond(reply, new TxnOffsetCommitResponse
         {
             Topics = Array.ConvertAll(request.Topics, topic => new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic
             {
@@ -69,18 +69,18 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
     {
         if (request.GroupId.Length == 0)
         {
-            step.Answer(reply, new OffsetDeleteResponse { ErrorCode = ErrorCode.InvalidGroupId });
+            step.Respond(reply, new OffsetDeleteResponse { ErrorCode = ErrorCode.InvalidGroupId });
             return;
         }
 
         ErrorCode error = table.TryFind(request.GroupId, out Group? group) ? group.CheckOffsetDelete() : ErrorCode.GroupIdNotFound;
         if (error != ErrorCode.None || group is null)
         {
-            step.Answer(reply, new OffsetDeleteResponse { ErrorCode = error });
+            step.Respond(reply, new OffsetDeleteResponse { ErrorCode = error });
             return;
         }
 
-        step.Answer(reply, new OffsetDeleteResponse
+        step.Respond(reply, new OffsetDeleteResponse
         {
             Topics = [.. request.Topics.Select(topic => new OffsetDeleteResponse.OffsetDeleteResponseTopic
             {
@@ -94,21 +94,22 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
         });
     }
 
-    private ErrorCode Check(GroupClient client, Committer who, bool isTransactional, IEnumerable<(Uuid, TopicPartition)> partitions)
+    private ErrorCode Check(GroupClient client, Committer committer, bool isTransactional, IEnumerable<(Uuid, TopicPartition)> partitions)
     {
-        if (!table.TryFind(who.GroupId, out Group? group))
+        if (!table.TryFind(committer.GroupId, out Group? group))
         {
             // A non-member may commit to a group that does not exist. The first offset creates the group.
-            if (who.Epoch < 0) return ErrorCode.None;
+            if (committer.Epoch < 0) return ErrorCode.None;
             return client.ApiVersion >= (isTransactional ? FirstTransactionalVersionWithEpochs : FirstVersionWithGroupNotFound)
                 ? ErrorCode.GroupIdNotFound : ErrorCode.IllegalGeneration;
         }
 
-        ErrorCode error = group.CheckOffsetCommit(who.MemberId, who.InstanceId, who.Epoch, isTransactional, client.ApiVersion);
+        ErrorCode error = group.CheckOffsetCommit(
+            committer.MemberId, committer.InstanceId, committer.Epoch, isTransactional, client.ApiVersion);
         foreach ((Uuid topicId, TopicPartition partition) in partitions)
         {
             if (error != ErrorCode.None) break;
-            error = group.CheckOffsetCommitOf(who.MemberId, who.Epoch, topicId, partition);
+            error = group.CheckOffsetCommitOf(committer.MemberId, committer.Epoch, topicId, partition);
         }
 
         return error;

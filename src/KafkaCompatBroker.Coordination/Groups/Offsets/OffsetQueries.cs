@@ -22,7 +22,7 @@ internal sealed class OffsetQueries(GroupTable table, OffsetTable offsets)
                 ? All(request.GroupId, exists, requireStable) : Some(request.GroupId, request.Topics, exists, requireStable);
         }
 
-        step.Answer(reply, response);
+        step.Respond(reply, response);
     }
 
     private OffsetFetchResponse.OffsetFetchResponseTopics[] All(string groupId, bool exists, bool requireStable)

@@ -45,7 +45,7 @@ internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
     }
 
     /// <summary>Describes one group; GROUP_ID_NOT_FOUND when there is none of that name, or one of another kind.</summary>
-    public void Describe(ShardStep step, string groupId, Reply<DescribedGroup> reply) => step.Answer(reply, Find(groupId) is not { } group
+    public void Describe(ShardStep step, string groupId, Reply<DescribedGroup> reply) => step.Respond(reply, Find(groupId) is not { } group
         ? new DescribedGroup
         {
             GroupId = groupId,
@@ -64,14 +64,14 @@ internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
 
     /// <summary>Returns the initialized partitions of a group.</summary>
     public void Partitions(ShardStep step, string groupId, Reply<SharePartitions> reply) =>
-        step.Answer(reply, Find(groupId)?.Initialized() ?? SharePartitions.Refused(ErrorCode.GroupIdNotFound));
+        step.Respond(reply, Find(groupId)?.Initialized() ?? SharePartitions.Refused(ErrorCode.GroupIdNotFound));
 
     /// <summary>
     /// Prepares the deletion of an empty group, and returns the partitions whose state must be deleted first. A group of another type has
     /// none.
     /// </summary>
     public void BeginDeletion(ShardStep step, string groupId, Reply<SharePartitions> reply) =>
-        step.Answer(reply, Find(groupId)?.BeginDeletion(step) ?? new SharePartitions(ErrorCode.None, []));
+        step.Respond(reply, Find(groupId)?.BeginDeletion(step) ?? new SharePartitions(ErrorCode.None, []));
 
     protected override ShareGroup Make(string groupId) => new(this, groupId);
 
@@ -101,7 +101,7 @@ internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
     {
         if (Find(groupId) is { } group && group.Member(memberId) is { } member)
         {
-            step.Then(new MemberFailed(groupId, memberId));
+            step.AddEffect(new MemberFailed(groupId, memberId));
             Remove(step, group, member);
         }
         else

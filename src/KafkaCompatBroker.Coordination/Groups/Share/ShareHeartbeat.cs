@@ -21,10 +21,10 @@ internal static class ShareHeartbeat
         if (error is null)
         {
             error = request.MemberEpoch == LeavingEpoch
-                ? TryLeave(context, step, request, out response) : TryBeat(context, step, client, request, out response);
+                ? TryLeave(context, step, request, out response) : TryHeartbeat(context, step, client, request, out response);
         }
 
-        step.Answer(reply, response ?? new ShareGroupHeartbeatResponse
+        step.Respond(reply, response ?? new ShareGroupHeartbeatResponse
         {
             ErrorCode = error!.Code,
             ErrorMessage = error.Message.Length > 0 ? error.Message : null,
@@ -54,7 +54,7 @@ internal static class ShareHeartbeat
         return null;
     }
 
-    private static GroupError? TryBeat(
+    private static GroupError? TryHeartbeat(
         ShareGroups context, ShardStep step, GroupClient client, ShareGroupHeartbeatRequest request,
         out ShareGroupHeartbeatResponse? response)
     {

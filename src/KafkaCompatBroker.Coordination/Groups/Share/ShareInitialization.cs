@@ -27,11 +27,12 @@ internal static class ShareInitialization
         Item[] missing = [.. topics.SelectMany(static topic => Enumerable.Range(0, topic.Partitions.Length)
             .Select(partition => new Item(topic.Id, topic.Name, partition))).Except(initialized)];
         bool isOverdue = step.NowMs >= group.InitializingUntilMs;
-        Item[] asked = isOverdue ? [.. missing.Union(initializing)] : [.. missing.Except(initializing)];
-        if (asked.Length == 0) return;
+        Item[] requested = isOverdue ? [.. missing.Union(initializing)] : [.. missing.Except(initializing)];
+        if (requested.Length == 0) return;
 
-        Expect(context, step, group, asked);
-        step.Then(new InitializeShareState(group.GroupId, epoch, [.. asked.Select(static item => (item.TopicId, item.Partition))]));
+        Expect(context, step, group, requested);
+        step.AddEffect(
+            new InitializeShareState(group.GroupId, epoch, [.. requested.Select(static item => (item.TopicId, item.Partition))]));
     }
 
     /// <summary>Marks partitions as initializing when the caller initializes their state itself.</summary>
@@ -57,16 +58,16 @@ internal static class ShareInitialization
         }));
     }
 
-    private static void Expect(ShareGroups context, ShardStep step, ShareGroup group, Item[] asked)
+    private static void Expect(ShareGroups context, ShardStep step, ShareGroup group, Item[] requested)
     {
         Item[] initializing = [.. Items(group.State.InitializingTopics)];
-        if (asked.Except(initializing).Any())
+        if (requested.Except(initializing).Any())
         {
-            Uuid[] begun = [.. asked.Select(static item => item.TopicId).Distinct()];
+            Uuid[] begun = [.. requested.Select(static item => item.TopicId).Distinct()];
             step.Write(ShareRecords.State(group.GroupId, new()
             {
                 InitializedTopics = group.State.InitializedTopics,
-                InitializingTopics = Topics(initializing.Union(asked)),
+                InitializingTopics = Topics(initializing.Union(requested)),
                 DeletingTopics = [.. group.State.DeletingTopics.Where(topic => !begun.Contains(topic.TopicId))],
             }));
         }

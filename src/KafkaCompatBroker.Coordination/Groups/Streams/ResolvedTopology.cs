@@ -12,8 +12,8 @@ internal sealed record ResolvedTopology(
 {
     public bool IsReady => Problem is null;
 
-    public static ResolvedTopology Failed(StreamsStatus status, string detail, bool isForGood = false) =>
-        new(new Dictionary<string, ResolvedSubtopology>(), [], new TopologyProblem(status, detail, isForGood));
+    public static ResolvedTopology Failed(StreamsStatus status, string detail, bool isPermanent = false) =>
+        new(new Dictionary<string, ResolvedSubtopology>(), [], new TopologyProblem(status, detail, isPermanent));
 }
 
 /// <summary>A subtopology in a cluster.</summary>
@@ -23,4 +23,4 @@ internal sealed record ResolvedTopology(
 internal sealed record ResolvedSubtopology(int TaskCount, bool IsStateful, IReadOnlyDictionary<string, int> InternalPartitions);
 
 /// <summary>Why an application cannot run, either permanently or until topics change.</summary>
-internal sealed record TopologyProblem(StreamsStatus Status, string Detail, bool IsForGood = false);
+internal sealed record TopologyProblem(StreamsStatus Status, string Detail, bool IsPermanent = false);

@@ -22,8 +22,8 @@ internal static class StreamsChecks
         GroupError? error = request.MemberEpoch switch
         {
             0 => Joining(request, parts),
-            StreamsMember.AwayEpoch when request.InstanceId is null => Invalid("InstanceId can't be null."),
-            < StreamsMember.AwayEpoch =>
+            StreamsMember.StaticLeaveEpoch when request.InstanceId is null => Invalid("InstanceId can't be null."),
+            < StreamsMember.StaticLeaveEpoch =>
                 Invalid($"MemberEpoch is {request.MemberEpoch}, but must be greater than or equal to -2."),
             _ => null,
         };

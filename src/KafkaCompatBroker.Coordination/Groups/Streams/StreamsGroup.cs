@@ -6,8 +6,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
 /// <summary>
-/// A group whose members run the tasks of a topology (KIP-1071). Everything here but <see cref="Talk"/> stands in the log and changes only
-/// when records are applied.
+/// A group whose members run the tasks of a topology (KIP-1071). Everything here but <see cref="SoftState"/> is in the log and changes
+/// only when records are applied.
 /// </summary>
 internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Group(groupId)
 {
@@ -60,7 +60,7 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
     public IReadOnlyDictionary<string, StreamsMember> Members => _members;
 
     /// <summary>State that members exchange through the coordinator; not in the log.</summary>
-    public StreamsTalk Talk { get; } = new();
+    public StreamsSoftState SoftState { get; } = new();
 
     /// <summary>The topology as resolved for the last heartbeat; null before the first.</summary>
     public ResolvedTopology? LastResolved => _resolved?.Resolved;
@@ -93,7 +93,7 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
         !_owners.TryGetValue((task.Subtopology, task.Partition), out string? owner) || owner == memberId;
 
     /// <summary>True when another member of the same process has the task in whatever role: they would need the same files.</summary>
-    public bool IsHeldBeside(AssignedTask task, StreamsMember member)
+    public bool IsHeldInSameProcess(AssignedTask task, StreamsMember member)
     {
         foreach (StreamsMember other in _members.Values)
             if (other.ProcessId == member.ProcessId && other.MemberId != member.MemberId && other.Holds(task)) return true;
@@ -124,7 +124,7 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
     {
         if (!_members.Remove(memberId, out StreamsMember? member)) return;
         Forget(member);
-        Talk.Forget(memberId, isLast: IsEmpty);
+        SoftState.Forget(memberId, isLast: IsEmpty);
     }
 
     /// <inheritdoc/>

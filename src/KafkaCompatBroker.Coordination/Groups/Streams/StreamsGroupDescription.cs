@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Coordination.Groups.Streams;
 /// <summary>What StreamsGroupDescribe shows.</summary>
 internal static class StreamsGroupDescription
 {
-    private const sbyte NotAskedFor = 0;
+    private const sbyte NotRequested = 0;
     private const sbyte NotStored = 1;
     private const sbyte Available = 3;
 
@@ -28,8 +28,8 @@ internal static class StreamsGroupDescription
             AssignmentEpoch = group.TargetEpoch,
             AssignorName = context.Assignor.Name,
             Topology = group.Topology is { } topology ? Of(topology, group.LastResolved) : null,
-            TopologyDescription = withNodes ? group.Talk.Description : null,
-            TopologyDescriptionStatus = !withNodes ? NotAskedFor : group.Talk.Description is null ? NotStored : Available,
+            TopologyDescription = withNodes ? group.SoftState.Description : null,
+            TopologyDescriptionStatus = !withNodes ? NotRequested : group.SoftState.Description is null ? NotStored : Available,
             Members = [.. group.Members.Values.Select(member => Of(group, member))],
         };
     }
@@ -60,7 +60,7 @@ internal static class StreamsGroupDescription
 
     private static Member Of(StreamsGroup group, StreamsMember member)
     {
-        TaskOffsets offsets = group.Talk.OffsetsOf(member.MemberId);
+        TaskOffsets offsets = group.SoftState.OffsetsOf(member.MemberId);
         return new()
         {
             MemberId = member.MemberId,

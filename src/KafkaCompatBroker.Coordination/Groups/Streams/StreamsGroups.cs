@@ -91,7 +91,7 @@ internal sealed class StreamsGroups : GroupsOfKind<StreamsGroup>
             return;
         }
 
-        step.Then(new MemberFailed(groupId, memberId));
+        step.AddEffect(new MemberFailed(groupId, memberId));
         Remove(step, group, member);
     }
 }

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Coordination.Groups.Streams;
 /// <summary>The result of a streams group heartbeat: the response, and the topics that the caller must create.</summary>
 /// <param name="Response">The response.</param>
 /// <param name="MissingTopics">Topics without which the application cannot run, to be created for the member.</param>
-public sealed record StreamsHeartbeatAnswer(
+public sealed record StreamsHeartbeatResult(
     StreamsGroupHeartbeatResponse Response, IReadOnlyList<CreateTopicsRequest.CreatableTopic> MissingTopics);
 
 /// <summary>
@@ -18,24 +18,25 @@ internal static class StreamsHeartbeat
 {
     public static void Run(
         StreamsGroups context, ShardStep step, GroupClient client, StreamsGroupHeartbeatRequest request,
-        Reply<StreamsHeartbeatAnswer> reply)
+        Reply<StreamsHeartbeatResult> reply)
     {
-        StreamsHeartbeatAnswer? answer = null;
+        StreamsHeartbeatResult? response = null;
         GroupError? error = StreamsChecks.Request(request);
         if (error is null)
         {
             error = request.MemberEpoch < 0
-                ? TryLeave(context, step, request, out answer) : TryBeat(context, step, client, request, out answer);
+                ? TryLeave(context, step, request, out response) : TryHeartbeat(context, step, client, request, out response);
         }
 
-        step.Answer(reply, answer ?? new StreamsHeartbeatAnswer(
+        step.Respond(reply, response ?? new StreamsHeartbeatResult(
             new StreamsGroupHeartbeatResponse { ErrorCode = error!.Code, ErrorMessage = error.Message }, []));
     }
 
-    private static GroupError? TryBeat(
-        StreamsGroups context, ShardStep step, GroupClient client, StreamsGroupHeartbeatRequest request, out StreamsHeartbeatAnswer? answer)
+    private static GroupError? TryHeartbeat(
+        StreamsGroups context, ShardStep step, GroupClient client, StreamsGroupHeartbeatRequest request,
+        out StreamsHeartbeatResult? response)
     {
-        answer = null;
+        response = null;
         List<CoordinatorRecord> records = [];
         if (TryFindGroup(context, request, records, out StreamsGroup group) is { } refused) return refused;
         StreamsTasks? owned = Owned(request);
@@ -52,8 +53,8 @@ internal static class StreamsHeartbeat
 
         context.RenewSession(step, group.GroupId, update.After.MemberId);
         foreach (CoordinatorRecord record in records) step.Write(record);
-        if (request.ShutdownApplication) group.Talk.ShutdownRequester = update.After.MemberId;
-        answer = StreamsAnswer.Of(update, client, request, owned, step.NowMs);
+        if (request.ShutdownApplication) group.SoftState.ShutdownRequester = update.After.MemberId;
+        response = StreamsResponseBuilder.Of(update, client, request, owned, step.NowMs);
         return null;
     }
 
@@ -92,9 +93,10 @@ internal static class StreamsHeartbeat
         }
 
         // The same member joins again when the response to its join was lost.
-        if (request.InstanceId is null || current is null || (current.MemberId == memberId && current.Epoch != StreamsMember.AwayEpoch))
+        if (request.InstanceId is null || current is null
+            || (current.MemberId == memberId && current.Epoch != StreamsMember.StaticLeaveEpoch))
             return null;
-        if (current.Epoch != StreamsMember.AwayEpoch)
+        if (current.Epoch != StreamsMember.StaticLeaveEpoch)
         {
             return new GroupError(
                 ErrorCode.UnreleasedInstanceId,
@@ -134,9 +136,9 @@ internal static class StreamsHeartbeat
         part.Partitions.Select(partition => new AssignedTask(part.SubtopologyId, partition))));
 
     private static GroupError? TryLeave(
-        StreamsGroups context, ShardStep step, StreamsGroupHeartbeatRequest request, out StreamsHeartbeatAnswer? answer)
+        StreamsGroups context, ShardStep step, StreamsGroupHeartbeatRequest request, out StreamsHeartbeatResult? response)
     {
-        answer = null;
+        response = null;
         if (context.Find(request.GroupId) is not { } group)
             return GroupError.NotFound(context.Table, request.GroupId, StreamsGroup.Type);
         StreamsMember? member = request.InstanceId is null ? group.Member(request.MemberId) : group.StaticMember(request.InstanceId);
@@ -144,13 +146,13 @@ internal static class StreamsHeartbeat
             return fenced;
         if (member is null) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
 
-        if (request.ShutdownApplication) group.Talk.ShutdownRequester = member.MemberId;
-        if (request.MemberEpoch == StreamsMember.AwayEpoch)
+        if (request.ShutdownApplication) group.SoftState.ShutdownRequester = member.MemberId;
+        if (request.MemberEpoch == StreamsMember.StaticLeaveEpoch)
         {
             // The member keeps its tasks until its session expires. Its replacement may have any epoch, so the assignment epochs are reset.
             step.Write(StreamsRecords.Assignment(group.GroupId, member with
             {
-                Epoch = StreamsMember.AwayEpoch,
+                Epoch = StreamsMember.StaticLeaveEpoch,
                 Assigned = member.Assigned with { Active = member.Assigned.Active.At(0) },
                 PendingRevocation = StreamsTasks.None,
             }));
@@ -160,7 +162,7 @@ internal static class StreamsHeartbeat
             context.Remove(step, group, member);
         }
 
-        answer = new StreamsHeartbeatAnswer(
+        response = new StreamsHeartbeatResult(
             new StreamsGroupHeartbeatResponse { MemberId = member.MemberId, MemberEpoch = request.MemberEpoch, Status = [] }, []);
         return null;
     }

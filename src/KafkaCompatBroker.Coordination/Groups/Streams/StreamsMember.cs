@@ -7,7 +7,7 @@ internal sealed record StreamsMember(string MemberId)
     public const int LeavingEpoch = -1;
 
     /// <summary>Epoch of a static member that has left temporarily.</summary>
-    public const int AwayEpoch = -2;
+    public const int StaticLeaveEpoch = -2;
 
     /// <summary>Epoch of the target assignment to which it was reconciled; 0 before it has joined.</summary>
     public int Epoch { get; init; }
@@ -60,10 +60,10 @@ internal sealed record StreamsMember(string MemberId)
     /// <summary>True when both members would have the same metadata record.</summary>
     public bool SameMetadataAs(StreamsMember other) =>
         InstanceId == other.InstanceId && RebalanceTimeoutMs == other.RebalanceTimeoutMs && ClientId == other.ClientId
-            && ClientHost == other.ClientHost && Endpoint == other.Endpoint && SameWishesAs(other);
+            && ClientHost == other.ClientHost && Endpoint == other.Endpoint && SameAssignmentInputsAs(other);
 
     /// <summary>True when both members are equal in every field that affects the assignment.</summary>
-    public bool SameWishesAs(StreamsMember other) =>
+    public bool SameAssignmentInputsAs(StreamsMember other) =>
         TopologyEpoch == other.TopologyEpoch && RackId == other.RackId && ProcessId == other.ProcessId && Tags.Equals(other.Tags);
 
     /// <summary>True when both members would have the same current assignment record.</summary>

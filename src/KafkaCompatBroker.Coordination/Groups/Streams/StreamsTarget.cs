@@ -24,7 +24,7 @@ internal static class StreamsTarget
         IReadOnlyDictionary<string, StreamsTasks> targets = topology.IsReady
             ? context.Assignor.Assign(new StreamsAssignorGroup(
                 [.. members.Select(member => new StreamsAssignorMember(
-                    member.MemberId, member.ProcessId, member.Tags, group.TargetOf(member), group.Talk.OffsetsOf(member.MemberId)))],
+                    member.MemberId, member.ProcessId, member.Tags, group.TargetOf(member), group.SoftState.OffsetsOf(member.MemberId)))],
                 topology.Parts, configs.StandbyReplicas, configs.RackTags))
             : members.ToDictionary(static member => member.MemberId, static _ => StreamsTasks.None);
         foreach (string memberId in members.Select(static member => member.MemberId).Order(StringComparer.Ordinal))
@@ -34,8 +34,8 @@ internal static class StreamsTarget
         }
 
         records.Add(StreamsRecords.TargetEpoch(group.GroupId, epoch, step.WallClockMs));
-        step.Then(new RebalanceBegan(group.GroupId, epoch, "members, topology, topics or properties changed"));
-        step.Then(new RebalanceEnded(group.GroupId, epoch, members.Length));
+        step.AddEffect(new RebalanceBegan(group.GroupId, epoch, "members, topology, topics or properties changed"));
+        step.AddEffect(new RebalanceEnded(group.GroupId, epoch, members.Length));
         return targets;
     }
 }

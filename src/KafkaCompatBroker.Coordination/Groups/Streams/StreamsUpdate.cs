@@ -67,7 +67,7 @@ internal sealed class StreamsUpdate(
         }
 
         Resolved = group.Resolve(_topology);
-        if (Resolved.Problem is { IsForGood: true } problem) return new GroupError(ErrorCode.StreamsInvalidTopology, problem.Detail);
+        if (Resolved.Problem is { IsPermanent: true } problem) return new GroupError(ErrorCode.StreamsInvalidTopology, problem.Detail);
         if (After.TopologyEpoch < _topology.Epoch)
         {
             Statuses.Add(StreamsStatus.StaleTopology.With(
@@ -85,7 +85,7 @@ internal sealed class StreamsUpdate(
         AssignmentConfigs configs = context.ConfigsOf(group.GroupId);
 
         // A static member that returns from another host must not trigger a rebalance.
-        bool isSame = After.InstanceId is null ? After.SameMetadataAs(before) : After.SameWishesAs(before);
+        bool isSame = After.InstanceId is null ? After.SameMetadataAs(before) : After.SameAssignmentInputsAs(before);
         if (!before.IsNew && isSame && hash == group.Metadata.MetadataHash
             && validatedEpoch == group.Metadata.ValidatedTopologyEpoch && configs.AreSameAs(group.Metadata.LastAssignmentConfigs))
         {
@@ -102,8 +102,8 @@ internal sealed class StreamsUpdate(
     public void TakeOffsets(StreamsGroupHeartbeatRequest request)
     {
         if (request.TaskOffsets is null && request.TaskEndOffsets is null) return;
-        TaskOffsets known = group.Talk.OffsetsOf(After.MemberId);
-        group.Talk.SetOffsets(After.MemberId, new TaskOffsets(
+        TaskOffsets known = group.SoftState.OffsetsOf(After.MemberId);
+        group.SoftState.SetOffsets(After.MemberId, new TaskOffsets(
             request.TaskOffsets is null ? known.Reached : Offsets(request.TaskOffsets),
             request.TaskEndOffsets is null ? known.Ends : Offsets(request.TaskEndOffsets)));
     }

@@ -77,8 +77,8 @@ internal sealed class TaskReconciliation(
         TaskSet active = kept.Active.And(taken.Select(task => task with { Epoch = targetEpoch }));
         StreamsTasks assigned = new(
             active,
-            kept.Standby.Where(task => !active.Has(task)).And(target.Standby.All.Where(IsFreeBeside)),
-            kept.Warmup.Where(task => !active.Has(task)).And(target.Warmup.All.Where(IsFreeBeside)));
+            kept.Standby.Where(task => !active.Has(task)).And(target.Standby.All.Where(IsFreeInProcess)),
+            kept.Warmup.Where(task => !active.Has(task)).And(target.Warmup.All.Where(IsFreeInProcess)));
         return member.MoveTo(targetEpoch) with
         {
             State = assigned.HasAllOf(target) ? StreamsMemberState.Stable : StreamsMemberState.UnreleasedTasks,
@@ -89,12 +89,12 @@ internal sealed class TaskReconciliation(
 
     /// <summary>The wanted standby or warm-up tasks whose state the member already has, in any role.</summary>
     private TaskSet Replicas(StreamsTasks present, TaskSet wanted) =>
-        wanted.Where(task => present.Standby.Has(task) || present.Warmup.Has(task) || (present.Active.Has(task) && IsFreeBeside(task)));
+        wanted.Where(task => present.Standby.Has(task) || present.Warmup.Has(task) || (present.Active.Has(task) && IsFreeInProcess(task)));
 
     /// <summary>State that the member keeps until it may take over the task.</summary>
     private IEnumerable<AssignedTask> AwaitedReplicas(TaskSet present) => present.All.Where(target.Active.Has);
 
-    private bool IsFree(AssignedTask task) => group.IsFree(task, member.MemberId) && IsFreeBeside(task);
+    private bool IsFree(AssignedTask task) => group.IsFree(task, member.MemberId) && IsFreeInProcess(task);
 
-    private bool IsFreeBeside(AssignedTask task) => !group.IsHeldBeside(task, member);
+    private bool IsFreeInProcess(AssignedTask task) => !group.IsHeldInSameProcess(task, member);
 }

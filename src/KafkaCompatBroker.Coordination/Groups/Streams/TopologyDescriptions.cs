@@ -13,7 +13,7 @@ internal static class TopologyDescriptions
     private const sbyte Source = 1;
     private const sbyte Processor = 2;
     private const sbyte Sink = 3;
-    private const int AskAgainMs = 30_000;
+    private const int RequestIntervalMs = 30_000;
 
     // Tens of thousands of nodes; every group may have one.
     private const int BytesMax = 4 * 1024 * 1024;
@@ -21,12 +21,12 @@ internal static class TopologyDescriptions
     /// <summary>
     /// Whether this response should request the topology description: from the first member, and later from one member at a time.
     /// </summary>
-    public static bool Asks(StreamsGroup group, long nowMs)
+    public static bool ShouldRequest(StreamsGroup group, long nowMs)
     {
-        StreamsTalk talk = group.Talk;
-        bool asks = talk.Description is null && (group.IsEmpty || nowMs >= talk.AsksForDescriptionAtMs);
-        if (asks || talk.AsksForDescriptionAtMs is null) talk.AsksForDescriptionAtMs = nowMs + AskAgainMs;
-        return asks;
+        StreamsSoftState softState = group.SoftState;
+        bool shouldRequest = softState.Description is null && (group.IsEmpty || nowMs >= softState.NextDescriptionRequestMs);
+        if (shouldRequest || softState.NextDescriptionRequestMs is null) softState.NextDescriptionRequestMs = nowMs + RequestIntervalMs;
+        return shouldRequest;
     }
 
     /// <returns>INVALID_REQUEST, GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID; null when it is kept.</returns>
@@ -46,7 +46,7 @@ internal static class TopologyDescriptions
         if (Array.Exists(given.GlobalStores, static store => store.Source.NodeType != Source || store.Processor.NodeType != Processor))
             return Invalid("Global store must be composed of a source and a processor node.");
 
-        group.Talk.Description = new()
+        group.SoftState.Description = new()
         {
             Subtopologies = [.. given.Subtopologies.Select(static part => new StreamsGroupDescribeResponse.TopologyDescriptionSubtopology
             {

@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Coordination.Groups.Streams;
 /// </summary>
 internal sealed class TopologyResolver
 {
-    private const int NamesTold = 3;
+    private const int NamesShown = 3;
     private const short DefaultReplicationFactor = -1;
 
     // The task count is subtopologies times partitions, so a small request could otherwise exhaust memory.
@@ -47,7 +47,8 @@ internal sealed class TopologyResolver
 
     /// <summary>The first names, and how many more there are.</summary>
     private static string Summary(string[] names) =>
-        string.Join(", ", names.Take(NamesTold)) + (names.Length > NamesTold ? $" and {names.Length - NamesTold} additional topics" : "");
+        string.Join(
+            ", ", names.Take(NamesShown)) + (names.Length > NamesShown ? $" and {names.Length - NamesShown} additional topics" : "");
 
     private ResolvedTopology Resolve()
     {
@@ -56,7 +57,7 @@ internal sealed class TopologyResolver
         if (missing.Length > 0)
             return ResolvedTopology.Failed(StreamsStatus.MissingSourceTopics, $"Source topics {Summary(missing)} are missing.");
         if ((CountRepartitionTopics() ?? CheckParts()) is { } fault)
-            return ResolvedTopology.Failed(StreamsStatus.IncorrectlyPartitionedTopics, fault, isForGood: true);
+            return ResolvedTopology.Failed(StreamsStatus.IncorrectlyPartitionedTopics, fault, isPermanent: true);
         if (EqualizeJoined() is { } problem) return Unequal(problem);
         foreach (Subtopology part in _topology.Subtopologies)
         {
@@ -80,7 +81,7 @@ internal sealed class TopologyResolver
             .OrderBy(static topic => topic.Name, StringComparer.Ordinal)]);
         return !resolved.IsReady || resolved.Parts.Values.Sum(static part => (long)part.TaskCount) <= TasksMax ? resolved
             : ResolvedTopology.Failed(
-                StreamsStatus.IncorrectlyPartitionedTopics, $"A topology may have {TasksMax} tasks.", isForGood: true);
+                StreamsStatus.IncorrectlyPartitionedTopics, $"A topology may have {TasksMax} tasks.", isPermanent: true);
     }
 
     private ResolvedTopology Resolved(TopicInfo[] missing) => new(
@@ -149,24 +150,25 @@ internal sealed class TopologyResolver
     /// <returns>What is wrong with the topics; null when all is well.</returns>
     private string? EqualizeJoined()
     {
-        HashSet<string> wished = [.. RepartitionTopics.Where(static topic => topic.Partitions > 0).Select(static topic => topic.Name)];
+        HashSet<string> fixedCountTopics = [.. RepartitionTopics.Where(static topic => topic.Partitions > 0)
+            .Select(static topic => topic.Name)];
         foreach (Subtopology part in _parts)
         {
             foreach (CopartitionGroup group in part.CopartitionGroups)
             {
                 string[] read = [.. group.SourceTopics.Select(index => part.SourceTopics[index])];
                 string[] made = [.. group.RepartitionSourceTopics.Select(index => part.RepartitionSourceTopics[index].Name)];
-                string[] leading = read.Length > 0 ? read : [.. made.Where(wished.Contains)];
+                string[] leading = read.Length > 0 ? read : [.. made.Where(fixedCountTopics.Contains)];
                 if (leading.Length == 0) leading = made;
                 else if (leading.DistinctBy(CountOf).Count() > 1) return Differing(leading);
                 if (leading.Length == 0) continue;
 
                 // Among repartition topics alone, Kafka goes by those that exist.
-                int count = leading.Max(topic => _isKafkasRule && !wished.Contains(topic)
+                int count = leading.Max(topic => _isKafkasRule && !fixedCountTopics.Contains(topic)
                     ? _image.Topic(topic)?.Partitions.Length ?? CountOf(topic) : CountOf(topic)) ?? 0;
                 foreach (string topic in made)
                 {
-                    if (wished.Contains(topic) && CountOf(topic) != count)
+                    if (fixedCountTopics.Contains(topic) && CountOf(topic) != count)
                     {
                         return $"Number of partitions [{CountOf(topic)}] of repartition topic [{topic}] doesn't match number of "
                             + $"partitions [{count}] of the source topic.";

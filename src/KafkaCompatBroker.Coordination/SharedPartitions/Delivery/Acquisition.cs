@@ -29,19 +29,19 @@ internal sealed class Acquisition(
             {
                 bool isHole = read[_batch].First > first;
                 next = isHole ? read[_batch].First : read[_batch].Last + 1;
-                PassOver(first, next - 1, isHole ? null : aborted);
+                Skip(first, next - 1, isHole ? null : aborted);
                 continue;
             }
 
-            (long First, long Last) lot = range?.Lot ?? FormLot(first, Math.Min(last, range?.Last ?? last));
-            next = Math.Min(lot.Last, EndOfRun(lot.Last)) + 1;
-            TakeOfLot(first, next - 1, lot.Last - lot.First + 1);
+            (long First, long Last) deliveryBatch = range?.DeliveryBatch ?? FormDeliveryBatch(first, Math.Min(last, range?.Last ?? last));
+            next = Math.Min(deliveryBatch.Last, EndOfRun(deliveryBatch.Last)) + 1;
+            TakeFromBatch(first, next - 1, deliveryBatch.Last - deliveryBatch.First + 1);
         }
 
         return _acquired;
     }
 
-    private void PassOver(long first, long last, DeliveryChange? written)
+    private void Skip(long first, long last, DeliveryChange? written)
     {
         ranges.Extend(last);
         foreach (DeliveryRange range in ranges.CutOut(first, last, DeliveryState.Available))
@@ -64,15 +64,15 @@ internal sealed class Acquisition(
         return read[index].Last;
     }
 
-    private (long First, long Last) FormLot(long first, long lastMax)
+    private (long First, long Last) FormDeliveryBatch(long first, long lastMax)
     {
-        long last = Math.Min(lastMax, EndOfRun(first + (demand.IsStrict ? _left : Math.Min(_left, demand.LotRecords)) - 1));
+        long last = Math.Min(lastMax, EndOfRun(first + (demand.IsStrict ? _left : Math.Min(_left, demand.BatchSize)) - 1));
         ranges.Extend(last);
-        foreach (DeliveryRange range in ranges.CutOut(first, last, DeliveryState.Available)) range.Lot = (first, last);
+        foreach (DeliveryRange range in ranges.CutOut(first, last, DeliveryState.Available)) range.DeliveryBatch = (first, last);
         return (first, last);
     }
 
-    private void TakeOfLot(long first, long last, long lotLength)
+    private void TakeFromBatch(long first, long last, long batchLength)
     {
         bool isSuspect = false;
         foreach (DeliveryRange range in ranges.Touching(first, last))
@@ -84,7 +84,7 @@ internal sealed class Acquisition(
         while (ranges.NextAvailable(first) is { } range && range.First <= last)
         {
             // The first suspect record determines how many are delivered.
-            if (share == long.MaxValue || range.DeliveryCount >= limits.Deliveries - 1) share = ShareOf(lotLength, range.DeliveryCount);
+            if (share == long.MaxValue || range.DeliveryCount >= limits.Deliveries - 1) share = ShareOf(batchLength, range.DeliveryCount);
             most = Math.Min(most, share);
             if (taken >= most) break;
             first = Math.Max(first, range.First);
@@ -99,10 +99,10 @@ internal sealed class Acquisition(
     }
 
     /// <summary>How many records of a delivery batch are delivered together at a given delivery count.</summary>
-    private long ShareOf(long lotLength, int deliveries) =>
+    private long ShareOf(long batchLength, int deliveries) =>
         deliveries < limits.SuspectAfter ? long.MaxValue
         : deliveries >= limits.Deliveries - 1 ? 1
-        : Math.Max(1, lotLength >> (deliveries - limits.SuspectAfter + 1));
+        : Math.Max(1, batchLength >> (deliveries - limits.SuspectAfter + 1));
 
     private void Take(DeliveryRange range, bool mayJoin)
     {

@@ -12,7 +12,7 @@ internal sealed class DeliveryRange(long first, long last)
     public short DeliveryCount { get; set; }
 
     /// <summary>The delivery batch in which these records were first delivered and are redelivered; null until they are read.</summary>
-    public (long First, long Last)? Lot { get; set; }
+    public (long First, long Last)? DeliveryBatch { get; set; }
 
     /// <summary>Whether a member rejected them.</summary>
     public bool IsRejected { get; set; }
@@ -40,7 +40,7 @@ internal sealed class DeliveryRange(long first, long last)
         {
             State = State,
             DeliveryCount = DeliveryCount,
-            Lot = Lot,
+            DeliveryBatch = DeliveryBatch,
             IsRejected = IsRejected,
             Owner = Owner,
             LockEndMs = LockEndMs,
@@ -53,7 +53,7 @@ internal sealed class DeliveryRange(long first, long last)
     public bool TryJoin(DeliveryRange after)
     {
         bool isAlike = Next is null && after.Next is null && State == after.State
-            && (IsSettled || (Lot == after.Lot && DeliveryCount == after.DeliveryCount && IsRejected == after.IsRejected
+            && (IsSettled || (DeliveryBatch == after.DeliveryBatch && DeliveryCount == after.DeliveryCount && IsRejected == after.IsRejected
                 && Owner == after.Owner && LockEndMs == after.LockEndMs));
         if (isAlike) Last = after.Last;
         return isAlike;

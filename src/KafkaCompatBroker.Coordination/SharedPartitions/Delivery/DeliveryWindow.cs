@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 /// </summary>
 public sealed class DeliveryWindow
 {
-    private const long Over = 0;
+    private const long ExpiredLockMs = 0;
 
     private readonly DeliveryRanges _ranges;
 
@@ -22,7 +22,7 @@ public sealed class DeliveryWindow
         {
             _ranges.Add(new(batch.FirstOffset, batch.LastOffset)
             {
-                Lot = (batch.FirstOffset, batch.LastOffset),
+                DeliveryBatch = (batch.FirstOffset, batch.LastOffset),
                 DeliveryCount = batch.DeliveryCount,
                 State = (DeliveryState)batch.DeliveryState switch
                 {
@@ -79,7 +79,7 @@ public sealed class DeliveryWindow
         foreach (DeliveryRange range in _ranges.All)
         {
             if (range.State != DeliveryState.Available) continue;
-            if (range.Length >= records) return range.Lot?.Last ?? (range.First + records - 1);
+            if (range.Length >= records) return range.DeliveryBatch?.Last ?? (range.First + records - 1);
             records -= range.Length;
         }
 
@@ -148,8 +148,8 @@ public sealed class DeliveryWindow
     public DeliveryChange Release(string member, in DeliveryLimits limits)
     {
         foreach (DeliveryRange range in _ranges.All)
-            if (range.Owner == member) range.LockEndMs = Over;
-        return Expire(Over, limits);
+            if (range.Owner == member) range.LockEndMs = ExpiredLockMs;
+        return Expire(ExpiredLockMs, limits);
     }
 
     /// <summary>Releases the records whose acquisition locks have expired.</summary>
@@ -170,25 +170,25 @@ public sealed class DeliveryWindow
     /// <summary>The first records that wait for the dead-letter topic. They stay in that state until <see cref="Archive"/>.</summary>
     public List<DeadLetter> DeadLetters(int most, in DeliveryLimits limits)
     {
-        List<DeadLetter> letters = [];
+        List<DeadLetter> deadLetters = [];
         foreach (DeliveryRange range in _ranges.All)
         {
             if (range.State != DeliveryState.Archiving) continue;
 
             // The reason is not persisted, so a new leader infers it from the delivery count.
             bool isRejected = range.IsRejected || range.DeliveryCount < limits.Deliveries;
-            for (long offset = range.First; offset <= range.Last && letters.Count < most; offset++)
-                letters.Add(new(offset, range.DeliveryCount, isRejected));
+            for (long offset = range.First; offset <= range.Last && deadLetters.Count < most; offset++)
+                deadLetters.Add(new(offset, range.DeliveryCount, isRejected));
         }
 
-        return letters;
+        return deadLetters;
     }
 
     /// <summary>Archives records that have been written to the dead-letter topic, or never will be.</summary>
-    public DeliveryChange Archive(IEnumerable<DeadLetter> letters)
+    public DeliveryChange Archive(IEnumerable<DeadLetter> deadLetters)
     {
         DeliveryChange change = new();
-        foreach (DeliveryRange range in letters.SelectMany(one => _ranges.CutOut(one.Offset, one.Offset, DeliveryState.Archiving)))
+        foreach (DeliveryRange range in deadLetters.SelectMany(one => _ranges.CutOut(one.Offset, one.Offset, DeliveryState.Archiving)))
         {
             range.Free(DeliveryState.Archived);
             change.AddDone(range);

@@ -5,6 +5,6 @@ namespace KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 /// <param name="RecordsMax">
 /// The record limit: exact if <paramref name="IsStrict"/>, otherwise rounded up to the end of a delivery batch.
 /// </param>
-/// <param name="LotRecords">New records are grouped into delivery batches of whole record batches with at least this many records.</param>
+/// <param name="BatchSize">New records are grouped into delivery batches of whole record batches with at least this many records.</param>
 /// <param name="IsStrict">Whether the record limit must not be exceeded (KIP-1206).</param>
-public readonly record struct RecordDemand(string Member, int RecordsMax, int LotRecords, bool IsStrict);
+public readonly record struct RecordDemand(string Member, int RecordsMax, int BatchSize, bool IsStrict);

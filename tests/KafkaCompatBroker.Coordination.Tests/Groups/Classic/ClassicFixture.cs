@@ -31,7 +31,7 @@ internal sealed class ClassicFixture
     /// <summary>A new dynamic member: requests its id and joins with it.</summary>
     public (string MemberId, GroupReply<JoinGroupResponse> Reply) JoinNew(params string[] protocols)
     {
-        string memberId = Join("", null, protocols).Answer.MemberId;
+        string memberId = Join("", null, protocols).RequiredResponse.MemberId;
         return (memberId, Join(memberId, null, protocols));
     }
 
@@ -54,9 +54,10 @@ internal sealed class ClassicFixture
     {
         var joins = new List<GroupReply<JoinGroupResponse>>();
         for (int i = 0; i < members; i++) joins.Add(JoinNew().Reply);
-        for (int i = 0; i < 100 && !joins.TrueForAll(join => join.IsAnswered); i++) Run.Advance(Run.Settings.InitialRebalanceDelayMs);
-        JoinGroupResponse[] joined = [.. joins.Select(join => join.Answer).OrderByDescending(join => join.Leader == join.MemberId)];
-        Assert.All(joined.Select(join => Sync(join)).Reverse(), sync => Assert.Equal(ErrorCode.None, sync.Answer.ErrorCode));
+        for (int i = 0; i < 100 && !joins.TrueForAll(join => join.HasResponse); i++) Run.Advance(Run.Settings.InitialRebalanceDelayMs);
+        JoinGroupResponse[] joined = [.. joins.Select(join => join.RequiredResponse)
+            .OrderByDescending(join => join.Leader == join.MemberId)];
+        Assert.All(joined.Select(join => Sync(join)).Reverse(), sync => Assert.Equal(ErrorCode.None, sync.RequiredResponse.ErrorCode));
         return joined;
     }
 

@@ -14,19 +14,20 @@ public sealed class ClassicGroupTests
     public void A_new_member_gets_an_id_first_and_leads_alone_after_the_initial_delay()
     {
         GroupReply<JoinGroupResponse> first = _group.Join("");
-        Assert.Equal(ErrorCode.MemberIdRequired, first.Answer.ErrorCode);
-        Assert.StartsWith("client-00000000-0000-abcd-", first.Answer.MemberId, StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.MemberIdRequired, first.RequiredResponse.ErrorCode);
+        Assert.StartsWith("client-00000000-0000-abcd-", first.RequiredResponse.MemberId, StringComparison.Ordinal);
 
-        GroupReply<JoinGroupResponse> second = _group.Join(first.Answer.MemberId);
+        GroupReply<JoinGroupResponse> second = _group.Join(first.RequiredResponse.MemberId);
         Run.Advance(2_999);
-        Assert.False(second.IsAnswered);
+        Assert.False(second.HasResponse);
         Run.Advance(1);
-        Assert.Equal((first.Answer.MemberId, 1, "range"), (second.Answer.Leader, second.Answer.GenerationId, second.Answer.ProtocolName));
-        Assert.Equal("range", ClassicFixture.Text(Assert.Single(second.Answer.Members).Metadata));
+        Assert.Equal((first.RequiredResponse.MemberId, 1, "range"),
+            (second.RequiredResponse.Leader, second.RequiredResponse.GenerationId, second.RequiredResponse.ProtocolName));
+        Assert.Equal("range", ClassicFixture.Text(Assert.Single(second.RequiredResponse.Members).Metadata));
         Assert.Equal("CompletingRebalance", Run.Describe("g").GroupState);
 
-        GroupReply<SyncGroupResponse> sync = _group.Sync(second.Answer);
-        Assert.Equal(first.Answer.MemberId, ClassicFixture.Text(sync.Answer.Assignment));
+        GroupReply<SyncGroupResponse> sync = _group.Sync(second.RequiredResponse);
+        Assert.Equal(first.RequiredResponse.MemberId, ClassicFixture.Text(sync.RequiredResponse.Assignment));
         Assert.Equal("Stable", Run.Describe("g").GroupState);
     }
 
@@ -39,11 +40,11 @@ public sealed class ClassicGroupTests
             Run.Advance(2_000);
             _group.JoinNew();
             Run.Advance(1_000);
-            Assert.False(first.IsAnswered);
+            Assert.False(first.HasResponse);
         }
 
         Run.Advance(3_000);
-        Assert.Equal(3, first.Answer.Members.Length);
+        Assert.Equal(3, first.RequiredResponse.Members.Length);
     }
 
     [Fact]
@@ -51,11 +52,11 @@ public sealed class ClassicGroupTests
     {
         GroupReply<JoinGroupResponse> reply = Run.Join(ClassicFixture.Request(""), version: 3);
         Run.Advance(3_000);
-        Assert.Equal(1, reply.Answer.GenerationId);
+        Assert.Equal(1, reply.RequiredResponse.GenerationId);
         JoinGroupRequest bad = ClassicFixture.Request("");
         bad.Protocols = [];
-        Assert.Equal((ErrorCode.InconsistentGroupProtocol, ""), Refusal(Run.Join(bad, version: 3).Answer));
-        Assert.Equal((ErrorCode.InconsistentGroupProtocol, null), Refusal(Run.Join(bad, version: 7).Answer));
+        Assert.Equal((ErrorCode.InconsistentGroupProtocol, ""), Refusal(Run.Join(bad, version: 3).RequiredResponse));
+        Assert.Equal((ErrorCode.InconsistentGroupProtocol, null), Refusal(Run.Join(bad, version: 7).RequiredResponse));
     }
 
     [Fact]
@@ -65,24 +66,25 @@ public sealed class ClassicGroupTests
         _group.JoinNew("b", "a");
         (_, GroupReply<JoinGroupResponse> third) = _group.JoinNew("c", "b", "a");
         Run.Advance(9_000);
-        Assert.Equal("b", third.Answer.ProtocolName);
+        Assert.Equal("b", third.RequiredResponse.ProtocolName);
     }
 
     [Fact]
     public void Protocols_that_the_group_does_not_know_are_refused()
     {
         _group.JoinNew("a");
-        Assert.Equal(ErrorCode.InconsistentGroupProtocol, _group.Join("", null, "b").Answer.ErrorCode);
+        Assert.Equal(ErrorCode.InconsistentGroupProtocol, _group.Join("", null, "b").RequiredResponse.ErrorCode);
         JoinGroupRequest other = ClassicFixture.Request("", null, "a");
         other.ProtocolType = "connect";
-        Assert.Equal(ErrorCode.InconsistentGroupProtocol, Run.Join(other).Answer.ErrorCode);
+        Assert.Equal(ErrorCode.InconsistentGroupProtocol, Run.Join(other).RequiredResponse.ErrorCode);
     }
 
     [Fact]
     public void A_full_group_refuses_new_members()
     {
         _group.Stable(3);
-        Assert.Equal((ErrorCode.GroupMaxSizeReached, ""), (_group.Join("").Answer.ErrorCode, _group.Join("").Answer.MemberId));
+        Assert.Equal(
+            (ErrorCode.GroupMaxSizeReached, ""), (_group.Join("").RequiredResponse.ErrorCode, _group.Join("").RequiredResponse.MemberId));
     }
 
     [Fact]
@@ -92,7 +94,7 @@ public sealed class ClassicGroupTests
         {
             JoinGroupRequest request = ClassicFixture.Request("");
             request.SessionTimeoutMs = timeoutMs;
-            Assert.Equal(ErrorCode.InvalidSessionTimeout, Run.Join(request).Answer.ErrorCode);
+            Assert.Equal(ErrorCode.InvalidSessionTimeout, Run.Join(request).RequiredResponse.ErrorCode);
         }
     }
 
@@ -105,14 +107,14 @@ public sealed class ClassicGroupTests
         GroupReply<JoinGroupResponse> again = _group.Join(old[0].MemberId);
         for (int i = 0; i < 4; i++)
         {
-            Assert.False(again.IsAnswered);
+            Assert.False(again.HasResponse);
             Run.Heartbeat("g", old[1].MemberId, old[1].GenerationId);
             Run.Advance(5_000);
         }
 
-        Assert.Equal([old[0].MemberId, third], again.Answer.Members.Select(member => member.MemberId));
-        Assert.True(reply.IsAnswered);
-        Assert.Equal(ErrorCode.UnknownMemberId, Run.Heartbeat("g", old[1].MemberId, again.Answer.GenerationId));
+        Assert.Equal([old[0].MemberId, third], again.RequiredResponse.Members.Select(member => member.MemberId));
+        Assert.True(reply.HasResponse);
+        Assert.Equal(ErrorCode.UnknownMemberId, Run.Heartbeat("g", old[1].MemberId, again.RequiredResponse.GenerationId));
     }
 
     [Fact]
@@ -120,8 +122,8 @@ public sealed class ClassicGroupTests
     {
         JoinGroupResponse[] members = _group.Stable(2);
         GroupReply<JoinGroupResponse> follower = _group.Join(members[1].MemberId);
-        Assert.Equal((members[1].GenerationId, 0), (follower.Answer.GenerationId, follower.Answer.Members.Length));
-        Assert.False(_group.Join(members[0].MemberId).IsAnswered);
+        Assert.Equal((members[1].GenerationId, 0), (follower.RequiredResponse.GenerationId, follower.RequiredResponse.Members.Length));
+        Assert.False(_group.Join(members[0].MemberId).HasResponse);
         Assert.Equal("PreparingRebalance", Run.Describe("g").GroupState);
     }
 
@@ -131,11 +133,11 @@ public sealed class ClassicGroupTests
         JoinGroupResponse[] members = _group.Stable(2);
         GroupReply<JoinGroupResponse> leader = _group.Join(members[0].MemberId);
         GroupReply<JoinGroupResponse> follower = _group.Join(members[1].MemberId);
-        GroupReply<SyncGroupResponse> sync = _group.Sync(follower.Answer);
-        Assert.False(sync.IsAnswered);
+        GroupReply<SyncGroupResponse> sync = _group.Sync(follower.RequiredResponse);
+        Assert.False(sync.HasResponse);
         _group.JoinNew();
-        Assert.Equal(ErrorCode.RebalanceInProgress, sync.Answer.ErrorCode);
-        Assert.Equal(ErrorCode.RebalanceInProgress, _group.Sync(leader.Answer).Answer.ErrorCode);
+        Assert.Equal(ErrorCode.RebalanceInProgress, sync.RequiredResponse.ErrorCode);
+        Assert.Equal(ErrorCode.RebalanceInProgress, _group.Sync(leader.RequiredResponse).RequiredResponse.ErrorCode);
     }
 
     [Fact]
@@ -144,11 +146,11 @@ public sealed class ClassicGroupTests
         JoinGroupResponse[] members = _group.Stable(2);
         GroupReply<JoinGroupResponse> leader = _group.Join(members[0].MemberId);
         GroupReply<JoinGroupResponse> follower = _group.Join(members[1].MemberId);
-        _group.Sync(leader.Answer);
+        _group.Sync(leader.RequiredResponse);
         for (int i = 0; i < 4; i++)
         {
-            Run.Heartbeat("g", members[0].MemberId, leader.Answer.GenerationId);
-            Run.Heartbeat("g", members[1].MemberId, follower.Answer.GenerationId);
+            Run.Heartbeat("g", members[0].MemberId, leader.RequiredResponse.GenerationId);
+            Run.Heartbeat("g", members[1].MemberId, follower.RequiredResponse.GenerationId);
             Run.Advance(5_000);
         }
 
@@ -182,7 +184,7 @@ public sealed class ClassicGroupTests
     {
         JoinGroupResponse member = _group.Stable(1)[0];
         LeaveGroupResponse left = Run.Leave("g", new() { MemberId = member.MemberId }, new() { MemberId = "who" });
-        Assert.Equal([ErrorCode.None, ErrorCode.UnknownMemberId], left.Members.Select(answer => answer.ErrorCode));
+        Assert.Equal([ErrorCode.None, ErrorCode.UnknownMemberId], left.Members.Select(response => response.ErrorCode));
         GroupMetadataValue last = Assert.IsType<GroupMetadataValue>(Run.Log[^1].Record.Value);
         Assert.Equal((2, "test", null, null, 0), (last.Generation, last.ProtocolType, last.Protocol, last.Leader, last.Members.Length));
         Assert.Equal("Empty", Run.Describe("g").GroupState);
@@ -192,12 +194,12 @@ public sealed class ClassicGroupTests
     public void A_pending_member_id_that_is_never_used_expires_and_unblocks_the_rebalance()
     {
         JoinGroupResponse member = _group.Stable(1)[0];
-        string ghost = _group.Join("").Answer.MemberId;
+        string ghost = _group.Join("").RequiredResponse.MemberId;
         GroupReply<JoinGroupResponse> again = _group.Join(member.MemberId);
-        Assert.False(again.IsAnswered);
+        Assert.False(again.HasResponse);
         Assert.Equal(ErrorCode.UnknownMemberId, Run.Heartbeat("g", ghost, member.GenerationId));
         Run.Advance(10_000);
-        Assert.Equal(member.GenerationId + 1, again.Answer.GenerationId);
+        Assert.Equal(member.GenerationId + 1, again.RequiredResponse.GenerationId);
     }
 
     [Fact]
@@ -208,7 +210,7 @@ public sealed class ClassicGroupTests
         Run.Reload();
         Run.Advance(9_000);
         Assert.All(members, member => Assert.Equal(ErrorCode.None, Run.Heartbeat("g", member.MemberId, member.GenerationId)));
-        Assert.Equal(members[1].MemberId, ClassicFixture.Text(_group.Sync(members[1]).Answer.Assignment));
+        Assert.Equal(members[1].MemberId, ClassicFixture.Text(_group.Sync(members[1]).RequiredResponse.Assignment));
     }
 
     [Fact]
@@ -216,7 +218,7 @@ public sealed class ClassicGroupTests
     {
         GroupReply<JoinGroupResponse> join = _group.JoinNew().Reply;
         Run.Reload();
-        Assert.Equal(ErrorCode.NotCoordinator, join.Answer.ErrorCode);
+        Assert.Equal(ErrorCode.NotCoordinator, join.RequiredResponse.ErrorCode);
     }
 
     [Fact]
@@ -225,12 +227,13 @@ public sealed class ClassicGroupTests
         GroupReply<JoinGroupResponse> join = _group.JoinNew().Reply;
         Run.Advance(3_000);
         Run.FailsToAppend = true;
-        Assert.True(_group.Sync(join.Answer).IsLost);
+        Assert.True(_group.Sync(join.RequiredResponse).IsLost);
         Run.FailsToAppend = false;
         Assert.Equal("CompletingRebalance", Run.Describe("g").GroupState);
-        Assert.Equal(ErrorCode.None, _group.Sync(join.Answer).Answer.ErrorCode);
+        Assert.Equal(ErrorCode.None, _group.Sync(join.RequiredResponse).RequiredResponse.ErrorCode);
         Assert.Equal("Stable", Run.Describe("g").GroupState);
     }
 
-    private static (ErrorCode Error, string? ProtocolName) Refusal(JoinGroupResponse answer) => (answer.ErrorCode, answer.ProtocolName);
+    private static (ErrorCode Error, string? ProtocolName) Refusal(JoinGroupResponse response) =>
+        (response.ErrorCode, response.ProtocolName);
 }

@@ -15,12 +15,13 @@ public sealed class StaticMemberTests
         JoinGroupResponse old = JoinAlone();
         GroupReply<JoinGroupResponse> again = _group.Join("", "i");
         Assert.Equal(
-            (old.GenerationId, true, again.Answer.MemberId), (again.Answer.GenerationId, again.Answer.SkipAssignment, again.Answer.Leader));
-        Assert.NotEqual(old.MemberId, again.Answer.MemberId);
+            (old.GenerationId, true, again.RequiredResponse.MemberId),
+            (again.RequiredResponse.GenerationId, again.RequiredResponse.SkipAssignment, again.RequiredResponse.Leader));
+        Assert.NotEqual(old.MemberId, again.RequiredResponse.MemberId);
         Assert.Equal(ErrorCode.FencedInstanceId, Run.Heartbeat("g", old.MemberId, old.GenerationId, "i"));
-        Assert.Equal(ErrorCode.None, Run.Heartbeat("g", again.Answer.MemberId, old.GenerationId, "i"));
+        Assert.Equal(ErrorCode.None, Run.Heartbeat("g", again.RequiredResponse.MemberId, old.GenerationId, "i"));
         Run.Reload();
-        Assert.Equal(again.Answer.MemberId, Assert.Single(Run.Describe("g").Members).MemberId);
+        Assert.Equal(again.RequiredResponse.MemberId, Assert.Single(Run.Describe("g").Members).MemberId);
         Assert.Equal(old.MemberId, ClassicFixture.Text(Run.Describe("g").Members[0].MemberAssignment));
     }
 
@@ -28,7 +29,7 @@ public sealed class StaticMemberTests
     public void Before_version_nine_a_restarted_leader_gets_its_old_member_id_as_the_leader()
     {
         JoinGroupResponse old = JoinAlone();
-        JoinGroupResponse again = Run.Join(ClassicFixture.Request("", "i"), version: 8).Answer;
+        JoinGroupResponse again = Run.Join(ClassicFixture.Request("", "i"), version: 8).RequiredResponse;
         Assert.Equal((old.MemberId, false, 0), (again.Leader, again.SkipAssignment, again.Members.Length));
     }
 
@@ -51,9 +52,10 @@ public sealed class StaticMemberTests
     {
         GroupReply<JoinGroupResponse> first = _group.Join("", "i", "a", "b");
         Run.Advance(0);
-        _group.Sync(first.Answer, "i");
+        _group.Sync(first.RequiredResponse, "i");
         GroupReply<JoinGroupResponse> again = _group.Join("", "i", "b");
-        Assert.Equal((first.Answer.GenerationId + 1, "b"), (again.Answer.GenerationId, again.Answer.ProtocolName));
+        Assert.Equal(
+            (first.RequiredResponse.GenerationId + 1, "b"), (again.RequiredResponse.GenerationId, again.RequiredResponse.ProtocolName));
     }
 
     [Fact]
@@ -62,13 +64,13 @@ public sealed class StaticMemberTests
         JoinGroupResponse old = JoinAlone();
         (string dynamic, GroupReply<JoinGroupResponse> reply) = _group.JoinNew();
         Run.Advance(9_000);
-        Assert.False(reply.IsAnswered);
+        Assert.False(reply.HasResponse);
         Assert.Equal(ErrorCode.RebalanceInProgress, Run.Heartbeat("g", old.MemberId, old.GenerationId, "i"));
         Run.Advance(9_000);
         Assert.Equal(ErrorCode.RebalanceInProgress, Run.Heartbeat("g", old.MemberId, old.GenerationId, "i"));
         Run.Advance(2_000);
-        Assert.Equal(dynamic, reply.Answer.Leader);
-        Assert.Equal([old.MemberId, dynamic], reply.Answer.Members.Select(member => member.MemberId));
+        Assert.Equal(dynamic, reply.RequiredResponse.Leader);
+        Assert.Equal([old.MemberId, dynamic], reply.RequiredResponse.Members.Select(member => member.MemberId));
     }
 
     [Fact]
@@ -85,7 +87,7 @@ public sealed class StaticMemberTests
     {
         GroupReply<JoinGroupResponse> join = _group.Join("", "i");
         Run.Advance(0);
-        Assert.Equal(ErrorCode.None, _group.Sync(join.Answer, "i").Answer.ErrorCode);
-        return join.Answer;
+        Assert.Equal(ErrorCode.None, _group.Sync(join.RequiredResponse, "i").RequiredResponse.ErrorCode);
+        return join.RequiredResponse;
     }
 }

@@ -44,9 +44,9 @@ public sealed class OffsetTests
     {
         OffsetCommitRequest request = Request("g", 5, "too large for it");
         request.Topics[0].Partitions = [.. request.Topics[0].Partitions, new() { PartitionIndex = 1, CommittedOffset = 6 }];
-        OffsetCommitResponse answer = _run.Commit(request).Answer;
+        OffsetCommitResponse response = _run.Commit(request).RequiredResponse;
         Assert.Equal(
-            [ErrorCode.OffsetMetadataTooLarge, ErrorCode.None], answer.Topics[0].Partitions.Select(partition => partition.ErrorCode));
+            [ErrorCode.OffsetMetadataTooLarge, ErrorCode.None], response.Topics[0].Partitions.Select(partition => partition.ErrorCode));
         Assert.Equal([1], _run.Fetch("g").Topics[0].Partitions.Select(partition => partition.PartitionIndex));
     }
 
@@ -221,7 +221,7 @@ public sealed class OffsetTests
         Assert.Equal(ErrorCode.IllegalGeneration, Commit("g", 5, memberId: memberId, generation: generation + 1));
         Assert.Equal(ErrorCode.UnknownMemberId, Commit("g", 5, memberId: "who", generation: generation));
         Assert.Equal(ErrorCode.UnknownMemberId, Commit("g", 5));
-        int next = _run.Join(JoinRequest("g", "consumer", memberId, "t")).Answer.GenerationId;
+        int next = _run.Join(JoinRequest("g", "consumer", memberId, "t")).RequiredResponse.GenerationId;
         Assert.Equal(ErrorCode.RebalanceInProgress, Commit("g", 5, memberId: memberId, generation: next));
     }
 
@@ -273,7 +273,7 @@ public sealed class OffsetTests
     {
         OffsetCommitRequest request = Request(groupId, offset, metadata, topic, partition);
         (request.MemberId, request.GenerationIdOrMemberEpoch) = (memberId, generation);
-        return _run.Commit(request, version).Answer.Topics[0].Partitions[0].ErrorCode;
+        return _run.Commit(request, version).RequiredResponse.Topics[0].Partitions[0].ErrorCode;
     }
 
     private void CommitInTransaction(string groupId, long offset, long producerId) =>
@@ -283,13 +283,13 @@ public sealed class OffsetTests
             ProducerId = producerId,
             GenerationIdOrMemberEpoch = -1,
             Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = 0, CommittedOffset = offset }] }],
-        }).Answer.Topics[0].Partitions[0].ErrorCode);
+        }).RequiredResponse.Topics[0].Partitions[0].ErrorCode);
 
     private long FetchById(Uuid topicId) =>
         _run.Fetch("g", [new() { Name = "t", TopicId = topicId, PartitionIndexes = [0] }]).Topics[0].Partitions[0].CommittedOffset;
 
     private OffsetDeleteResponse DeleteOffsets(string groupId, params string[] topics) =>
-        _run.Ask<OffsetDeleteResponse>((step, reply) => _run.Shard.OffsetDelete(
+        _run.Call<OffsetDeleteResponse>((step, reply) => _run.Shard.OffsetDelete(
         step,
         new GroupClient("client", "/127.0.0.1", 0),
         new OffsetDeleteRequest
@@ -299,14 +299,14 @@ public sealed class OffsetTests
                 [.. topics.Select(topic =>
                     new OffsetDeleteRequest.OffsetDeleteRequestTopic { Name = topic, Partitions = [new() { PartitionIndex = 0 }] })],
         },
-        reply)).Answer;
+        reply)).RequiredResponse;
 
     private (string MemberId, int Generation) JoinAlone(string groupId, string protocolType, string topic)
     {
-        string memberId = _run.Join(JoinRequest(groupId, protocolType, "", topic)).Answer.MemberId;
+        string memberId = _run.Join(JoinRequest(groupId, protocolType, "", topic)).RequiredResponse.MemberId;
         GroupReply<JoinGroupResponse> join = _run.Join(JoinRequest(groupId, protocolType, memberId, topic));
         _run.Advance(0);
-        int generation = join.Answer.GenerationId;
+        int generation = join.RequiredResponse.GenerationId;
         _run.Sync(new SyncGroupRequest { GroupId = groupId, MemberId = memberId, GenerationId = generation });
         return (memberId, generation);
     }

@@ -78,7 +78,7 @@ internal sealed class ReplicaChecks(ClusterHistory history)
     }
 
     /// <summary>Describes why the cluster has not converged; null when it has.</summary>
-    public string? FindUnrest()
+    public string? FindUnconverged()
     {
         foreach (TopicPartition name in history.Partitions)
         {
@@ -97,7 +97,7 @@ internal sealed class ReplicaChecks(ClusterHistory history)
     }
 
     /// <summary>Replicas are equal, and nothing that was committed is missing.</summary>
-    public void CheckAtRest()
+    public void CheckConverged()
     {
         foreach (TopicPartition name in history.Partitions)
         {

@@ -16,8 +16,8 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
         {
             Topics = [new() { Name = topic, NumPartitions = -1, ReplicationFactor = -1, Assignments = [.. assignments] }],
         };
-        CreateTopicsResponse? answer = await History.Quorum.AskAsync(this, (controller, _) => controller.CreateTopics(request));
-        if (answer?.Topics[0].ErrorCode != ErrorCode.None) throw new InvariantViolation("Heals", $"{topic} cannot be created");
+        CreateTopicsResponse? response = await History.Quorum.CallAsync(this, (controller, _) => controller.CreateTopics(request));
+        if (response?.Topics[0].ErrorCode != ErrorCode.None) throw new InvariantViolation("Heals", $"{topic} cannot be created");
     }
 
     /// <summary>Reassigns or reorders a partition's replicas, or cancels the reassignment; then elects the preferred leaders.</summary>
@@ -30,8 +30,9 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
             Topics = [new() { Name = name.Topic, Partitions = [new() { PartitionIndex = name.Partition, Replicas = replicas }] }],
         };
         Tell($"reassigns {name} to [{string.Join(',', replicas ?? [])}]");
-        await History.Quorum.AskAsync(this, (controller, _) => controller.AlterPartitionReassignments(request));
-        await History.Quorum.AskAsync(this, (controller, _) => controller.ElectLeaders(new ElectLeadersRequest { TopicPartitions = null }));
+        await History.Quorum.CallAsync(this, (controller, _) => controller.AlterPartitionReassignments(request));
+        await History.Quorum.CallAsync(
+            this, (controller, _) => controller.ElectLeaders(new ElectLeadersRequest { TopicPartitions = null }));
     }
 
     public async Task DeleteRecordsAsync()

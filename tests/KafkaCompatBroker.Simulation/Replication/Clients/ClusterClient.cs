@@ -37,29 +37,30 @@ internal abstract class ClusterClient(ClusterHistory history) : Actor(history, O
     }
 
     /// <summary>Sends a request to a partition's leader until it gets a response without a retriable error.</summary>
-    protected async Task<TAnswer> InsistAsync<TAnswer>(
+    protected async Task<TAnswer> CallWithRetriesAsync<TAnswer>(
         TopicPartition name, Func<BrokerProcess, Task<TAnswer?>> ask, Func<TAnswer, ErrorCode> errorOf)
         where TAnswer : class
     {
         while (true)
         {
-            if (await CallAsync(LeaderOf(name), ask) is { } answer && !IsPassing(errorOf(answer))) return answer;
+            if (await CallAsync(LeaderOf(name), ask) is { } response && !IsPassing(errorOf(response))) return response;
             await RefreshAsync();
         }
     }
 
     protected Task<TAnswer> AskGroupsAsync<TAnswer>(Action<GroupShard, ShardStep, Reply<TAnswer>> command, Func<TAnswer, ErrorCode> errorOf)
         where TAnswer : class =>
-            InsistAsync(ClusterHistory.OffsetsPartition, broker => broker.Coordinators.Groups.AskAsync(command), errorOf);
+            CallWithRetriesAsync(ClusterHistory.OffsetsPartition, broker => broker.Coordinators.Groups.CallAsync(command), errorOf);
 
     /// <summary>The stable offset of a group in a partition.</summary>
     protected async Task<OffsetFetchResponse.OffsetFetchResponsePartitions> FetchOffsetAsync(string group, int partition)
     {
         OffsetFetchRequest.OffsetFetchRequestGroup request =
             new() { GroupId = group, Topics = [new() { Name = ClusterHistory.Topic, PartitionIndexes = [partition] }] };
-        var answer = await AskGroupsAsync<OffsetFetchResponse.OffsetFetchResponseGroup>(
-            (shard, step, reply) => shard.OffsetFetch(step, Speaking(9), request, requireStable: true, reply), answer => answer.ErrorCode);
-        return answer.Topics[0].Partitions[0];
+        var response = await AskGroupsAsync<OffsetFetchResponse.OffsetFetchResponseGroup>(
+            (shard, step, reply) => shard.OffsetFetch(step, Speaking(9), request, requireStable: true, reply),
+            response => response.ErrorCode);
+        return response.Topics[0].Partitions[0];
     }
 
     /// <summary>A batch whose records all hold one number.</summary>
@@ -70,7 +71,7 @@ internal abstract class ClusterClient(ClusterHistory history) : Actor(history, O
         return builder.Build();
     }
 
-    protected static bool IsPassing(ErrorCode error) => TransactionSupports.IsPassing(error) || error is ErrorCode.NotLeaderOrFollower
+    protected static bool IsPassing(ErrorCode error) => TransactionSupports.IsRetriable(error) || error is ErrorCode.NotLeaderOrFollower
         or ErrorCode.UnknownTopicOrPartition or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend
         or ErrorCode.RequestTimedOut or ErrorCode.KafkaStorageError;
 }

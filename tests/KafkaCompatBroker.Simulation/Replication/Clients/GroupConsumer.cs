@@ -33,7 +33,7 @@ internal sealed class GroupConsumer(ClusterHistory history) : ClusterClient(hist
                 TopicPartitions = owned.Length == 0 ? [] : [new() { TopicId = topicId, Partitions = owned }],
             };
             ConsumerGroupHeartbeatResponse beat = await AskGroupsAsync<ConsumerGroupHeartbeatResponse>(
-                (shard, step, reply) => shard.ConsumerGroupHeartbeat(step, Speaking(1), request, reply), answer => answer.ErrorCode);
+                (shard, step, reply) => shard.ConsumerGroupHeartbeat(step, Speaking(1), request, reply), response => response.ErrorCode);
             if (beat.ErrorCode != ErrorCode.None)
             {
                 History.Note(Situation.MemberFenced);
@@ -55,7 +55,7 @@ internal sealed class GroupConsumer(ClusterHistory history) : ClusterClient(hist
             if (owned is null) continue;
             HeartbeatRequest request = new() { GroupId = GroupId, MemberId = _memberId, GenerationId = _epoch };
             HeartbeatResponse beat = await AskGroupsAsync<HeartbeatResponse>(
-                (shard, step, reply) => shard.Heartbeat(step, Speaking(4), request, reply), answer => answer.ErrorCode);
+                (shard, step, reply) => shard.Heartbeat(step, Speaking(4), request, reply), response => response.ErrorCode);
             if (beat.ErrorCode != ErrorCode.None) owned = null;
             else if (await CommitAsync(owned) && !History.IsFaulty) return;
         }
@@ -73,7 +73,7 @@ internal sealed class GroupConsumer(ClusterHistory history) : ClusterClient(hist
             Protocols = [new() { Name = "random" }],
         };
         JoinGroupResponse joined = await AskGroupsAsync<JoinGroupResponse>(
-            (shard, step, reply) => shard.JoinGroup(step, Speaking(9), join, reply), answer => answer.ErrorCode);
+            (shard, step, reply) => shard.JoinGroup(step, Speaking(9), join, reply), response => response.ErrorCode);
         if (joined.ErrorCode == ErrorCode.UnknownMemberId) (_memberId, _epoch) = ("", 0);
         if (joined.ErrorCode == ErrorCode.MemberIdRequired) _memberId = joined.MemberId;
         if (joined.ErrorCode != ErrorCode.None) return null;
@@ -88,7 +88,7 @@ internal sealed class GroupConsumer(ClusterHistory history) : ClusterClient(hist
                 new SyncGroupRequest.SyncGroupRequestAssignment { MemberId = member.MemberId, Assignment = shares[at].ToArray() })],
         };
         SyncGroupResponse synced = await AskGroupsAsync<SyncGroupResponse>(
-            (shard, step, reply) => shard.SyncGroup(step, Speaking(4), sync, reply), answer => answer.ErrorCode);
+            (shard, step, reply) => shard.SyncGroup(step, Speaking(4), sync, reply), response => response.ErrorCode);
         if (synced.ErrorCode != ErrorCode.None) return null;
         int[] owned = [.. synced.Assignment.Span];
         Own(joined.GenerationId, owned);
@@ -123,6 +123,6 @@ internal sealed class GroupConsumer(ClusterHistory history) : ClusterClient(hist
         History.Promises.Acknowledged(ClusterHistory.OffsetsPartition, offset.CommittedOffset);
         return true;
 
-        static ErrorCode ErrorOf(OffsetCommitResponse answer) => answer.Topics[0].Partitions[0].ErrorCode;
+        static ErrorCode ErrorOf(OffsetCommitResponse response) => response.Topics[0].Partitions[0].ErrorCode;
     }
 }

@@ -19,11 +19,11 @@ internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition n
 
     public async Task RunAsync()
     {
-        while (!History.Swarm.Settings.ElectsUnclean && (!History.IsAtRest || _position < _log.End))
+        while (!History.Swarm.Settings.ElectsUnclean && (!History.IsQuiescent || _position < _log.End))
         {
             await RefreshAsync();
             if (PlacementOf(name) is not { } placement) continue;
-            await (History.IsAtRest || Random.Chance(500) ? FetchAsync(placement) : WatchEndAsync(placement));
+            await (History.IsQuiescent || Random.Chance(500) ? FetchAsync(placement) : WatchEndAsync(placement));
         }
 
         // Not before the end: a broker that has just started may act on a marker that is not replicated yet, though it is decided.
@@ -75,11 +75,11 @@ internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition n
     }
 
     // It sees the committed batches one after the other.
-    private void Take(FetchResponse.PartitionData answer)
+    private void Take(FetchResponse.PartitionData response)
     {
-        _highWatermark = Math.Max(_highWatermark, answer.HighWatermark);
-        List<FetchResponse.AbortedTransaction> aborted = [.. answer.AbortedTransactions ?? []];
-        foreach (BatchFacts batch in BatchFacts.In((answer.Records ?? default).Span, name))
+        _highWatermark = Math.Max(_highWatermark, response.HighWatermark);
+        List<FetchResponse.AbortedTransaction> aborted = [.. response.AbortedTransactions ?? []];
+        foreach (BatchFacts batch in BatchFacts.In((response.Records ?? default).Span, name))
         {
             if (batch != _log.At(_position))
                 throw new InvariantViolation("ConsistentRead", $"{name} shows {batch} at {_position}; committed is {_log.At(_position)}");

@@ -20,7 +20,7 @@ internal sealed class TransactionalProducer(ClusterHistory history, string trans
 
     public async Task RunAsync()
     {
-        ProducerAnswer? granted = null;
+        ProducerResult? granted = null;
         for (bool isDone = false; !isDone; await SleepAsync(Random.Exponential(150)))
         {
             bool isLast = !History.IsFaulty;
@@ -36,7 +36,7 @@ internal sealed class TransactionalProducer(ClusterHistory history, string trans
         }
     }
 
-    private async Task<ProducerAnswer> TransactAsync(ProducerClaim claim)
+    private async Task<ProducerResult> TransactAsync(ProducerClaim claim)
     {
         AttemptedTransaction transaction = History.Promises.Begin();
         for (int count = Random.Next(1, 4); count > 0; count--)
@@ -46,7 +46,7 @@ internal sealed class TransactionalProducer(ClusterHistory history, string trans
             int sequence = transaction.Writes.Count(write => write.Name == name);
             if (!_bumpsEpochs && sequence == 0)
             {
-                ProducerAnswer added = await AskAsync((shard, step, reply) => shard.AddPartitions(step, claim, [name], 0, reply));
+                ProducerResult added = await AskAsync((shard, step, reply) => shard.AddPartitions(step, claim, [name], 0, reply));
                 if (added.Error != ErrorCode.None) return added;
             }
 
@@ -55,12 +55,12 @@ internal sealed class TransactionalProducer(ClusterHistory history, string trans
             ErrorCode error =
                 await (name.Topic == ClusterHistory.Topic ? WriteAsync(claim, name, value, sequence) : CommitAsync(claim, value));
             Tell($"{claim} writes {value} to {name}: {error}");
-            if (error != ErrorCode.None) return new ProducerAnswer(error);
+            if (error != ErrorCode.None) return new ProducerResult(error);
             History.Promises.Acknowledged(name, value);
         }
 
         bool commits = transaction.WantsCommit = Random.Chance(650);
-        ProducerAnswer ended = await AskAsync((shard, step, reply) => shard.EndTransaction(step, claim, commits, _bumpsEpochs, -1, reply));
+        ProducerResult ended = await AskAsync((shard, step, reply) => shard.EndTransaction(step, claim, commits, _bumpsEpochs, -1, reply));
         Tell($"{claim} {(commits ? "commits" : "aborts")}: {ended.Error}");
         transaction.IsAcknowledged = ended.Error == ErrorCode.None;
         return ended;
@@ -69,9 +69,9 @@ internal sealed class TransactionalProducer(ClusterHistory history, string trans
     private async Task<ErrorCode> WriteAsync(ProducerClaim claim, TopicPartition name, long value, int sequence)
     {
         byte[] batch = BatchOf(value, 1, BatchSource.Of(claim.ProducerId, claim.ProducerEpoch, sequence, isTransactional: true));
-        ProduceResponse.PartitionProduceResponse written = await InsistAsync(
+        ProduceResponse.PartitionProduceResponse written = await CallWithRetriesAsync(
             name, broker => broker.Requests.ProduceInTransactionAsync(name, batch, claim, sequence, _bumpsEpochs),
-            answer => answer.ErrorCode);
+            response => response.ErrorCode);
         return written.ErrorCode;
     }
 
@@ -86,15 +86,16 @@ internal sealed class TransactionalProducer(ClusterHistory history, string trans
             GenerationIdOrMemberEpoch = -1,
             Topics = [new() { Name = ClusterHistory.Topic, Partitions = [new() { CommittedOffset = offset }] }],
         };
-        ProducerAnswer committed = await InsistAsync(
+        ProducerResult committed = await CallWithRetriesAsync(
             ClusterHistory.OffsetsPartition, broker => broker.Coordinators.CommitInTransactionAsync(request, _bumpsEpochs),
-            answer => answer.Error);
+            response => response.Error);
         OffsetFetchResponse.OffsetFetchResponsePartitions seen = await FetchOffsetAsync(GroupId, 0);
         History.Note(Situation.OffsetsUnstable, seen.ErrorCode == ErrorCode.UnstableOffsetCommit);
         return seen.CommittedOffset == offset ? throw new InvariantViolation("Atomic", $"offset {offset} is seen early") : committed.Error;
     }
 
-    private Task<ProducerAnswer> AskAsync(Action<TransactionShard, ShardStep, Reply<ProducerAnswer>> command) =>
-        InsistAsync(
-            ClusterHistory.TransactionsPartition, broker => broker.Coordinators.Transactions.AskAsync(command), answer => answer.Error);
+    private Task<ProducerResult> AskAsync(Action<TransactionShard, ShardStep, Reply<ProducerResult>> command) =>
+        CallWithRetriesAsync(
+            ClusterHistory.TransactionsPartition, broker => broker.Coordinators.Transactions.CallAsync(command),
+            response => response.Error);
 }

@@ -68,31 +68,31 @@ internal sealed class BrokerCoordinators
         VerificationGuard? guard =
             partition.Log.Producers.BeginVerification(claim.ProducerId, claim.ProducerEpoch, sequence, addsPartition, _broker.WallMs);
         if (guard is null) return (ErrorCode.None, null);
-        ProducerAnswer? answer = await _broker.CallAsync(
+        ProducerResult? response = await _broker.CallAsync(
             _broker.LeaderOf(ClusterHistory.TransactionsPartition),
             other => other.Coordinators.AdmitAsync(claim, partition.Name, addsPartition));
-        return (answer?.Error ?? ErrorCode.NotEnoughReplicas, guard);
+        return (response?.Error ?? ErrorCode.NotEnoughReplicas, guard);
     }
 
-    public async Task<ProducerAnswer?> CommitInTransactionAsync(TxnOffsetCommitRequest request, bool addsPartition)
+    public async Task<ProducerResult?> CommitInTransactionAsync(TxnOffsetCommitRequest request, bool addsPartition)
     {
         if (_broker.Find(ClusterHistory.OffsetsPartition) is not { } partition) return null;
         ProducerClaim claim = new(request.TransactionalId, request.ProducerId, request.ProducerEpoch);
         (ErrorCode error, VerificationGuard? guard) = await VerifyAsync(partition, claim, 0, addsPartition);
-        if (error != ErrorCode.None) return new ProducerAnswer(error);
+        if (error != ErrorCode.None) return new ProducerResult(error);
         if (!partition.Log.Producers.IsVerified(claim.ProducerId, claim.ProducerEpoch, guard)) return new(ErrorCode.InvalidTxnState);
-        TxnOffsetCommitResponse? answer = await Groups.AskAsync<TxnOffsetCommitResponse>(
+        TxnOffsetCommitResponse? response = await Groups.CallAsync<TxnOffsetCommitResponse>(
             (shard, step, reply) => shard.TxnOffsetCommit(step, ClusterClient.Speaking(4), request, reply));
-        return answer is null ? null : new ProducerAnswer(answer.Topics[0].Partitions[0].ErrorCode);
+        return response is null ? null : new ProducerResult(response.Topics[0].Partitions[0].ErrorCode);
     }
 
-    private async Task<ProducerAnswer?> AdmitAsync(ProducerClaim claim, TopicPartition name, bool addsPartition)
+    private async Task<ProducerResult?> AdmitAsync(ProducerClaim claim, TopicPartition name, bool addsPartition)
     {
         if (addsPartition)
-            return await Transactions.AskAsync<ProducerAnswer>((shard, step, reply) => shard.AddPartitions(step, claim, [name], 2, reply));
-        VerificationAnswer? answer =
-            await Transactions.AskAsync<VerificationAnswer>((shard, step, reply) => shard.Verify(step, claim, [name], reply));
-        return answer is null ? null : new ProducerAnswer(answer.Missing.Count > 0 ? ErrorCode.TransactionAbortable : answer.Error);
+            return await Transactions.CallAsync<ProducerResult>((shard, step, reply) => shard.AddPartitions(step, claim, [name], 2, reply));
+        VerificationResult? response =
+            await Transactions.CallAsync<VerificationResult>((shard, step, reply) => shard.Verify(step, claim, [name], reply));
+        return response is null ? null : new ProducerResult(response.Missing.Count > 0 ? ErrorCode.TransactionAbortable : response.Error);
     }
 
     private void CarryOut(int partition, int leaderEpoch, ShardEffect effect)
@@ -110,19 +110,19 @@ internal sealed class BrokerCoordinators
         {
             while (true)
             {
-                ProducerAnswer? answer = await _broker.CallAsync<BrokerProcess, ProducerAnswer>(
+                ProducerResult? response = await _broker.CallAsync<BrokerProcess, ProducerResult>(
                     _broker.LeaderOf(name), async leader => new(await leader.Coordinators._markers.WriteAsync(name, marker)));
-                _broker.Tell($"{marker} to {name}: {answer?.Error}");
-                if (answer?.Error == ErrorCode.TransactionCoordinatorFenced) return;
-                if (answer is not null && MarkerDelivery.IsSettled(answer.Error)) break;
+                _broker.Tell($"{marker} to {name}: {response?.Error}");
+                if (response?.Error == ErrorCode.TransactionCoordinatorFenced) return;
+                if (response is not null && MarkerDelivery.IsSettled(response.Error)) break;
                 await _broker.SleepAsync(100);
             }
         }
 
-        while (await Transactions.AskAsync<ProducerAnswer>(Complete) is null && IsCoordinator)
+        while (await Transactions.CallAsync<ProducerResult>(Complete) is null && IsCoordinator)
             await _broker.SleepAsync(100);
 
-        void Complete(TransactionShard shard, ShardStep step, Reply<ProducerAnswer> reply) =>
+        void Complete(TransactionShard shard, ShardStep step, Reply<ProducerResult> reply) =>
             shard.MarkersWritten(step, producer, markers.DecidedMs, reply);
     }
 }

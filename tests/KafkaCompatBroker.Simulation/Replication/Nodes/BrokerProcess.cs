@@ -126,10 +126,10 @@ internal sealed class BrokerProcess : Actor
         if (History.Swarm.FlipsBits) Spawn(new ReplicaRepairer(this).RunAsync);
         TakeRoles(new MetadataChanges());
         KeepHouse();
-        while (await BeatAsync() is var answer && answer is not { ShouldShutDown: true })
+        while (await BeatAsync() is var response && response is not { ShouldShutDown: true })
         {
             // A start that cannot succeed ends, and is tried again.
-            if (!IsServing && answer?.ErrorCode == ErrorCode.StaleBrokerEpoch) Machine.Kill(RetryMs);
+            if (!IsServing && response?.ErrorCode == ErrorCode.StaleBrokerEpoch) Machine.Kill(RetryMs);
             await SleepAsync(IsServing && !IsStopping ? ClusterSettings.HeartbeatMs : RetryMs);
         }
 
@@ -151,9 +151,9 @@ internal sealed class BrokerProcess : Actor
         History.Metadata.Registers(request);
         while (true)
         {
-            BrokerRegistrationResponse? answer = await History.Quorum.AskAsync(
+            BrokerRegistrationResponse? response = await History.Quorum.CallAsync(
                 this, (controller, nowMs) => controller.RegisterBroker(request, controller.Image.Offset + 1, nowMs));
-            if (answer is { ErrorCode: ErrorCode.None }) return answer.BrokerEpoch;
+            if (response is { ErrorCode: ErrorCode.None }) return response.BrokerEpoch;
             await SleepAsync(RetryMs);
         }
     }
@@ -167,7 +167,7 @@ internal sealed class BrokerProcess : Actor
             CurrentMetadataOffset = _publisher.Image.Offset,
             WantShutDown = IsStopping,
         };
-        return History.Quorum.AskAsync(this, (controller, nowMs) => controller.BrokerHeartbeat(request, nowMs));
+        return History.Quorum.CallAsync(this, (controller, nowMs) => controller.BrokerHeartbeat(request, nowMs));
     }
 
     private async Task FollowMetadataAsync()
@@ -219,7 +219,7 @@ internal sealed class BrokerProcess : Actor
         int open = Logs.Directories[0].LogCount;
         Host.OpenOffline();
         if (Logs.Directories[0].LogCount > open) TakeRoles(new MetadataChanges());
-        foreach (Partition partition in Host.Partitions) partition.LeaveLaggards(WallMs);
+        foreach (Partition partition in Host.Partitions) partition.MaybeShrinkIsr(WallMs);
     }
 
     private void WakeIn(long delayMs)

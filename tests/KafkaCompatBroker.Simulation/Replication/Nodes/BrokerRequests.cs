@@ -76,12 +76,12 @@ internal sealed class BrokerRequests(BrokerProcess broker)
         (ErrorCode error, VerificationGuard? guard) = await broker.Coordinators.VerifyAsync(partition, claim, sequence, addsPartition);
         if (error != ErrorCode.None) return new() { ErrorCode = error };
         AppendOutcome outcome = partition.Append(batch, acks: -1, broker.WallMs, allowsZstd: true, out PartitionView view, guard);
-        ProduceResponse.PartitionProduceResponse answer = new() { ErrorCode = outcome.Error, BaseOffset = outcome.BaseOffset };
-        if (outcome.Error != ErrorCode.None) return answer;
+        ProduceResponse.PartitionProduceResponse response = new() { ErrorCode = outcome.Error, BaseOffset = outcome.BaseOffset };
+        if (outcome.Error != ErrorCode.None) return response;
         WaitingProduce waiting = new(broker.Timers);
-        waiting.Add(partition, view.LeaderEpoch, outcome.LastOffset + 1, answer);
+        waiting.Add(partition, view.LeaderEpoch, outcome.LastOffset + 1, response);
         await waiting.WaitAsync(CommitTimeoutMs);
-        return answer;
+        return response;
     }
 
     private RequestContext Context(ApiKey key, short version, long connectionId = 0, CancellationToken closed = default) => new()

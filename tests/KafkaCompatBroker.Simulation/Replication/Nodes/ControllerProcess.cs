@@ -133,7 +133,7 @@ internal sealed class ControllerProcess : Actor
 
     private void FenceSilent()
     {
-        _commands.Enqueue(() => Propose(_controller.FenceSilentBroker(NowMs), isAtomic: false));
+        _commands.Enqueue(() => Propose(_controller.FenceExpiredBroker(NowMs), isAtomic: false));
         After(100, FenceSilent);
     }
 
@@ -184,8 +184,8 @@ internal sealed class ControllerProcess : Actor
 
     private async Task AskAsync(RaftMessage request)
     {
-        if (await CallAsync(History.Quorum[request.Destination], voter => voter.AnswerAsync(request)) is { } answer)
-            _raft.Step(answer with { CorrelationId = request.CorrelationId }, NowMs);
+        if (await CallAsync(History.Quorum[request.Destination], voter => voter.AnswerAsync(request)) is { } response)
+            _raft.Step(response with { CorrelationId = request.CorrelationId }, NowMs);
     }
 
     private Task<RaftResponse?> AnswerAsync(RaftMessage request)

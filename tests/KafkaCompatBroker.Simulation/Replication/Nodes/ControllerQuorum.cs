@@ -33,6 +33,6 @@ internal sealed class ControllerQuorum(ClusterHistory history)
     }
 
     /// <summary>Gives a command to the controller; null when its outcome is not known.</summary>
-    public Task<TResponse?> AskAsync<TResponse>(Actor client, Func<MetadataController, long, Decision<TResponse>> command)
+    public Task<TResponse?> CallAsync<TResponse>(Actor client, Func<MetadataController, long, Decision<TResponse>> command)
         where TResponse : class => client.CallAsync(Guess(client.Random), controller => controller.ExecuteAsync(command));
 }

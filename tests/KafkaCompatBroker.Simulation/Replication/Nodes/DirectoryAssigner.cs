@@ -65,7 +65,7 @@ internal sealed class DirectoryAssigner(BrokerProcess broker)
             ],
         };
         broker.Tell($"{(withdraws ? "withdraws" : "returns")} {id}");
-        if (await broker.History.Quorum.AskAsync(broker, (active, _) => active.AssignReplicasToDirs(request))
+        if (await broker.History.Quorum.CallAsync(broker, (active, _) => active.AssignReplicasToDirs(request))
             is not { ErrorCode: ErrorCode.None, Directories: [{ Topics: [{ Partitions: [var response] }] }] })
         {
             return false;

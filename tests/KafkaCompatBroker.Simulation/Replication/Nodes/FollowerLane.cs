@@ -65,16 +65,16 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         {
             peer?.After(broker.Random.Exponential(100), closing.Cancel);
             _connection = null;
-            _fetches.Lost();
+            _fetches.HandleLostResponse();
             return false;
         }
 
         broker.History.Note(Situation.FetchSessionRefused, response.ErrorCode != ErrorCode.None);
-        IReadOnlyList<FollowerStep> steps = _fetches.Digest(response, broker.WallMs, out bool mustPause);
+        IReadOnlyList<FollowerStep> steps = _fetches.HandleResponse(response, broker.WallMs, out bool mustPause);
         foreach (FollowerStep step in steps)
         {
             if (await TakeAsync(step, (FollowerCopy)step.Replica) != ErrorCode.None && step.Kind != FollowerStepKind.Rest)
-                _fetches.Rest(step.Replica, broker.WallMs);
+                _fetches.BackOff(step.Replica, broker.WallMs);
         }
 
         return !mustPause;
@@ -86,10 +86,10 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         {
             return step.Kind switch
             {
-                FollowerStepKind.Append => copy.Append(step.Answer, broker.WallMs, out _),
-                FollowerStepKind.Truncate => Truncate(copy, step.Answer.DivergingEpoch),
+                FollowerStepKind.Append => copy.Append(step.Response, broker.WallMs, out _),
+                FollowerStepKind.Truncate => Truncate(copy, step.Response.DivergingEpoch),
                 FollowerStepKind.FindOffsets => await MoveInsideAsync(copy),
-                _ => step.Answer.ErrorCode,
+                _ => step.Response.ErrorCode,
             };
         }
         catch (IOException)
@@ -112,7 +112,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         broker.History.Note(Situation.FollowerOutOfRange);
         return await ListAsync(BrokerRequests.Latest) is { ErrorCode: ErrorCode.None } latest
             && await ListAsync(BrokerRequests.Earliest) is { ErrorCode: ErrorCode.None } earliest
-            ? copy.MoveInside(earliest.Offset, latest.Offset, broker.WallMs)
+            ? copy.TruncateToLeaderRange(earliest.Offset, latest.Offset, broker.WallMs)
             : ErrorCode.OffsetOutOfRange;
 
         Task<ListOffsetsResponse.ListOffsetsPartitionResponse?> ListAsync(long which) => broker.CallAsync(

@@ -16,7 +16,7 @@ internal sealed class HostedShard<TShard>
     where TShard : class, ICoordinatorShard
 {
     private readonly BrokerProcess _broker;
-    private readonly ShardSite<TShard> _site;
+    private readonly ShardContext<TShard> _site;
     private readonly ShardMailbox _mailbox;
     private ShardTerm<TShard>? _term;
     private int _leaderEpoch = -1;
@@ -25,7 +25,7 @@ internal sealed class HostedShard<TShard>
     public HostedShard(BrokerProcess broker, CoordinatorOptions options, ShardFactory<TShard> create)
     {
         _broker = broker;
-        _site = new ShardSite<TShard>(options, create, broker.Timers, broker.Machine.Clock, new SemaphoreSlim(1), NullLogger.Instance);
+        _site = new ShardContext<TShard>(options, create, broker.Timers, broker.Machine.Clock, new SemaphoreSlim(1), NullLogger.Instance);
         _mailbox = new ShardMailbox(Arm, broker.Fail, static () => null);
     }
 
@@ -44,13 +44,13 @@ internal sealed class HostedShard<TShard>
     }
 
     /// <summary>Returns the shard's response; null when the shard is not here or cannot write, and the client must retry.</summary>
-    public async Task<TResponse?> AskAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> command)
+    public async Task<TResponse?> CallAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> command)
         where TResponse : class => (await InTermAsync<TResponse>((term, reply) => term.Execute(command, reply))).Response;
 
     public async Task<ErrorCode> WriteMarkerAsync(TransactionMarker marker) =>
         (await InTermAsync<MarkerWritten>((term, reply) => term.WriteMarker(marker, reply))).Error;
 
-    private ValueTask<ShardAnswer<TResponse>> InTermAsync<TResponse>(Action<ShardTerm<TShard>, WaitingReply<TResponse>> work)
+    private ValueTask<ShardResult<TResponse>> InTermAsync<TResponse>(Action<ShardTerm<TShard>, WaitingReply<TResponse>> work)
         where TResponse : class
     {
         WaitingReply<TResponse> reply = new();
@@ -59,7 +59,7 @@ internal sealed class HostedShard<TShard>
             if (_term is null) reply.Fail(ErrorCode.NotCoordinator);
             else work(_term, reply);
         });
-        return reply.Answer;
+        return reply.Completion;
     }
 
     private void TakeEpoch(int leaderEpoch, Partition? led, MetadataImage image)

@@ -23,7 +23,8 @@ internal sealed class IsrProposer(BrokerProcess broker)
 
     private async Task SendAsync(Partition partition, IsrProposal proposal)
     {
-        AlterPartitionRequest.PartitionData wish = IsrProposals.Wish(partition.Name.Partition, proposal, broker.Id, broker.Epoch);
+        AlterPartitionRequest.PartitionData wish = IsrProposals.ToPartitionData(
+            partition.Name.Partition, proposal, broker.Id, broker.Epoch);
         AlterPartitionRequest request = new()
         {
             BrokerId = broker.Id,
@@ -33,12 +34,12 @@ internal sealed class IsrProposer(BrokerProcess broker)
         for (; partition.IsProposed(proposal); await broker.SleepAsync(50))
         {
             broker.Tell($"proposes {string.Join(',', proposal.Members.Select(member => member.BrokerId))} for {partition.Name}");
-            AlterPartitionResponse? response = await broker.History.Quorum.AskAsync(broker, (active, _) => active.AlterPartition(request));
+            AlterPartitionResponse? response = await broker.History.Quorum.CallAsync(broker, (active, _) => active.AlterPartition(request));
             if (response is not { Topics: [{ Partitions: [var answer] }] }) continue;
             broker.Tell($"hears {answer.ErrorCode} for {partition.Name}");
             broker.History.Note(Situation.ProposalOfOldPartitionEpoch, answer.ErrorCode == ErrorCode.InvalidUpdateVersion);
             broker.History.Note(Situation.ProposalOfIneligibleReplica, answer.ErrorCode == ErrorCode.IneligibleReplica);
-            if (!partition.ProposalAnswered(proposal, answer, broker.WallMs)) return;
+            if (!partition.HandleProposalResponse(proposal, answer, broker.WallMs)) return;
         }
     }
 }

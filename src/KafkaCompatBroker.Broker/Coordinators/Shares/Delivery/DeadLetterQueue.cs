@@ -15,16 +15,16 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 /// Writes the records that share groups failed to process to their dead-letter topics (KIP-1191), at least once each. As in Kafka, a topic
 /// that rejects them does not block the group; the broker logs the loss instead. Thread-safe.
 /// </summary>
-public sealed class DeadLetterQueue(CoordinatorSite site, PeerConnections peers, TopicCreation creation, Attempts attempts)
+public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections peers, TopicCreation creation, ShareRetries attempts)
 {
     private const string TakesDeadLetters = "errors.deadletterqueue.group.enable";
     private const short AllReplicas = -1;
 
-    private readonly RepeatedFailures _failures = new(site.Time);
+    private readonly RepeatedFailures _failures = new(context.Time);
 
-    private static int TimeoutMs => (int)Attempts.Timeout.TotalMilliseconds;
+    private static int TimeoutMs => (int)ShareRetries.Timeout.TotalMilliseconds;
 
-    private long NowMs => site.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs => context.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <returns>How many dead letters, from the first on, were handled; 0 if they are left to the next leader.</returns>
     internal async Task<int> SendAsync(string groupId, SharedLog log, IReadOnlyList<DeadLetter> letters)
@@ -37,26 +37,26 @@ public sealed class DeadLetterQueue(CoordinatorSite site, PeerConnections peers,
         if (outcome.Error == ErrorCode.None) return outcome.Count;
         if (attempts.IsStopped || log.View().Error != ErrorCode.None) return 0;
         string reason = outcome.Reason ?? outcome.Error.Message();
-        if (_failures.IsNews(groupId, reason)) BrokerLog.DeadLettersLost(site.Logger, groupId, topic, reason);
+        if (_failures.ShouldLog(groupId, reason)) BrokerLog.DeadLettersLost(context.Logger, groupId, topic, reason);
         return outcome.Count > 0 ? outcome.Count : letters.Count;
     }
 
     private async ValueTask<Outcome> TrySendAsync(string groupId, string name, SharedLog log, IReadOnlyList<DeadLetter> letters)
     {
-        MetadataImage image = site.Cluster.Image;
-        string prefix = site.Cluster.BrokerValues().Text("errors.deadletterqueue.topic.name.prefix") ?? "";
+        MetadataImage image = context.Cluster.Image;
+        string prefix = context.Cluster.BrokerValues().Text("errors.deadletterqueue.topic.name.prefix") ?? "";
         if (!name.StartsWith(prefix, StringComparison.Ordinal) || name.StartsWith("__", StringComparison.Ordinal))
             return new(ErrorCode.InvalidConfig, $"its name has to begin with '{prefix}', and not with '__'");
         if (image.Topic(name) is not { } topic) return await CreateAsync(name).ConfigureAwait(false);
-        ConfigValues values = site.Cluster.Configs.TopicValues(
-            image.ConfigsOf(new(ConfigResourceType.Topic, name)), image.DynamicConfigsOf(site.Cluster.NodeId));
+        ConfigValues values = context.Cluster.Configs.TopicValues(
+            image.ConfigsOf(new(ConfigResourceType.Topic, name)), image.DynamicConfigsOf(context.Cluster.NodeId));
         if (!values.Boolean(TakesDeadLetters)) return new(ErrorCode.InvalidConfig, $"it does not have {TakesDeadLetters}=true");
 
         DeadLetterBatch builder = new(groupId, log.Replica, values.Int("max.message.bytes"));
         RecordBatchBuilder batch = await log.OnReadThreadAsync(() => builder.Build(letters, log.Settings.CopiesDeadLetters, NowMs))
             .ConfigureAwait(false);
         int count = batch.RecordCount, index = log.Replica.Name.Partition % topic.Partitions.Length;
-        ErrorCode error = topic.Partitions[index].Leader == site.Cluster.NodeId
+        ErrorCode error = topic.Partitions[index].Leader == context.Cluster.NodeId
             ? await AppendAsync(topic, index, batch.BuildInPlace()).ConfigureAwait(false)
             : await ProduceAsync(topic, index, batch.BuildInPlace()).ConfigureAwait(false);
         return new(error, Count: count);
@@ -64,7 +64,7 @@ public sealed class DeadLetterQueue(CoordinatorSite site, PeerConnections peers,
 
     private async Task<Outcome> CreateAsync(string name)
     {
-        if (!site.Cluster.BrokerValues().Boolean("errors.deadletterqueue.auto.create.topics.enable"))
+        if (!context.Cluster.BrokerValues().Boolean("errors.deadletterqueue.auto.create.topics.enable"))
             return new(ErrorCode.InvalidConfig, "it does not exist, and errors.deadletterqueue.auto.create.topics.enable is false");
         CreateTopicsRequest.CreatableTopic topic = new()
         {
@@ -74,16 +74,16 @@ public sealed class DeadLetterQueue(CoordinatorSite site, PeerConnections peers,
             Configs = [new() { Name = TakesDeadLetters, Value = "true" }, new() { Name = "message.timestamp.type", Value = "CreateTime" }],
         };
         await Task.WhenAll(creation.Begin([topic], client: null)).ConfigureAwait(false);
-        return creation.RefusalOf(name) is { } refusal ? new(ErrorCode.InvalidConfig, refusal) : new(ErrorCode.LeaderNotAvailable);
+        return creation.LastErrorOf(name) is { } refusal ? new(ErrorCode.InvalidConfig, refusal) : new(ErrorCode.LeaderNotAvailable);
     }
 
     private async Task<ErrorCode> AppendAsync(TopicImage topic, int index, ReadOnlyMemory<byte> batch)
     {
-        site.Partitions.Find(topic.Id, index, out Partition? partition);
+        context.Partitions.Find(topic.Id, index, out Partition? partition);
         if (partition is null) return ErrorCode.NotLeaderOrFollower;
         await partition.Log.Disk.SwitchIfSlow();
         AppendOutcome outcome = partition.Append(batch, AllReplicas, NowMs, allowsZstd: true, out PartitionView after);
-        return await OwnAppends.CommittedAsync(partition, outcome, after, site.Timers, TimeoutMs).ConfigureAwait(false);
+        return await OwnAppends.CommittedAsync(partition, outcome, after, context.Timers, TimeoutMs).ConfigureAwait(false);
     }
 
     private async Task<ErrorCode> ProduceAsync(TopicImage topic, int index, ReadOnlyMemory<byte> batch)
@@ -95,7 +95,7 @@ public sealed class DeadLetterQueue(CoordinatorSite site, PeerConnections peers,
             TopicData = [new() { Name = topic.Name, TopicId = topic.Id, PartitionData = [new() { Index = index, Records = batch }] }],
         };
         ProduceResponse response = await peers.CallAsync<ProduceRequest, ProduceResponse>(
-            topic.Partitions[index].Leader, request, Attempts.Timeout).ConfigureAwait(false);
+            topic.Partitions[index].Leader, request, ShareRetries.Timeout).ConfigureAwait(false);
         return response.Responses is [{ PartitionResponses: [var answer] }] ? answer.ErrorCode : ErrorCode.UnknownServerError;
     }
 

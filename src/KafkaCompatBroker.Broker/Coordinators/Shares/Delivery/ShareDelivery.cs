@@ -11,13 +11,13 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 /// Delivers records of the partitions that this broker leads to members of share groups (KIP-932). Keeps their share sessions, and a
 /// delivery window for each group and partition while the group has a session on this broker. Thread-safe.
 /// </summary>
-public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, DeadLetterQueue deadLetters, IDiskReads disk)
+public sealed class ShareDelivery(CoordinatorContext context, ShareStates states, DeadLetterQueue deadLetters, IDiskReads disk)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, SharedGroup> _groups = new(StringComparer.Ordinal);
     private int _sessionCount;
 
-    internal CoordinatorSite Site => site;
+    internal CoordinatorContext Context => context;
 
     internal ShareStates States => states;
 
@@ -34,13 +34,13 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
     internal ErrorCode Open(string groupId, string memberId, CancellationToken connection, out ShareSession? session)
     {
         session = null;
-        ShareSession opened = new(groupId, memberId, new ShareGroupSettings(site.Cluster, groupId));
+        ShareSession opened = new(groupId, memberId, new ShareGroupSettings(context.Cluster, groupId));
         lock (_lock)
         {
             ShareSession? before = _groups.GetValueOrDefault(groupId)?.Sessions.GetValueOrDefault(memberId);
             if (before is null)
             {
-                if (_sessionCount >= site.Cluster.BrokerValues().Int("group.share.max.share.sessions"))
+                if (_sessionCount >= context.Cluster.BrokerValues().Int("group.share.max.share.sessions"))
                     return ErrorCode.ShareSessionLimitReached;
                 _sessionCount++;
             }
@@ -102,7 +102,7 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
         foreach (SharedPartition partition in partitions)
         {
             partition.Release(session.MemberId);
-            CameToRest(partition);
+            RemoveIfIdle(partition);
         }
     }
 
@@ -111,7 +111,7 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
         ShareSession session, Uuid topicId, int partition, IReadOnlyList<Acknowledgement> all, bool mayRenew)
     {
         if (!Acknowledgement.AreValid(all, mayRenew)) return (ErrorCode.InvalidRequest, null);
-        ErrorCode error = site.Partitions.Find(topicId, partition, out Partition? replica);
+        ErrorCode error = context.Partitions.Find(topicId, partition, out Partition? replica);
         if (replica is not { IsLeader: true }) return (replica is null ? error : ErrorCode.NotLeaderOrFollower, null);
         return Find(new(session.GroupId, topicId, partition)) is not { } shared
             ? (ErrorCode.UnknownTopicOrPartition, null) : await shared.AcknowledgeAsync(session.MemberId, all).ConfigureAwait(false);
@@ -119,11 +119,11 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
 
     /// <summary>Acquires records for a member. Completes when there are records or the wait time expires.</summary>
     internal async ValueTask<IReadOnlyList<SharedRead>> FetchAsync(
-        ShareSession session, IReadOnlyList<(Uuid Topic, int Partition)> partitions, ShareFetchLimits asked, int waitMs,
+        ShareSession session, IReadOnlyList<(Uuid Topic, int Partition)> partitions, ShareFetchLimits limits, int waitMs,
         CancellationToken closed)
     {
-        ShareFetchOperation fetch = new(this, session, partitions, asked);
-        await fetch.RunAsync(waitMs, site.Timers, closed).ConfigureAwait(false);
+        ShareFetchOperation fetch = new(this, session, partitions, limits);
+        await fetch.RunAsync(waitMs, context.Timers, closed).ConfigureAwait(false);
         return fetch.Reads;
     }
 
@@ -132,7 +132,7 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
     {
         read.Clear();
         SharePartitionKey key = new(session.GroupId, read.TopicId, read.Partition);
-        ErrorCode error = site.Partitions.Find(read.TopicId, read.Partition, out Partition? replica);
+        ErrorCode error = context.Partitions.Find(read.TopicId, read.Partition, out Partition? replica);
         SharedPartition? shared = null;
         if (replica is not null)
         {
@@ -161,11 +161,11 @@ public sealed class ShareDelivery(CoordinatorSite site, ShareStates states, Dead
     }
 
     /// <summary>Removes a window if it is idle and its group has no session.</summary>
-    internal void CameToRest(SharedPartition partition)
+    internal void RemoveIfIdle(SharedPartition partition)
     {
         lock (_lock)
         {
-            if (_groups.TryGetValue(partition.Key.GroupId, out SharedGroup? group) && group.Sessions.Count == 0 && partition.IsAtRest)
+            if (_groups.TryGetValue(partition.Key.GroupId, out SharedGroup? group) && group.Sessions.Count == 0 && partition.IsIdle)
                 Remove(partition);
         }
     }

@@ -12,15 +12,15 @@ internal sealed class ShareFetchOperation : TimerEntry
 {
     private readonly ShareDelivery _delivery;
     private readonly ShareSession _session;
-    private readonly ShareFetchLimits _asked;
+    private readonly ShareFetchLimits _limits;
     private readonly SharedRead[] _reads;
     private readonly Wakeup _wakeup = new();
     private volatile bool _isDue;
 
     public ShareFetchOperation(
-        ShareDelivery delivery, ShareSession session, IReadOnlyList<(Uuid Topic, int Partition)> partitions, in ShareFetchLimits asked)
+        ShareDelivery delivery, ShareSession session, IReadOnlyList<(Uuid Topic, int Partition)> partitions, in ShareFetchLimits limits)
     {
-        (_delivery, _session, _asked) = (delivery, session, asked);
+        (_delivery, _session, _limits) = (delivery, session, limits);
         // Rotate the partitions, so that each request starts with a different one.
         int count = partitions.Count;
         _reads = new SharedRead[count];
@@ -34,7 +34,7 @@ internal sealed class ShareFetchOperation : TimerEntry
     public IReadOnlyList<SharedRead> Reads => _reads;
 
     /// <summary>Whether a single record completes the request.</summary>
-    public bool TakesAnything => _asked is { BytesMin: <= 1, BytesMax: > 0, Demand.RecordsMax: > 0 };
+    public bool TakesAnything => _limits is { BytesMin: <= 1, BytesMax: > 0, Demand.RecordsMax: > 0 };
 
     /// <summary>Completes when there is something to return or the wait time expires.</summary>
     public async ValueTask RunAsync(int waitMs, TimerQueue timers, CancellationToken closed)
@@ -47,7 +47,7 @@ internal sealed class ShareFetchOperation : TimerEntry
             bool isLast;
             do
             {
-                if (TryRest()) await _wakeup.WaitAsync().ConfigureAwait(false);
+                if (TryPark()) await _wakeup.WaitAsync().ConfigureAwait(false);
                 isLast = _isDue;
             }
             while (!closed.IsCancellationRequested && !TryRead() && !isLast);
@@ -65,34 +65,34 @@ internal sealed class ShareFetchOperation : TimerEntry
     protected internal override void OnDue()
     {
         _isDue = true;
-        WakeAside();
+        WakeOnPool();
     }
 
     /// <summary>Signals that there may be records. The read and the response run on this thread, which must hold no lock.</summary>
     internal void Wake() => _wakeup.Signal();
 
     /// <summary>Wakes the request on a thread pool thread.</summary>
-    internal void WakeAside() => ThreadPool.UnsafeQueueUserWorkItem(static fetch => fetch.Wake(), this, preferLocal: false);
+    internal void WakeOnPool() => ThreadPool.UnsafeQueueUserWorkItem(static fetch => fetch.Wake(), this, preferLocal: false);
 
     /// <summary>Acquires the available records for the member; false if there is nothing to return.</summary>
     private bool TryRead()
     {
         if (_session.IsEnded) return true;
         foreach (SharedRead read in _reads) _delivery.Locate(_session, read, this);
-        if (_asked.BytesMin > 1 && !_isDue && !Array.Exists(_reads, static read => read.Error != ErrorCode.None)
-            && _reads.Sum(read => (long)(read.Shared?.SizeOfNext(read.EndOffset, _asked.BytesMin) ?? 0)) < _asked.BytesMin)
+        if (_limits.BytesMin > 1 && !_isDue && !Array.Exists(_reads, static read => read.Error != ErrorCode.None)
+            && _reads.Sum(read => (long)(read.Shared?.SizeOfNext(read.EndOffset, _limits.BytesMin) ?? 0)) < _limits.BytesMin)
         {
             return false;
         }
 
-        bool hasAnswer = false;
-        int bytesLeft = _asked.BytesMax;
-        int recordsLeft = _asked.Demand.RecordsMax;
+        bool hasResult = false;
+        int bytesLeft = _limits.BytesMax;
+        int recordsLeft = _limits.Demand.RecordsMax;
         foreach (SharedRead read in _reads)
         {
             if (read.Shared is { } shared && recordsLeft > 0 && bytesLeft > 0)
             {
-                shared.Read(read, _asked with { BytesMax = bytesLeft, Demand = _asked.Demand with { RecordsMax = recordsLeft } });
+                shared.Read(read, _limits with { BytesMax = bytesLeft, Demand = _limits.Demand with { RecordsMax = recordsLeft } });
                 // Ending the session released only the records that the member had acquired until then.
                 if (_session.IsEnded && read.Acquired.Count > 0)
                 {
@@ -104,13 +104,13 @@ internal sealed class ShareFetchOperation : TimerEntry
                 recordsLeft -= (int)Math.Min(recordsLeft, read.Acquired.Sum(static range => range.Last - range.First + 1));
             }
 
-            hasAnswer |= read.Error != ErrorCode.None || read.Acquired.Count > 0;
+            hasResult |= read.Error != ErrorCode.None || read.Acquired.Count > 0;
         }
 
-        return hasAnswer;
+        return hasResult;
     }
 
     /// <summary>Parks the request on every partition. False if records arrived since the last read.</summary>
-    private bool TryRest() => Array.TrueForAll(
+    private bool TryPark() => Array.TrueForAll(
         _reads, static read => read.Replica is not { } replica || replica.TryPark(read, read.ReadableBytes));
 }

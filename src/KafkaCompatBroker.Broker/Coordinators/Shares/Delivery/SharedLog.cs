@@ -93,8 +93,8 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
             new(-1, settings.ReadLimit, MustLead: true, 1, bytesMax, 0) { LooksInside = true, MayBlock = mayBlock };
         for (long bytes = _readBytes; ; bytes *= 4)
         {
-            FetchedPartition asked = new(new(replica.TopicId, "", replica.Name.Partition)) { FetchOffset = first, BytesMax = bytesMax };
-            found = new FetchRead { Asked = asked, Partition = replica };
+            FetchedPartition requested = new(new(replica.TopicId, "", replica.Name.Partition)) { FetchOffset = first, BytesMax = bytesMax };
+            found = new FetchRead { Requested = requested, Partition = replica };
             PartitionReader.Read(ref found, parameters, new((int)Math.Min(bytes, bytesMax), NeedsBatch: true), notesProgress: false);
             BatchesRead batches = BatchesRead.In(found.Records.Span, first, found.AbortedTransactions);
             int? needed = batches.BytesUpTo(last);

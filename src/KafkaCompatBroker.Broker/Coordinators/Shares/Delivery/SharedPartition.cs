@@ -28,7 +28,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
     public SharePartitionKey Key => key;
 
     /// <summary>True while no record is acquired and no state has to be written.</summary>
-    public bool IsAtRest
+    public bool IsIdle
     {
         get
         {
@@ -42,7 +42,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
 
     private DeliveryLimits Limits => log.Settings.Limits;
 
-    private TimerQueue Timers => delivery.Site.Timers;
+    private TimerQueue Timers => delivery.Context.Timers;
 
     /// <summary>Whether this object belongs to the given replica and leader epoch.</summary>
     public bool IsOf(Partition replica, int epoch) => ReferenceEquals(log.Replica, replica) && log.LeaderEpoch == epoch;
@@ -55,7 +55,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         long startOffset = state.StartOffset;
         if (error == ErrorCode.None && startOffset < 0)
         {
-            long beginning = log.Settings.Beginning(delivery.Site.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            long beginning = log.Settings.Beginning(delivery.Context.Time.GetUtcNow().ToUnixTimeMilliseconds());
             (error, startOffset) = await log.FindBeginningAsync(beginning).ConfigureAwait(false);
 
             // Persist the start offset. Otherwise the next leader would start later and skip the records in between.
@@ -66,7 +66,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         if (error != ErrorCode.None)
         {
             Close(ShareErrors.ForMember(error));
-            delivery.CameToRest(this);
+            delivery.RemoveIfIdle(this);
             return;
         }
 
@@ -78,17 +78,17 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
                 _window = new(startOffset, state.Batches.Select(batch => batch with { LastOffset = Math.Min(batch.LastOffset, last) }));
         }
 
-        GoOn();
+        OnWindowChanged();
     }
 
     /// <summary>Acquires available records for a member.</summary>
-    public void Read(SharedRead read, in ShareFetchLimits asked)
+    public void Read(SharedRead read, in ShareFetchLimits fetchLimits)
     {
         ErrorCode error;
         lock (_lock)
         {
             error = _error;
-            if (_window is not null) LockedRead(_window, read, asked);
+            if (_window is not null) LockedRead(_window, read, fetchLimits);
         }
 
         if (error == ErrorCode.None) return;
@@ -152,9 +152,9 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             if (_error != ErrorCode.None) return;
             (_window, _error) = (null, error);
             Timers.Cancel(this);
-            foreach (Unwritten one in _unwritten) one.Answer?.SetResult(error);
+            foreach (Unwritten one in _unwritten) one.Completion?.SetResult(error);
             _unwritten.Clear();
-            foreach (ShareFetchOperation fetch in _waiting) fetch.WakeAside();
+            foreach (ShareFetchOperation fetch in _waiting) fetch.WakeOnPool();
         }
     }
 
@@ -165,18 +165,18 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             return window.Expire(partition.Timers.NowMs, partition.Limits);
         }), this, preferLocal: false);
 
-    private void LockedRead(DeliveryWindow window, SharedRead read, in ShareFetchLimits asked)
+    private void LockedRead(DeliveryWindow window, SharedRead read, in ShareFetchLimits fetchLimits)
     {
         DeliveryLimits limits = Limits;
         for (long before = -1; NextOffset(read.EndOffset) is { } next && next != before; before = next)
         {
-            long last = Math.Min(window.LastOffsetFor(asked.Demand.RecordsMax, limits), read.EndOffset - 1);
-            BatchesRead batches = log.Read(next, last, asked.BytesMax, GoOn, out FetchRead found);
+            long last = Math.Min(window.LastOffsetFor(fetchLimits.Demand.RecordsMax, limits), read.EndOffset - 1);
+            BatchesRead batches = log.Read(next, last, fetchLimits.BytesMax, OnWindowChanged, out FetchRead found);
             if (found.IsCold) return;
             if (found.Error != ErrorCode.OffsetOutOfRange) read.Error = found.Error;
             DeliveryChange aborted = new();
-            read.Acquired = window.Acquire(asked.Demand, next, batches.Batches, limits, Timers.NowMs, aborted);
-            if (!aborted.IsEmpty) WriteAside(aborted);
+            read.Acquired = window.Acquire(fetchLimits.Demand, next, batches.Batches, limits, Timers.NowMs, aborted);
+            if (!aborted.IsEmpty) WriteInBackground(aborted);
             if (read.Acquired.Count > 0)
             {
                 read.Records = batches.Cut(found.Records, read.Acquired[0].First, read.Acquired[^1].Last);
@@ -197,14 +197,14 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         {
             // No member will acknowledge deleted records, so they count as lag until the new start offset is written.
             _window.MoveStart(start);
-            WriteAside(new DeliveryChange());
+            WriteInBackground(new DeliveryChange());
         }
 
         return _window?.NextOffset(Limits) is { } next && next < endOffset ? next : null;
     }
 
     /// <summary>Persists a change that no request waits for. Call it under the lock.</summary>
-    private void WriteAside(DeliveryChange change)
+    private void WriteInBackground(DeliveryChange change)
     {
         _unwritten.Add(new(change, null));
         _ = Task.Run(WriteAllAsync);
@@ -219,11 +219,11 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         }
 
         _ = WriteAllAsync();
-        GoOn();
+        OnWindowChanged();
     }
 
     /// <summary>After a change of the window, sets the lock timer, wakes a fetch and archives dead letters.</summary>
-    private void GoOn()
+    private void OnWindowChanged()
     {
         lock (_lock)
         {
@@ -238,7 +238,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             }
         }
 
-        delivery.CameToRest(this);
+        delivery.RemoveIfIdle(this);
     }
 
     /// <summary>
@@ -249,7 +249,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         if (_waiting.Count == 0 || NextOffset(log.Replica.HighWatermark) is null) return;
         foreach (ShareFetchOperation fetch in _waiting)
         {
-            fetch.WakeAside();
+            fetch.WakeOnPool();
             if (fetch.TakesAnything) return;
         }
     }
@@ -294,8 +294,8 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
 
             // The state belongs to another leader or to a later state epoch.
             if (error is not (ErrorCode.None or ErrorCode.CoordinatorNotAvailable)) delivery.Forget(this);
-            foreach (Unwritten one in taken) one.Answer?.SetResult(error);
-            GoOn();
+            foreach (Unwritten one in taken) one.Completion?.SetResult(error);
+            OnWindowChanged();
         }
     }
 
@@ -320,5 +320,5 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         StateBatches = [.. ShareStateBatch.Merge(batches, startOffset).Select(static batch => batch.ToWrite())],
     };
 
-    private readonly record struct Unwritten(DeliveryChange Change, TaskCompletionSource<ErrorCode>? Answer);
+    private readonly record struct Unwritten(DeliveryChange Change, TaskCompletionSource<ErrorCode>? Completion);
 }

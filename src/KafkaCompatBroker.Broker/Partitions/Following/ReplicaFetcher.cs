@@ -1,0 +1,276 @@
+using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Files;
+
+namespace KafkaCompatBroker.Broker.Partitions.Following;
+
+/// <summary>
+/// One replica fetcher: replicates some partitions from one leader over its own connection. It sends one fetch at a time and appends the
+/// response before it sends the next. It runs while it has partitions, and holds no thread while it waits for the leader.
+/// </summary>
+internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, ReplicaFetcherContext context)
+{
+
+    private readonly Lock _lock = new();
+    private readonly OutgoingFetches _fetches = new(context.Limits);
+    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task _running = Task.CompletedTask;
+    private bool _isRunning;
+    private bool _isWaiting;
+    private bool _isStopped;
+    private bool _isReachable = true;
+    private ReusedFrame? _frame;
+
+    /// <summary>The number of fetches that got a response.</summary>
+    public long FetchCount { get; private set; }
+
+    public void Follow(FollowerCopy copy)
+    {
+        lock (_lock)
+        {
+            if (_isStopped) return;
+            _fetches.Follow(copy);
+            FetchAgain();
+            if (!copy.Partition.IsReadyToFetch) _ = FetchWhenReadyAsync(copy.Partition);
+            if (_isRunning) return;
+            _isRunning = true;
+            Task before = _running;
+            _running = Task.Run(async () =>
+            {
+                await before.ConfigureAwait(false);
+                await RunAsync().ConfigureAwait(false);
+            });
+        }
+    }
+
+    public void Unfollow(TopicIdPartition id)
+    {
+        lock (_lock)
+        {
+            _fetches.Unfollow(id);
+            // Wake only when none is left. If woken for each of thousands of partitions, it would fetch all the others from a dead leader
+            // each time.
+            if (_fetches.Count == 0) _changed.TrySetResult();
+        }
+    }
+
+    /// <summary>Completes when nothing is written any more; the connections must be closed first.</summary>
+    public Task StopAsync()
+    {
+        lock (_lock)
+        {
+            _isStopped = true;
+            _changed.TrySetResult();
+            return _running;
+        }
+    }
+
+    // Called under the lock.
+    private void FetchAgain()
+    {
+        _changed.TrySetResult();
+        if (_isWaiting) _ = Task.Run(InterruptAsync);
+        _isWaiting = false;
+    }
+
+    // Producers wait for this replica, so it must not wait out replica.fetch.backoff.ms after a write of the previous epoch.
+    private async Task FetchWhenReadyAsync(Partition partition)
+    {
+        await partition.Assigned.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await partition.Synced.ConfigureAwait(false);
+        lock (_lock) FetchAgain();
+    }
+
+    private async Task RunAsync()
+    {
+        while (true)
+        {
+            FetchRequest? request;
+            long pauseMs;
+            Task changed;
+            lock (_lock)
+            {
+                if (_isStopped || _fetches.Count == 0)
+                {
+                    _isRunning = false;
+                    peers.Drop(leaderId);
+                    return;
+                }
+
+                if (_changed.Task.IsCompleted) _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                changed = _changed.Task;
+                long nowMs = context.NowMs;
+                request = _fetches.Next(context.BrokerEpoch(), nowMs);
+                pauseMs = request is null ? _fetches.NextRetryMs - nowMs : 0;
+            }
+
+            if (request is null)
+            {
+                await PauseAsync(changed, pauseMs).ConfigureAwait(false);
+                continue;
+            }
+
+            // One bad response must not stop the replication of all of this leader's partitions.
+            Task<bool> fetching = FetchAsync(request, changed);
+            await ((Task)fetching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (fetching.Exception?.InnerException is { } cause)
+            {
+                BrokerLog.FetcherFailed(context.Logger, cause, leaderId);
+                lock (_lock) _fetches.HandleLostResponse();
+            }
+
+            if (!fetching.IsCompletedSuccessfully || !fetching.Result)
+            {
+                await PauseAsync(changed, context.Limits.BackoffMs).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>False if the fetcher should back off.</summary>
+    private async Task<bool> FetchAsync(FetchRequest request, Task changed)
+    {
+        try
+        {
+            ReusedFrame frame = _frame ?? new();
+            _frame = null;
+            Task<FetchResponse> answer = peers.CallAsync<FetchRequest, FetchResponse>(leaderId, request, context.Timeout, frame);
+            lock (_lock)
+            {
+                _isWaiting = !changed.IsCompleted;
+                if (!_isWaiting) _ = Task.Run(InterruptAsync);
+            }
+
+            await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            lock (_lock) _isWaiting = false;
+            FetchResponse response = await answer.ConfigureAwait(false);
+            _isReachable = true;
+            FetchCount++;
+            IReadOnlyList<FollowerStep> steps;
+            bool mustPause;
+            lock (_lock) steps = _fetches.HandleResponse(response, context.NowMs, out mustPause);
+            foreach (FollowerStep step in steps) await ApplyStepAsync(step).ConfigureAwait(false);
+
+            // The next fetch acknowledges these records. With flush.messages their logs are being synced side by side.
+            foreach (FollowerStep step in steps) await ((FollowerCopy)step.Replica).Partition.Synced.ConfigureAwait(false);
+            _frame = frame;
+            return !mustPause;
+        }
+        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
+        {
+            if (_isReachable && !_isStopped && cause is IOException) context.LostTouchWith?.Invoke(leaderId, context.Time);
+            lock (_lock) _fetches.HandleLostResponse();
+            peers.Drop(leaderId);
+            if (_isReachable && !_isStopped) BrokerLog.LeaderUnreachable(context.Logger, leaderId, cause.Message);
+            _isReachable = false;
+            return false;
+        }
+    }
+
+    /// <summary>
+    /// Interrupts a fetch that waits at the leader but lacks a new partition. An empty fetch sent after it ends its wait; Apache Kafka
+    /// responds to both in order. Any failure here also fails the other fetch and is handled there.
+    /// </summary>
+    private Task<FetchResponse> InterruptAsync() => peers.CallAsync<FetchRequest, FetchResponse>(
+        leaderId, new() { ReplicaState = new() { ReplicaId = context.Limits.BrokerId, ReplicaEpoch = context.BrokerEpoch() },
+        SessionEpoch = -1 },
+        context.Timeout);
+
+    private async Task ApplyStepAsync(FollowerStep step)
+    {
+        FollowerCopy copy = (FollowerCopy)step.Replica;
+        ErrorCode error;
+        string? reason = null;
+        try
+        {
+            error = step.Kind switch
+            {
+                FollowerStepKind.Append => copy.Append(step.Response, context.NowMs, out reason),
+                FollowerStepKind.Truncate => Truncate(copy, step.Response.DivergingEpoch),
+                FollowerStepKind.FindOffsets => await FindOffsetsAsync(copy).ConfigureAwait(false),
+                _ => step.Response.ErrorCode,
+            };
+        }
+        catch (IOException cause) when (cause is StorageException or DiskFullException)
+        {
+            error = ErrorCode.KafkaStorageError;
+            reason = cause.Message;
+        }
+
+        // The response was for an older epoch, and the fetch for the new epoch is already set up.
+        if (error is ErrorCode.None || (step.Kind != FollowerStepKind.Rest && error == ErrorCode.FencedLeaderEpoch)) return;
+        // Do not log a leader whose metadata is only briefly behind.
+        if (step.Kind == FollowerStepKind.Rest && copy.MetadataLagBackoffMs > 0 && copy.MetadataLagBackoffMs < context.Limits.BackoffMs)
+        {
+            return;
+        }
+
+        if (step.Kind == FollowerStepKind.Append)
+        {
+            BrokerLog.CopyFailed(context.Logger, copy.Partition.Name, leaderId, copy.Position.LogEndOffset, error, reason);
+        }
+        else
+        {
+            BrokerLog.FollowRefused(context.Logger, copy.Partition.Name, leaderId, error);
+        }
+
+        lock (_lock)
+        {
+            // A failed directory stays offline until a restart.
+            if (copy.Partition.Log.IsOffline)
+            {
+                _fetches.Unfollow(copy.Id);
+            }
+            else if (step.Kind != FollowerStepKind.Rest)
+            {
+                _fetches.BackOff(copy, context.NowMs);
+            }
+        }
+    }
+
+    private ErrorCode Truncate(FollowerCopy copy, FetchResponse.EpochEndOffset diverging)
+    {
+        ErrorCode error = copy.TruncateTo(diverging.Epoch, diverging.EndOffset, context.NowMs);
+        if (error == ErrorCode.None)
+        {
+            BrokerLog.ReplicaTruncated(context.Logger, copy.Partition.Name, copy.Position.LogEndOffset, leaderId);
+        }
+
+        return error;
+    }
+
+    private async Task<ErrorCode> FindOffsetsAsync(FollowerCopy copy)
+    {
+        ListedOffset latest = await ListAsync(copy, OffsetListing.Latest).ConfigureAwait(false);
+        if (latest.Error != ErrorCode.None) return latest.Error;
+        ListedOffset earliest = await ListAsync(copy, OffsetListing.Earliest).ConfigureAwait(false);
+        if (earliest.Error != ErrorCode.None) return earliest.Error;
+
+        ErrorCode error = copy.TruncateToLeaderRange(earliest.Offset, latest.Offset, context.NowMs);
+        if (error == ErrorCode.None)
+        {
+            BrokerLog.ReplicaTruncated(context.Logger, copy.Partition.Name, copy.Position.LogEndOffset, leaderId);
+        }
+
+        return error;
+    }
+
+    private async Task<ListedOffset> ListAsync(FollowerCopy copy, long timestamp)
+    {
+        ListOffsetsRequest request = new OffsetListing { ReplicaId = context.Limits.BrokerId, LeaderEpoch = copy.LeaderEpoch }
+            .Request([new TopicPartition(copy.Topic, copy.Id.Partition)], timestamp);
+        ListOffsetsResponse response = await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leaderId, request, context.Timeout)
+            .ConfigureAwait(false);
+        return OffsetListing.Results(response).ToList() is [var partition]
+            ? partition : throw new WireFormatException("The ListOffsets response does not have exactly one partition.");
+    }
+
+    private async Task PauseAsync(Task changed, long pauseMs) =>
+        await changed.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(1, pauseMs)), context.Time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+}

@@ -1,0 +1,19 @@
+using KafkaCompatBroker.Coordination.Partitions;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Broker.Partitions.Following;
+
+/// <summary>The dependencies that all replica fetchers share.</summary>
+/// <param name="Limits">The size limits, wait time and backoff of fetches.</param>
+/// <param name="Timeout">The request timeout.</param>
+/// <param name="BrokerEpoch">Returns the current broker epoch.</param>
+/// <param name="Time">The clock.</param>
+/// <param name="Logger">The broker's logger.</param>
+internal sealed record ReplicaFetcherContext(
+    FollowerLimits Limits, TimeSpan Timeout, Func<long> BrokerEpoch, TimeProvider Time, ILogger Logger)
+{
+    /// <summary>Called when the connection to a leader has failed.</summary>
+    public Action<int, TimeProvider>? LostTouchWith { get; init; }
+
+    public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+}

@@ -1,0 +1,43 @@
+using System.Net;
+using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Security;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Broker.Serving.LogIn;
+
+/// <summary>
+/// Lets a node hand one of its connections over to a console user, whose certificate or address it cannot present to brokers. The node
+/// sends an Envelope without a request; from then on the connection has the user's principal and host. Only a super user may do this, so
+/// permissions can only shrink. Apache Kafka closes the connection on such a request, as this broker does for all other principals.
+/// </summary>
+internal static class ConnectionHandover
+{
+    public static EnvelopeRequest Of(Principal visitor, IPAddress host) =>
+        new() { RequestPrincipal = ForwardedRequest.Encode(visitor), ClientHostAddress = host.GetAddressBytes() };
+
+    /// <summary>Handles a request that the listener does not otherwise serve, if it is a handover by a super user.</summary>
+    /// <exception cref="WireFormatException">The request is malformed.</exception>
+    public static bool TryTake(Connection connection, RequestHead head, Authorizer? authorizer, ILogger logger)
+    {
+        var session = (ClientSession)connection.State!;
+        if (head is not { Key: ApiKey.Envelope, Version: 0 } || connection.OpenRequests > 0) return false;
+        if (session.Principal.IsByToken || authorizer?.Rules?.IsSuperUser(session.Principal.Text) != true) return false;
+
+        WireReader reader = new(head.ReadBody(session, out _));
+        EnvelopeRequest envelope = EnvelopeRequest.Read(ref reader, head.Version);
+        if (envelope is not { RequestData.IsEmpty: true, RequestPrincipal: { } name, ClientHostAddress.Length: 4 or 16 }) return false;
+
+        Principal visitor = ForwardedRequest.PrincipalOf(name);
+        IPAddress host = new(envelope.ClientHostAddress.Span);
+        string both = $"{visitor}, introduced by {session.Principal},";
+        BrokerLog.ConsoleLogIn(logger, both, host);
+        session.HandOver(visitor, new IPEndPoint(host, 0));
+        byte[] response = ForwardedRequest.Encode(new EnvelopeResponse(), head.Key, head.Version, head.CorrelationId);
+        connection.OpenSlot().Complete(new ResponseFrame(response));
+        return true;
+    }
+}

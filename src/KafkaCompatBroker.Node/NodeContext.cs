@@ -1,0 +1,21 @@
+using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Security.Listeners;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>The dependencies that all roles of a node share.</summary>
+internal sealed record NodeContext(
+    BrokerConfig Config, TimerQueue Timers, ILoggerFactory Loggers, NodeProtection Protection, NodeObservation Observation,
+    NodeServices Services)
+{
+    /// <summary>The category of the node's own log lines. Applications that embed a broker filter their logs by this name.</summary>
+    public const string LogCategory = "KafkaCompatBroker.Broker.BrokerServer";
+
+    public TimeProvider Time => Timers.Time;
+
+    public ILogger Logger { get; } = Loggers.CreateLogger(LogCategory);
+
+    public StopOrder Stops => Services.Stops;
+}

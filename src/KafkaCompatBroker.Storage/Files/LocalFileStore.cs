@@ -1,0 +1,197 @@
+namespace KafkaCompatBroker.Storage.Files;
+
+/// <summary>
+/// The local file system below one log directory. Nothing else of this project opens, flushes, renames or deletes files.
+/// </summary>
+public sealed class LocalFileStore(string root) : IFileStore
+{
+    public string Root { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
+
+    /// <summary>Shared by all log directories of a process, since the limit is.</summary>
+    internal OpenSegments OpenSegments { get; init; } = OpenSegments.OfProcess();
+
+    /// <inheritdoc cref="LogStoreOptions.IsDiskFull"/>
+    internal Func<bool>? IsDiskFull { get; init; }
+
+    public IDisposable? TryLock() => DirectoryLock.TryTake(Root);
+
+    public void CreateDirectory(string path) => Run("create directory", () => Directory.CreateDirectory(path));
+
+    public bool DirectoryExists(string path) => Directory.Exists(path);
+
+    public bool FileExists(string path) => File.Exists(path);
+
+    public string[] FileNames(string directory) => Run("list", () => Names(Directory.GetFiles(directory)));
+
+    public string[] DirectoryNames(string directory) => Run("list", () => Names(Directory.GetDirectories(directory)));
+
+    public byte[]? ReadAll(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return null;
+        }
+
+        try
+        {
+            return File.ReadAllBytes(path);
+        }
+        catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            throw new StorageException(Root, $"read {path}", cause);
+        }
+    }
+
+    public byte[]? ReadLastEntry(string path, int entryBytes) => Run($"read {path}", () =>
+    {
+        if (!File.Exists(path))
+        {
+            return null;
+        }
+
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        long length = RandomAccess.GetLength(file);
+        byte[] entry = new byte[entryBytes];
+        return length > 0 && length % entryBytes == 0 && RandomAccess.Read(file, entry, length - entryBytes) == entryBytes ? entry : null;
+    });
+
+    public void Replace(string path, ReadOnlySpan<byte> content, bool durable)
+    {
+        string temporary = path + ".tmp";
+        Write(temporary, content, durable);
+        Rename(temporary, path);
+        if (durable)
+        {
+            SyncDirectory(Path.GetDirectoryName(path)!);
+        }
+    }
+
+    public void Write(string path, ReadOnlySpan<byte> content, bool durable)
+    {
+        try
+        {
+            using var file = File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.Read | FileShare.Delete);
+            RandomAccess.Write(file, content, 0);
+            if (durable)
+            {
+                NativeFile.FlushData(file, path);
+            }
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            throw Translate($"write {path}", path, cause);
+        }
+    }
+
+    public void WriteFrom(string path, long position, ReadOnlySpan<byte> content)
+    {
+        try
+        {
+            using var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            RandomAccess.Write(file, content, position);
+            if (RandomAccess.GetLength(file) != position + content.Length)
+            {
+                RandomAccess.SetLength(file, position + content.Length);
+            }
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            throw Translate($"write {path}", path, cause);
+        }
+    }
+
+    public void Flush(string path) => Run($"flush {path}", () =>
+    {
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+        NativeFile.FlushData(file, path);
+    });
+
+    public void Rename(string from, string to) => Run($"rename {from}", () =>
+    {
+        if (Directory.Exists(from))
+        {
+            Directory.Move(from, to);
+        }
+        else
+        {
+            File.Move(from, to, overwrite: true);
+        }
+    });
+
+    public void Delete(string path) => Run($"delete {path}", () =>
+    {
+        try
+        {
+            File.Delete(path);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // As good as deleted: the directory of a deleted topic has another name.
+        }
+    });
+
+    public void DeleteDirectory(string path) => Run($"delete {path}", () =>
+    {
+        if (Directory.Exists(path))
+        {
+            Directory.Delete(path, recursive: true);
+        }
+    });
+
+    public long ModifiedMs(string path)
+        => Run($"look at {path}", () => new DateTimeOffset(File.GetLastWriteTimeUtc(path)).ToUnixTimeMilliseconds());
+
+    public string[] IdentitiesOf(string path) => Run($"look at {path}", () => FileIdentity.Of(path));
+
+    public DiskSpace? Space() => DiskSpace.Of(Root);
+
+    public void SetModifiedMs(string path, long timestampMs) => Run(
+        $"date {path}",
+        () => File.SetLastWriteTimeUtc(path, DateTime.UnixEpoch.AddMilliseconds(Math.Clamp(timestampMs, 0, uint.MaxValue * 1000L))));
+
+    public void SyncDirectory(string path) => Run($"sync {path}", () => NativeFile.SyncDirectory(path));
+
+    public bool TrySyncAfter(Action work) => Run("sync", () =>
+    {
+        using Microsoft.Win32.SafeHandles.SafeFileHandle? directory = NativeFile.OpenDirectory(Root);
+        if (directory is null)
+        {
+            return false;
+        }
+
+        work();
+        NativeFile.SyncFileSystem(directory, Root);
+        return true;
+    });
+
+    public ISegmentFile OpenSegment(string path) =>
+        Run($"open {path}", () => new SegmentFile(path, OpenSegments) { IsDiskFull = IsDiskFull });
+
+    private static string[] Names(string[] paths) => Array.ConvertAll(paths, path => Path.GetFileName(path));
+
+    private void Run(string operation, Action action) => Run(operation, () =>
+    {
+        action();
+        return true;
+    });
+
+    private T Run<T>(string operation, Func<T> action)
+    {
+        try
+        {
+            return action();
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            throw Translate(operation, Root, cause);
+        }
+    }
+
+    private IOException Translate(string operation, string path, Exception cause)
+        => FileErrors.IsDiskFull(cause)
+            ? new DiskFullException(path) : cause as StorageException ?? new StorageException(Root, operation, cause);
+}

@@ -1,0 +1,69 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace KafkaCompatBroker.Network.Tests;
+
+/// <summary>Responses whose bytes stay in a file until they are sent.</summary>
+public sealed class FileResponseTests : IDisposable
+{
+    private readonly string _path = Path.GetTempFileName();
+
+    public void Dispose() => File.Delete(_path);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Bytes_of_a_file_arrive_in_their_place_however_slowly_they_are_read(bool isPortable)
+    {
+        byte[] content = new byte[3_000_000];
+        new Random(1).NextBytes(content);
+        await File.WriteAllBytesAsync(_path, content);
+        using SafeFileHandle file = File.OpenHandle(_path);
+        await using TestServer server = Serve(
+            (7, new FileBytes(file, 100, 2_900_000).Bytes), (8, new FileBytes(file, 5, 20_000).Bytes[10..]), isPortable);
+        using RawClient client = server.Connect(receiveBufferBytes: 64 * 1024);
+        for (int i = 0; i < 3; i++) client.SendFrame(1);
+        byte[] expected = [7, .. content.AsSpan(100, 2_900_000), 8, .. content.AsSpan(15, 19_990)];
+        for (int i = 0; i < 3; i++) Assert.True(expected.AsSpan().SequenceEqual(client.ReadFrame()));
+    }
+
+    [Theory]
+    [InlineData(60_000)]
+    [InlineData(600_000)]
+    public async Task A_file_that_ends_too_early_ends_the_connection_with_its_reason(int length)
+    {
+        await File.WriteAllBytesAsync(_path, new byte[50_000]);
+        using SafeFileHandle file = File.OpenHandle(_path);
+        await using TestServer server = Serve((7, new FileBytes(file, 0, length).Bytes), (8, default), isPortable: false);
+        using RawClient client = server.Connect();
+        client.SendFrame(1);
+        Assert.Equal(CloseReason.AnswerUnreadable, server.Handler.NextClose());
+        Assert.Contains(server.Log.Lines, line => line.Text.Contains("AnswerUnreadable", StringComparison.Ordinal));
+    }
+
+    private static TestServer Serve(
+        (byte Before, ReadOnlyMemory<byte> Bytes) first, (byte Before, ReadOnlyMemory<byte> Bytes) second, bool isPortable)
+    {
+        var listener = new ListenerOptions
+        {
+            Name = "TEST",
+            Host = "127.0.0.1",
+            Port = 0,
+            Transports = isPortable ? new PortableTransports() : null,
+        };
+        return new TestServer(
+            (connection, _) =>
+            {
+                var frame = new ResponseFrame();
+                foreach ((byte before, ReadOnlyMemory<byte> bytes) in new[] { first, second })
+                {
+                    frame.Add(new[] { before });
+                    frame.Add(bytes);
+                }
+
+                connection.OpenSlot().Complete(frame);
+                return true;
+            },
+            new NetworkOptions { SendBufferBytes = 64 * 1024 },
+            listener: listener);
+    }
+}
