@@ -73,7 +73,8 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         string call, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)> error)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
-        Retry(call, () => Metadata(call, []).Brokers.Select(one => (one.NodeId, CallBroker(call, one.NodeId, request, error))).ToList());
+        Retry(call, () => Metadata(call, []).Brokers.Select(broker => (broker.NodeId, CallBroker(call, broker.NodeId, request, error)))
+            .ToList());
 
     /// <summary>Sends a request to the coordinator of a group or a transactional id.</summary>
     public TResponse CallCoordinator<TRequest, TResponse>(
@@ -108,8 +109,8 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         foreach (MetadataResponse.MetadataResponseTopic topic in names.Length == 0 ? [] : Metadata(call, names).Topics)
         {
             if (topic.ErrorCode == ErrorCode.TopicAuthorizationFailed) throw KafkaErrors.OfTopic(topic);
-            foreach (MetadataResponse.MetadataResponsePartition one in topic.Partitions)
-                leaders[new TopicPartition(topic.Name!, one.PartitionIndex)] = one.LeaderId;
+            foreach (MetadataResponse.MetadataResponsePartition partition in topic.Partitions)
+                leaders[new TopicPartition(topic.Name!, partition.PartitionIndex)] = partition.LeaderId;
         }
 
         return leaders;

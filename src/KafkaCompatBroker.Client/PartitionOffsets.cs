@@ -26,7 +26,7 @@ public static class PartitionOffsets
         HashSet<TopicPartition> failed = [];
         client.Retry(CallName, () =>
         {
-            List<TopicPartition> missing = [.. times.Keys.Where(one => !found.ContainsKey(one) && !failed.Contains(one))];
+            List<TopicPartition> missing = [.. times.Keys.Where(partition => !found.ContainsKey(partition) && !failed.Contains(partition))];
             if (missing.Count == 0) return true;
             foreach (IGrouping<int, TopicPartition> group in ByLeader(client, missing, failed, skipped))
                 ListAtLeader(client, group, times, committedOnly, found, failed, skipped);
@@ -37,7 +37,7 @@ public static class PartitionOffsets
 
     /// <summary>Looks up the same timestamp in all partitions.</summary>
     public static Dictionary<TopicPartition, long> Find(ClusterClient client, IEnumerable<TopicPartition> partitions, long time) =>
-        Find(client, partitions.ToDictionary(static one => one, _ => time));
+        Find(client, partitions.ToDictionary(static partition => partition, _ => time));
 
     private static List<IGrouping<int, TopicPartition>> ByLeader(
         ClusterClient client, List<TopicPartition> partitions, HashSet<TopicPartition> failed,
@@ -46,22 +46,22 @@ public static class PartitionOffsets
         Dictionary<TopicPartition, int> leaders = [];
         Dictionary<string, ErrorCode> errors = [];
         foreach (MetadataResponse.MetadataResponseTopic topic in
-            client.Metadata(CallName, partitions.Select(static one => one.Topic).Distinct()).Topics)
+            client.Metadata(CallName, partitions.Select(static partition => partition.Topic).Distinct()).Topics)
         {
             errors[topic.Name!] = topic.ErrorCode;
             foreach (MetadataResponse.MetadataResponsePartition partition in topic.Partitions)
                 leaders[new TopicPartition(topic.Name!, partition.PartitionIndex)] = partition.LeaderId;
         }
 
-        foreach (TopicPartition one in partitions)
+        foreach (TopicPartition topicPartition in partitions)
         {
-            ErrorCode error = errors.GetValueOrDefault(one.Topic);
-            if (error == ErrorCode.None && !leaders.ContainsKey(one)) error = ErrorCode.UnknownTopicOrPartition;
-            if (error == ErrorCode.None && leaders[one] < 0) error = ErrorCode.LeaderNotAvailable;
-            if (error != ErrorCode.None) Fail(one, new ServerErrorException(error), failed, skipped);
+            ErrorCode error = errors.GetValueOrDefault(topicPartition.Topic);
+            if (error == ErrorCode.None && !leaders.ContainsKey(topicPartition)) error = ErrorCode.UnknownTopicOrPartition;
+            if (error == ErrorCode.None && leaders[topicPartition] < 0) error = ErrorCode.LeaderNotAvailable;
+            if (error != ErrorCode.None) Fail(topicPartition, new ServerErrorException(error), failed, skipped);
         }
 
-        return partitions.Where(one => !failed.Contains(one)).GroupBy(one => leaders[one]).ToList();
+        return partitions.Where(partition => !failed.Contains(partition)).GroupBy(partition => leaders[partition]).ToList();
     }
 
     private static void ListAtLeader(
@@ -71,7 +71,7 @@ public static class PartitionOffsets
         ListOffsetsRequest request = new OffsetListing { IsReadCommitted = committedOnly, TimeoutMs = client.Settings.RequestTimeoutMs }
             .Request(group, partition => times[partition]);
         ServerConnection leader = client.Broker(group.Key);
-        if (group.Any(one => times[one] < Earliest) && leader.VersionOf(ApiKey.ListOffsets) < MaxTimestampVersion)
+        if (group.Any(partition => times[partition] < Earliest) && leader.VersionOf(ApiKey.ListOffsets) < MaxTimestampVersion)
             throw new ServerErrorException(ErrorCode.UnsupportedVersion);
         foreach (ListedOffset result in OffsetListing.Results(leader.Call<ListOffsetsRequest, ListOffsetsResponse>(request)))
         {

@@ -192,15 +192,15 @@ public sealed class ServerConnection : IDisposable
         SocketException? refusal = null;
         try
         {
-            foreach (IPAddress one in Dns.GetHostAddresses(address.Host))
+            foreach (IPAddress pAddress in Dns.GetHostAddresses(address.Host))
             {
-                Socket socket = new(one.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+                Socket socket = new(pAddress.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
                 try
                 {
                     // A loopback connection succeeds or fails at once; a remote host may never respond.
-                    using Timer? limit = IPAddress.IsLoopback(one) ? null
+                    using Timer? limit = IPAddress.IsLoopback(pAddress) ? null
                         : new Timer(_ => socket.Dispose(), null, timeoutMs, Timeout.Infinite);
-                    socket.Connect(one, address.Port);
+                    socket.Connect(pAddress, address.Port);
                     return socket;
                 }
                 catch (Exception cause) when (cause is SocketException or ObjectDisposedException)

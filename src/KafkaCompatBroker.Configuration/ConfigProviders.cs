@@ -139,7 +139,7 @@ public static class ConfigProviders
     private static bool IsAllowed(string path, string[]? allowed)
     {
         var full = Path.GetFullPath(path);
-        return allowed is null || allowed.Any(one =>
-            full == one || full.StartsWith(Path.TrimEndingDirectorySeparator(one) + "/", StringComparison.Ordinal));
+        return allowed is null || allowed.Any(name =>
+            full == name || full.StartsWith(Path.TrimEndingDirectorySeparator(name) + "/", StringComparison.Ordinal));
     }
 }

@@ -55,20 +55,20 @@ public sealed record ListenerConfig(
         Dictionary<string, string> protocols = ProtocolMap(values, properties, bound, controllerNames);
         foreach ((string property, List<ListenerAddress> listeners) in new[] { ("listeners", bound), ("advertised.listeners", advertised) })
         {
-            if (listeners.Find(one => !protocols.ContainsKey(one.Name)) is { } unknown)
+            if (listeners.Find(listener => !protocols.ContainsKey(listener.Name)) is { } unknown)
             {
                 throw new BrokerConfigException(ListenerAddress.ErrorMessage(
                     ConfigItems.Of(values, property), $"No security protocol defined for listener {unknown.Name}"));
             }
         }
 
-        if (advertised.Exists(static one => one.Host == AnyAddress))
+        if (advertised.Exists(static address => address.Host == AnyAddress))
         {
             throw new BrokerConfigException(
                 $"advertised.listeners cannot use the nonroutable meta-address {AnyAddress}. Use a routable IP address.");
         }
 
-        if (advertised.Exists(one => !bound.Exists(other => other.Name == one.Name)))
+        if (advertised.Exists(address => !bound.Exists(other => other.Name == address.Name)))
         {
             throw new BrokerConfigException(
                 "advertised.listeners listener names must be equal to or a subset of the ones defined in listeners. Found "
@@ -133,5 +133,5 @@ public sealed record ListenerConfig(
         ListenerAddress.TryParse(ConfigItems.Of(values, property), areBound, out List<ListenerAddress> addresses) is { } problem
             ? throw new BrokerConfigException(problem) : addresses;
 
-    private static string Names(List<ListenerAddress> listeners) => string.Join(',', listeners.Select(static one => one.Name));
+    private static string Names(List<ListenerAddress> listeners) => string.Join(',', listeners.Select(static listener => listener.Name));
 }

@@ -22,7 +22,8 @@ internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics m
     public IEnumerable<Connection> Open => _open.Select(pair => pair.Value);
 
     /// <summary>How many connections each listener has had.</summary>
-    public IEnumerable<(string Listener, long Opened, long Closed)> Counts => _byListener.Select(static one => one.Value.Read(one.Key));
+    public IEnumerable<(string Listener, long Opened, long Closed)> Counts =>
+        _byListener.Select(static entry => entry.Value.Read(entry.Key));
 
     public void OnOpened(Connection connection)
     {

@@ -75,7 +75,7 @@ public sealed class NetworkServer : IAsyncDisposable
 
     /// <summary>How many connections each listener has had since its start; one without any is left out.</summary>
     public IReadOnlyList<(string Listener, long Opened, long Closed)> CountConnections() =>
-        [.. _services.Events.Counts.OrderBy(static one => one.Listener, StringComparer.Ordinal)];
+        [.. _services.Events.Counts.OrderBy(static count => count.Listener, StringComparer.Ordinal)];
 
     /// <summary>The open connections; may include some that close meanwhile.</summary>
     public IEnumerable<Connection> Connections => _services.Events.Open;

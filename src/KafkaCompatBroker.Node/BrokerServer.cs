@@ -268,7 +268,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _listeners.StartWithAcls(_publisher, _incarnationId);
         ControllerRegistration registration = new(controller, cluster, _time, _logger);
         _services.Stops.Add("registration of the controller", _ => registration.Dispose());
-        registration.Start(_incarnationId, [.. Advertised(isController: true).Select(one => OwnAddress.Correct(one, own))]);
+        registration.Start(_incarnationId, [.. Advertised(isController: true).Select(endpoint => OwnAddress.Correct(endpoint, own))]);
         NodeLog.ControllerRunning(_logger, NodeId);
     }
 

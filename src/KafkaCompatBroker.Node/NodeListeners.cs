@@ -35,7 +35,7 @@ internal sealed class NodeListeners(
 
     /// <summary>Bound addresses by listener name, with the ports that the kernel chose for port 0.</summary>
     public IReadOnlyDictionary<string, IPEndPoint> Endpoints =>
-        Volatile.Read(ref _open).ToDictionary(static one => one.Key, static one => one.Value.Loop.LocalEndPoint);
+        Volatile.Read(ref _open).ToDictionary(static entry => entry.Key, static entry => entry.Value.Loop.LocalEndPoint);
 
     /// <summary>Binds all listeners of the properties file; they accept nothing yet.</summary>
     /// <exception cref="BrokerStartException">An address cannot be bound.</exception>
@@ -136,7 +136,7 @@ internal sealed class NodeListeners(
     {
         foreach ((ListenerConfig listener, TcpListenerLoop loop) in _open.Values)
         {
-            if (!listener.IsController && !wanted.Any(one => IsSame(one, listener)))
+            if (!listener.IsController && !wanted.Any(listenerConfig => IsSame(listenerConfig, listener)))
             {
                 _open = _open.Remove(listener.Name);
                 network.Close(loop);
@@ -174,7 +174,7 @@ internal sealed class NodeListeners(
             Port = listener.Port,
             IsOfController = listener.IsController,
             IsProtected = !listener.IsController && listener.Name == config.InterBrokerListener
-                && config.Listeners.Count(static one => !one.IsController) > 1,
+                && config.Listeners.Count(static listenerConfig => !listenerConfig.IsController) > 1,
             Transports = service.Transports,
             Unauthenticated = AuthenticationLimits.Of(service.Identity),
         };

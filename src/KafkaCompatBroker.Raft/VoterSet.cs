@@ -37,7 +37,7 @@ public sealed class VoterSet
     public VoterSet(IEnumerable<Voter> voters)
     {
         _voters = [.. voters];
-        Array.Sort(_voters, static (one, other) => one.Key.Id.CompareTo(other.Key.Id));
+        Array.Sort(_voters, static (voter, other) => voter.Key.Id.CompareTo(other.Key.Id));
         for (int i = 1; i < _voters.Length; i++)
         {
             if (_voters[i].Key.Id == _voters[i - 1].Key.Id)
@@ -66,7 +66,7 @@ public sealed class VoterSet
     /// <summary>Finds the voter with this id.</summary>
     public bool TryGet(int id, [MaybeNullWhen(false)] out Voter voter)
     {
-        voter = Array.Find(_voters, one => one.Key.Id == id);
+        voter = Array.Find(_voters, candidate => candidate.Key.Id == id);
         return voter is not null;
     }
 
@@ -76,11 +76,12 @@ public sealed class VoterSet
 
     /// <summary>The set without this voter; null when it is not a voter or is the last one.</summary>
     public VoterSet? Without(ReplicaKey replica) =>
-        Count > 1 && TryGet(replica.Id, out var voter) && voter.Key == replica ? new VoterSet(_voters.Where(one => one != voter)) : null;
+        Count > 1 && TryGet(replica.Id, out var voter) && voter.Key == replica
+            ? new VoterSet(_voters.Where(candidate => candidate != voter)) : null;
 
     /// <summary>The set with one voter's entry replaced; null when the id is not a voter.</summary>
     public VoterSet? WithChanged(Voter voter) => TryGet(voter.Key.Id, out var old)
-        ? new VoterSet(_voters.Select(one => one == old ? voter : one)) : null;
+        ? new VoterSet(_voters.Select(candidate => candidate == old ? voter : candidate)) : null;
 
     /// <summary>Whether <paramref name="replica"/> is the one and only voter.</summary>
     public bool IsOnly(ReplicaKey replica) => Count == 1 && Contains(replica);

@@ -172,7 +172,8 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
         ReplicationFactor = topic.ReplicationFactor ?? -1,
         Configs =
         [
-            .. topic.Properties.Select(static one => new CreateTopicsRequest.CreatableTopicConfig { Name = one.Key, Value = one.Value }),
+            .. topic.Properties.Select(
+                static entry => new CreateTopicsRequest.CreatableTopicConfig { Name = entry.Key, Value = entry.Value }),
         ],
     };
 }

@@ -65,9 +65,9 @@ internal sealed class LocalNode : IAsyncDisposable
     /// <summary>The advertised address of a listener, as HOST:PORT. Without a name, that of the first client listener.</summary>
     public string AddressOf(string? listenerName = null)
     {
-        ListenerConfig listener = BrokerConfig.From(_properties).Listeners.FirstOrDefault(one => listenerName is null
-            ? !one.IsController && one.IsAdvertised
-            : one.Name.Equals(listenerName, StringComparison.OrdinalIgnoreCase))
+        ListenerConfig listener = BrokerConfig.From(_properties).Listeners.FirstOrDefault(config => listenerName is null
+            ? !config.IsController && config.IsAdvertised
+            : config.Name.Equals(listenerName, StringComparison.OrdinalIgnoreCase))
             ?? throw new ArgumentException($"There is no listener {listenerName}.", nameof(listenerName));
         var (_, host, port, _) = listener.Advertise(Server!.Endpoints[listener.Name].Port);
         return $"{Bracketed(host)}:{port}";

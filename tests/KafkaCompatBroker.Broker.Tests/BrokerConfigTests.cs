@@ -109,7 +109,8 @@ public sealed class BrokerConfigTests
             ("listeners", "A://:1,B://:2,CONTROLLER://:3"),
             ("listener.security.protocol.map", "A:PLAINTEXT,B:PLAINTEXT,CONTROLLER:PLAINTEXT"),
             ("advertised.listeners", "A://h:1"), ("inter.broker.listener.name", "a"))
-                .Listeners.Where(static one => one is { IsAdvertised: true, IsController: false }).Select(static one => one.Name));
+                .Listeners.Where(static listener => listener is { IsAdvertised: true, IsController: false })
+                .Select(static listener => listener.Name));
 
     [Fact]
     public async Task A_node_starts_on_the_directories_that_were_formatted()

@@ -117,7 +117,7 @@ public sealed class BrokerServerTests
         Dictionary<string, string> properties = Properties("/tmp/not-used");
         properties["advertised.listeners"] = "PLAINTEXT://broker.example:19092";
 
-        ListenerConfig listener = BrokerConfig.From(properties).Listeners.Single(one => one.Name == "PLAINTEXT");
+        ListenerConfig listener = BrokerConfig.From(properties).Listeners.Single(config => config.Name == "PLAINTEXT");
 
         Assert.Equal(("broker.example", (ushort)19092), (listener.Advertise(5).Host, listener.Advertise(5).Port));
     }

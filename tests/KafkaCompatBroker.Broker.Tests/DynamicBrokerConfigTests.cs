@@ -139,8 +139,8 @@ public sealed class DynamicBrokerConfigTests
                         ResourceName = Node,
                         Configs =
                         [
-                            .. configs.Select(static one =>
-                                new IncrementalAlterConfigsRequest.AlterableConfig { Name = one.Name, Value = one.Value }),
+                            .. configs.Select(static config =>
+                                new IncrementalAlterConfigsRequest.AlterableConfig { Name = config.Name, Value = config.Value }),
                         ],
                     },
                 ],

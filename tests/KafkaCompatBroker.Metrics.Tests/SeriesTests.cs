@@ -189,7 +189,8 @@ public sealed class SeriesTests
         await first.CreateTopicAsync("orders", 2);
         using TestClient client = await first.ConnectAsync();
         FindCoordinatorResponse found = await UntilAsync(
-            () => client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "g" }, 3), static one => one.NodeId > 0);
+            () => client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "g" }, 3),
+            static response => response.NodeId > 0);
         await cluster.Brokers[found.NodeId - 1].CommitAsync("g", 1, 0);
         await UntilAsync(async () =>
         {
@@ -205,8 +206,8 @@ public sealed class SeriesTests
         }
 
         static IEnumerable<string> OfExporter(IEnumerable<KeyValuePair<string, double>> series) => series
-            .Where(static one => one.Key.Split('_') is ["kafka", "topic" or "consumergroup" or "broker", ..] or ["kafka", "brokers"])
-            .Select(static one => $"{one}").Order(StringComparer.Ordinal);
+            .Where(static entry => entry.Key.Split('_') is ["kafka", "topic" or "consumergroup" or "broker", ..] or ["kafka", "brokers"])
+            .Select(static entry => $"{entry}").Order(StringComparer.Ordinal);
     }
 
     [Fact]

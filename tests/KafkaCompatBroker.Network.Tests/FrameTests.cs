@@ -11,7 +11,7 @@ public sealed class FrameTests
     {
         await using var server = new TestServer(TestServer.Echo);
         using RawClient client = server.Connect();
-        foreach (byte one in RawClient.Frame("hello"u8)) client.Send([one]);
+        foreach (byte candidate in RawClient.Frame("hello"u8)) client.Send([candidate]);
         Assert.Equal("hello"u8.ToArray(), client.ReadFrame());
     }
 

@@ -93,12 +93,14 @@ public sealed class MembershipTests(ToolCluster cluster)
 
     private static IEnumerable<JsonElement> Events(ToolRun run, string name) => run.Output.Split('\n').SkipLast(1)
         .Select(line => JsonElement.Parse(line))
-        .Where(one => one.GetProperty("name").GetString()!.StartsWith(name, StringComparison.Ordinal));
+        .Where(element => element.GetProperty("name").GetString()!.StartsWith(name, StringComparison.Ordinal));
 
     private static int Owned(ToolRun run) => Events(run, "partitions_")
-        .Sum(one => one.GetProperty("partitions").GetArrayLength() * (one.GetProperty("name").ValueEquals("partitions_assigned") ? 1 : -1));
+        .Sum(element => element.GetProperty("partitions")
+        .GetArrayLength() * (element.GetProperty("name").ValueEquals("partitions_assigned") ? 1 : -1));
 
-    private static List<string> Values(ToolRun run) => [.. Events(run, "record_data").Select(one => one.GetProperty("value").GetString()!)];
+    private static List<string> Values(ToolRun run) =>
+        [.. Events(run, "record_data").Select(element => element.GetProperty("value").GetString()!)];
 
     private string Member(ScratchDirectory files, string topic, string property) => cluster.Line(
         $"verifiable-consumer --topic {topic} --group-id {topic} --verbose "

@@ -38,7 +38,7 @@ public sealed class ToolCluster : IAsyncLifetime
     {
         string output = await ToolRun.OutputAsync(Line(line), input);
         await MetadataSpread.UntilEverywhereAsync(
-            [Nodes.ControllerPort, .. Nodes.Brokers.Where(static one => !one.Server.IsStopped).Select(static one => one.Port)]);
+            [Nodes.ControllerPort, .. Nodes.Brokers.Where(static broker => !broker.Server.IsStopped).Select(static broker => broker.Port)]);
         return output;
     }
 

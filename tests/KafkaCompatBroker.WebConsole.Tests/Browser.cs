@@ -44,7 +44,7 @@ internal sealed class Browser(TestBroker broker, SocketsHttpHandler? handler = n
     }
 
     public static IEnumerable<string> ValuesOf(JsonNode step) =>
-        step["records"]!.AsArray().Select(static one => Encoding.UTF8.GetString(Convert.FromBase64String((string)one!["value"]!)));
+        step["records"]!.AsArray().Select(static node => Encoding.UTF8.GetString(Convert.FromBase64String((string)node!["value"]!)));
 
     public Task<int> SendAsync(string topic, string value, int partition = 0) =>
         StatusAsync("records/send", new { topic, partition, value = Encoding.UTF8.GetBytes(value) });

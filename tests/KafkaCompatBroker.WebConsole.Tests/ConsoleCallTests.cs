@@ -121,7 +121,7 @@ public sealed class ConsoleCallTests : IAsyncLifetime
         Assert.InRange((long)row["lagMs"]!, 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Batches.TimestampMs);
         (string, long, int)[] plans = [("start", 0, 100), ("end", 0, 0), ("offset", 1, 97), ("shift", -1, 43), ("shift", long.MaxValue, 0)];
         foreach ((string to, long at, int lag) in plans)
-            Assert.Equal((to, lag), (to, (await PlanAsync(to, at)).AsArray().Sum(static one => (int)one!["lag"]!)));
+            Assert.Equal((to, lag), (to, (await PlanAsync(to, at)).AsArray().Sum(static node => (int)node!["lag"]!)));
         await _visitor.CallAsync("groups/delete", new { group });
         Assert.Empty(await _visitor.ListAsync("groups", "name"));
 
@@ -155,7 +155,8 @@ public sealed class ConsoleCallTests : IAsyncLifetime
             .. values.Select(bad => $$"""{"topic":"orders","type":"Topic",{{string.Join(',', names.Select(n => $"\"{n}\":{bad}"))}}}"""),
         ];
         await FillAsync(10);
-        foreach (string call in ApiCalls.Queries.Keys.Concat(ApiCalls.Changes.Keys).Append("login").OrderBy(one => one == "topics/delete"))
+        foreach (string call in ApiCalls.Queries.Keys.Concat(ApiCalls.Changes.Keys).Append("login")
+            .OrderBy(name => name == "topics/delete"))
         {
             foreach (string body in bodies)
                 Assert.True((await _visitor.PostAsync(call, body)).Status < 500, $"{call} {body[..Math.Min(body.Length, 80)]}");

@@ -94,7 +94,7 @@ public sealed class BrokerWatch(
         {
             foreach (IPEndPoint port in await TcpProbe.ResolveAsync(listener.Host, listener.Port).ConfigureAwait(false))
             {
-                bool isOwn = own.Any(one => IsSameHost(one.Address, port.Address));
+                bool isOwn = own.Any(point => IsSameHost(point.Address, port.Address));
                 if (isOwn && await IsOpenAsync(port).ConfigureAwait(false)) open.Add(port);
             }
         }

@@ -34,14 +34,14 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
         ControllerId = cluster.NodeId,
         IncarnationId = incarnationId,
         Listeners =
-            [.. endpoints.Select(static one => new ControllerRegistrationRequest.Listener
+            [.. endpoints.Select(static endpoint => new ControllerRegistrationRequest.Listener
             {
-                Name = one.Listener, Host = one.Host, Port = one.Port, SecurityProtocol = one.SecurityProtocol,
+                Name = endpoint.Listener, Host = endpoint.Host, Port = endpoint.Port, SecurityProtocol = endpoint.SecurityProtocol,
             })],
         Features =
-            [.. cluster.Supported.Select(static one => new ControllerRegistrationRequest.Feature
+            [.. cluster.Supported.Select(static feature => new ControllerRegistrationRequest.Feature
             {
-                Name = one.Name, MinSupportedVersion = one.Lowest, MaxSupportedVersion = one.Highest,
+                Name = feature.Name, MinSupportedVersion = feature.Lowest, MaxSupportedVersion = feature.Highest,
             })],
     };
 

@@ -39,12 +39,12 @@ internal static class WholeRequestErrors
     {
         Responses =
         [
-            .. request.Resources.Select(one => new AlterConfigsResponse.AlterConfigsResourceResponse
+            .. request.Resources.Select(resource => new AlterConfigsResponse.AlterConfigsResourceResponse
             {
                 ErrorCode = code,
                 ErrorMessage = text,
-                ResourceType = one.ResourceType,
-                ResourceName = one.ResourceName,
+                ResourceType = resource.ResourceType,
+                ResourceName = resource.ResourceName,
             }),
         ],
     };
@@ -53,12 +53,12 @@ internal static class WholeRequestErrors
     {
         Responses =
         [
-            .. request.Resources.Select(one => new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
+            .. request.Resources.Select(resource => new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
             {
                 ErrorCode = code,
                 ErrorMessage = text,
-                ResourceType = one.ResourceType,
-                ResourceName = one.ResourceName,
+                ResourceType = resource.ResourceType,
+                ResourceName = resource.ResourceName,
             }),
         ],
     };
@@ -167,7 +167,8 @@ internal static class WholeRequestErrors
     {
         Results =
         [
-            .. request.Deletions.Select(static one => one.Name).Concat(request.Upsertions.Select(static one => one.Name))
+            .. request.Deletions.Select(static deletion => deletion.Name)
+                .Concat(request.Upsertions.Select(static upsertion => upsertion.Name))
             .Distinct(StringComparer.Ordinal)
                 .Select(user =>
                     new AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult

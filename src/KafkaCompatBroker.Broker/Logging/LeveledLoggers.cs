@@ -15,7 +15,7 @@ internal sealed class LeveledLoggers(ILoggerFactory inner, LoggerLevels levels, 
         categoryName, name => new LeveledLogger(inner.CreateLogger(name), KafkaLoggers.NameOf(name), levels, new EventBudget(time)));
 
     /// <summary>The warning and error counts of each logger, including suppressed lines.</summary>
-    public IEnumerable<(string Logger, long Warnings, long Errors)> CountEvents() => _loggers.Values.Select(static one => one.Counts);
+    public IEnumerable<(string Logger, long Warnings, long Errors)> CountEvents() => _loggers.Values.Select(static logger => logger.Counts);
 
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 

@@ -78,14 +78,14 @@ public sealed class BrokerLifecycle(
             ClusterId = cluster.ClusterId,
             IncarnationId = incarnationId,
             Listeners =
-                [.. endpoints.Select(static one => new BrokerRegistrationRequest.Listener
+                [.. endpoints.Select(static endpoint => new BrokerRegistrationRequest.Listener
                 {
-                    Name = one.Listener, Host = one.Host, Port = one.Port, SecurityProtocol = one.SecurityProtocol,
+                    Name = endpoint.Listener, Host = endpoint.Host, Port = endpoint.Port, SecurityProtocol = endpoint.SecurityProtocol,
                 })],
             Features =
-                [.. cluster.Supported.Select(static one => new BrokerRegistrationRequest.Feature
+                [.. cluster.Supported.Select(static feature => new BrokerRegistrationRequest.Feature
                 {
-                    Name = one.Name, MinSupportedVersion = one.Lowest, MaxSupportedVersion = one.Highest,
+                    Name = feature.Name, MinSupportedVersion = feature.Lowest, MaxSupportedVersion = feature.Highest,
                 })],
             Rack = rack,
             LogDirs = [.. logDirs],

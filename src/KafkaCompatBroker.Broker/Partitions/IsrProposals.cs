@@ -123,10 +123,10 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
         {
             BrokerId = brokerId,
             BrokerEpoch = epoch,
-            Topics = [.. batch.GroupBy(static one => one.Key.TopicId).Select(topic => new AlterPartitionRequest.TopicData
+            Topics = [.. batch.GroupBy(static entry => entry.Key.TopicId).Select(topic => new AlterPartitionRequest.TopicData
             {
                 TopicId = topic.Key,
-                Partitions = [.. topic.Select(one => ToPartitionData(one.Key.Partition, one.Value.Proposal, brokerId, epoch))],
+                Partitions = [.. topic.Select(entry => ToPartitionData(entry.Key.Partition, entry.Value.Proposal, brokerId, epoch))],
             })],
         };
     }

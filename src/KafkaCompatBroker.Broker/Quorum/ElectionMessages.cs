@@ -79,8 +79,11 @@ internal static class ElectionMessages
             ClusterId = clusterId,
             VoterId = request.Voter?.Id ?? AnyVoter,
             Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [partition] }],
-            LeaderEndpoints = [.. leader.Select(static one =>
-                new BeginQuorumEpochRequest.LeaderEndpoint { Name = one.Listener, Host = one.Host, Port = (ushort)one.Port })],
+            LeaderEndpoints = [.. leader.Select(static endpoint =>
+                new BeginQuorumEpochRequest.LeaderEndpoint
+                {
+                    Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port,
+                })],
         };
     }
 
@@ -115,13 +118,13 @@ internal static class ElectionMessages
         {
             LeaderId = request.Source,
             LeaderEpoch = request.Epoch,
-            PreferredSuccessors = [.. request.PreferredSuccessors.Select(static one => one.Id)],
+            PreferredSuccessors = [.. request.PreferredSuccessors.Select(static key => key.Id)],
             PreferredCandidates =
             [
-                .. request.PreferredSuccessors.Select(static one => new EndQuorumEpochRequest.ReplicaInfo
+                .. request.PreferredSuccessors.Select(static key => new EndQuorumEpochRequest.ReplicaInfo
                 {
-                    CandidateId = one.Id,
-                    CandidateDirectoryId = VoterRecords.ToUuid(one.DirectoryId),
+                    CandidateId = key.Id,
+                    CandidateDirectoryId = VoterRecords.ToUuid(key.DirectoryId),
                 }),
             ],
         };
@@ -129,8 +132,8 @@ internal static class ElectionMessages
         {
             ClusterId = clusterId,
             Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [partition] }],
-            LeaderEndpoints = [.. leader.Select(static one =>
-                new EndQuorumEpochRequest.LeaderEndpoint { Name = one.Listener, Host = one.Host, Port = (ushort)one.Port })],
+            LeaderEndpoints = [.. leader.Select(static endpoint =>
+                new EndQuorumEpochRequest.LeaderEndpoint { Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port })],
         };
     }
 
@@ -158,8 +161,8 @@ internal static class ElectionMessages
             : null;
 
     private static ReplicaKey[] Successors(EndQuorumEpochRequest.PartitionData partition) => partition.PreferredCandidates.Length > 0
-        ? [.. partition.PreferredCandidates.Select(static one =>
-            new ReplicaKey(one.CandidateId, VoterRecords.ToDirectoryId(one.CandidateDirectoryId)))]
+        ? [.. partition.PreferredCandidates.Select(static replica =>
+            new ReplicaKey(replica.CandidateId, VoterRecords.ToDirectoryId(replica.CandidateDirectoryId)))]
         : [.. partition.PreferredSuccessors.Select(static id => new ReplicaKey(id, DirectoryId.Zero))];
 
     private static ReplicaKey? TargetVoter(int voterId, Uuid directoryId) => voterId == AnyVoter

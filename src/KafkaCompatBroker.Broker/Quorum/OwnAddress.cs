@@ -22,7 +22,7 @@ internal static class OwnAddress
         BrokerConfig config, IReadOnlyDictionary<string, IPEndPoint> bound, DnsEndPoint? configured)
     {
         var own = new List<VoterEndpoint>();
-        foreach (var listener in config.Listeners.Where(static one => one.IsController))
+        foreach (var listener in config.Listeners.Where(static listener => listener.IsController))
         {
             var advertised = listener.Advertise(bound[listener.Name].Port);
             var isDefault = listener.Name.Equals(config.ControllerListener, StringComparison.OrdinalIgnoreCase);
@@ -38,7 +38,7 @@ internal static class OwnAddress
 
     /// <summary>Replaces a listener's advertised address with the one that the other controllers use.</summary>
     public static NodeEndpoint Correct(NodeEndpoint listener, IReadOnlyList<VoterEndpoint> own) =>
-        own.FirstOrDefault(one => one.Listener == listener.Listener) is { } known
+        own.FirstOrDefault(endpoint => endpoint.Listener == listener.Listener) is { } known
             ? listener with { Host = known.Host, Port = (ushort)known.Port } : listener;
 
     /// <summary>Gives every endpoint a host.</summary>
@@ -48,9 +48,10 @@ internal static class OwnAddress
     public static IReadOnlyList<VoterEndpoint> Complete(
         IReadOnlyList<VoterEndpoint> own, IReadOnlyList<VoterEndpoint> recorded, IReadOnlyList<DnsEndPoint> others)
     {
-        if (own.All(static one => one.Host.Length > 0)) return own;
+        if (own.All(static endpoint => endpoint.Host.Length > 0)) return own;
         var guess = new Lazy<string>(() => OwnName() ?? AddressTowards(others) ?? Loopback);
-        return [.. own.Select(one => one.Host.Length > 0 ? one : one with { Host = RecordedHost(one, recorded) ?? guess.Value })];
+        return [.. own.Select(
+            endpoint => endpoint.Host.Length > 0 ? endpoint : endpoint with { Host = RecordedHost(endpoint, recorded) ?? guess.Value })];
     }
 
     private static string? RecordedHost(VoterEndpoint own, IReadOnlyList<VoterEndpoint> recorded) =>

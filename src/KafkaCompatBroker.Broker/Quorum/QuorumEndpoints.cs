@@ -130,7 +130,7 @@ public sealed class QuorumEndpoints
 
     /// <summary>Selects which of another node's endpoints to use; null if there is none.</summary>
     public DnsEndPoint? Choose(IReadOnlyList<VoterEndpoint> endpoints) =>
-        (endpoints.FirstOrDefault(one => string.Equals(one.Listener, _listener, StringComparison.OrdinalIgnoreCase))
+        (endpoints.FirstOrDefault(endpoint => string.Equals(endpoint.Listener, _listener, StringComparison.OrdinalIgnoreCase))
             ?? (endpoints.Count > 0 ? endpoints[0] : null)) is { Port: > 0 } found
             ? new DnsEndPoint(found.Host, found.Port)
             : null;

@@ -171,7 +171,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         var response = await connection.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
             NodeConnection.CreateApiVersionsRequest(), _requestTimeout).ConfigureAwait(false);
         if (response.ErrorCode != ErrorCode.None) return null;
-        var feature = response.SupportedFeatures.FirstOrDefault(static one => one.Name == FeatureNames.KRaftVersion);
+        var feature = response.SupportedFeatures.FirstOrDefault(static key => key.Name == FeatureNames.KRaftVersion);
         return new KRaftVersionResponse(
             request.CorrelationId, request.Destination, request.Source, RaftError.None, feature?.MinVersion ?? 0, feature?.MaxVersion ?? 0);
     }

@@ -17,8 +17,8 @@ internal static class VoterMessages
         VoterId = request.Replica.Id,
         VoterDirectoryId = VoterRecords.ToUuid(request.Replica.DirectoryId),
         Listeners =
-            [.. request.Endpoints.Select(static one =>
-                new AddRaftVoterRequest.Listener { Name = one.Listener, Host = one.Host, Port = (ushort)one.Port })],
+            [.. request.Endpoints.Select(static endpoint =>
+                new AddRaftVoterRequest.Listener { Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port })],
         AckWhenCommitted = request.AckWhenCommitted,
     };
 
@@ -27,7 +27,7 @@ internal static class VoterMessages
         Client,
         localId,
         new ReplicaKey(request.VoterId, VoterRecords.ToDirectoryId(request.VoterDirectoryId)),
-        [.. request.Listeners.Select(static one => new VoterEndpoint(one.Name, one.Host, one.Port))],
+        [.. request.Listeners.Select(static listener => new VoterEndpoint(listener.Name, listener.Host, listener.Port))],
         request.AckWhenCommitted);
 
     public static AddRaftVoterResponse ToWire(AddVoterResponse response) =>
@@ -62,8 +62,8 @@ internal static class VoterMessages
         VoterId = request.Voter.Key.Id,
         VoterDirectoryId = VoterRecords.ToUuid(request.Voter.Key.DirectoryId),
         Listeners =
-            [.. request.Voter.Endpoints.Select(static one =>
-                new UpdateRaftVoterRequest.Listener { Name = one.Listener, Host = one.Host, Port = (ushort)one.Port })],
+            [.. request.Voter.Endpoints.Select(static endpoint =>
+                new UpdateRaftVoterRequest.Listener { Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port })],
         KRaftVersionFeature = new UpdateRaftVoterRequest.KRaftVersionFeatureData
         {
             MinSupportedVersion = request.Voter.KRaftVersionMin,
@@ -78,7 +78,7 @@ internal static class VoterMessages
         request.CurrentLeaderEpoch,
         new Voter(
             new ReplicaKey(request.VoterId, VoterRecords.ToDirectoryId(request.VoterDirectoryId)),
-            [.. request.Listeners.Select(static one => new VoterEndpoint(one.Name, one.Host, one.Port))],
+            [.. request.Listeners.Select(static listener => new VoterEndpoint(listener.Name, listener.Host, listener.Port))],
             request.KRaftVersionFeature.MinSupportedVersion,
             request.KRaftVersionFeature.MaxSupportedVersion));
 

@@ -110,10 +110,11 @@ public sealed class ConfigResolver
     public ConfigValues BrokerValues(DynamicBrokerConfigs dynamic)
     {
         // Hundreds of properties, of which a few are ever set while it runs.
-        _staticValues ??= Values(ConfigDefinitions.Broker.Definitions, one => BrokerValue(one.Name, DynamicBrokerConfigs.None));
+        _staticValues ??= Values(
+            ConfigDefinitions.Broker.Definitions, definition => BrokerValue(definition.Name, DynamicBrokerConfigs.None));
         ConfigDefinition[] set =
             [.. dynamic.OfBroker.Keys.Concat(dynamic.OfCluster.Keys).Select(ConfigDefinitions.Broker.Find).OfType<ConfigDefinition>()];
-        return set.Length == 0 ? _staticValues : Values(set, one => BrokerValue(one.Name, dynamic), _staticValues);
+        return set.Length == 0 ? _staticValues : Values(set, definition => BrokerValue(definition.Name, dynamic), _staticValues);
     }
 
     /// <summary>A topic's values: what its logs and partitions act on.</summary>

@@ -34,7 +34,7 @@ internal static class AlterPartitionCommand
         if (topic is null) return Refuse(proposal, ErrorCode.UnknownTopicId);
         if (topic.Partition(proposal.PartitionIndex) is not { } partition) return Refuse(proposal, ErrorCode.UnknownTopicOrPartition);
         (int Id, long Epoch)[] members = proposal.NewIsrWithEpochs.Length > 0
-            ? [.. proposal.NewIsrWithEpochs.Select(static one => (one.BrokerId, one.BrokerEpoch))]
+            ? [.. proposal.NewIsrWithEpochs.Select(static broker => (broker.BrokerId, broker.BrokerEpoch))]
             : [.. proposal.NewIsr.Select(static id => (id, -1L))];
         if (Check(context.Image, brokerId, partition, proposal, members) is { } code) return Refuse(proposal, code);
         PartitionChangeRecord? record = new PartitionTransition(

@@ -45,7 +45,8 @@ internal static class BrokerCommands
     // to be found closed.
     private static bool IsRestartOf(BrokerRegistrationRequest request, BrokerImage before) =>
         request.PreviousBrokerEpoch == before.Epoch
-        && request.Listeners.Any(one => before.EndpointOf(one.Name) is { } known && known.Host == one.Host && known.Port == one.Port);
+        && request.Listeners.Any(
+            listener => before.EndpointOf(listener.Name) is { } known && known.Host == listener.Host && known.Port == listener.Port);
 
     // Directory ids identify the replicas that fail with a directory (KIP-858). A copied meta.properties would make two disks look like
     // one.
@@ -75,14 +76,15 @@ internal static class BrokerCommands
             IncarnationId = request.IncarnationId,
             BrokerEpoch = epoch,
             EndPoints =
-                [.. request.Listeners.Select(static one => new RegisterBrokerRecord.BrokerEndpoint
+                [.. request.Listeners.Select(static listener => new RegisterBrokerRecord.BrokerEndpoint
                 {
-                    Name = one.Name, Host = one.Host, Port = one.Port, SecurityProtocol = one.SecurityProtocol,
+                    Name = listener.Name, Host = listener.Host, Port = listener.Port, SecurityProtocol = listener.SecurityProtocol,
                 })],
             Features =
-                [.. request.Features.Select(static one => new RegisterBrokerRecord.BrokerFeature
+                [.. request.Features.Select(static feature => new RegisterBrokerRecord.BrokerFeature
                 {
-                    Name = one.Name, MinSupportedVersion = one.MinSupportedVersion, MaxSupportedVersion = one.MaxSupportedVersion,
+                    Name = feature.Name, MinSupportedVersion = feature.MinSupportedVersion, MaxSupportedVersion =
+                        feature.MaxSupportedVersion,
                 })],
             Rack = request.Rack,
             Fenced = true,
@@ -206,14 +208,15 @@ internal static class BrokerCommands
             ControllerId = request.ControllerId,
             IncarnationId = request.IncarnationId,
             EndPoints =
-                [.. request.Listeners.Select(static one => new RegisterControllerRecord.ControllerEndpoint
+                [.. request.Listeners.Select(static listener => new RegisterControllerRecord.ControllerEndpoint
                 {
-                    Name = one.Name, Host = one.Host, Port = one.Port, SecurityProtocol = one.SecurityProtocol,
+                    Name = listener.Name, Host = listener.Host, Port = listener.Port, SecurityProtocol = listener.SecurityProtocol,
                 })],
             Features =
-                [.. request.Features.Select(static one => new RegisterControllerRecord.ControllerFeature
+                [.. request.Features.Select(static feature => new RegisterControllerRecord.ControllerFeature
                 {
-                    Name = one.Name, MinSupportedVersion = one.MinSupportedVersion, MaxSupportedVersion = one.MaxSupportedVersion,
+                    Name = feature.Name, MinSupportedVersion = feature.MinSupportedVersion, MaxSupportedVersion =
+                        feature.MaxSupportedVersion,
                 })],
         };
         return new Decision<ControllerRegistrationResponse>([record], new ControllerRegistrationResponse { ErrorMessage = null });
@@ -260,8 +263,8 @@ internal static class BrokerCommands
 
     private static bool Supports(BrokerRegistrationRequest request, string feature, short level)
     {
-        foreach (BrokerRegistrationRequest.Feature one in request.Features)
-            if (one.Name == feature) return level >= one.MinSupportedVersion && level <= one.MaxSupportedVersion;
+        foreach (BrokerRegistrationRequest.Feature candidate in request.Features)
+            if (candidate.Name == feature) return level >= candidate.MinSupportedVersion && level <= candidate.MaxSupportedVersion;
         return false;
     }
 }

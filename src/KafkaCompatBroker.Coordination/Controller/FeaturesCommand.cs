@@ -20,7 +20,7 @@ internal static class FeaturesCommand
     {
         var records = new List<IMessage>();
         // The same request may also raise the metadata.version that a feature level depends on.
-        short metadataVersion = Array.Find(request.FeatureUpdates, static one => one.Feature == FeatureNames.MetadataVersion)
+        short metadataVersion = Array.Find(request.FeatureUpdates, static update => update.Feature == FeatureNames.MetadataVersion)
             ?.MaxVersionLevel ?? context.Image.MetadataVersion;
         foreach (FeatureUpdateKey update in request.FeatureUpdates)
         {
@@ -88,10 +88,10 @@ internal static class FeaturesCommand
     /// <summary>Without ELR, only the ISR records which replicas of an offline partition have all committed records.</summary>
     private static IEnumerable<PartitionChangeRecord> BackInSync(MetadataImage image) =>
         from topic in image.TopicsById.Values
-        from one in topic.Partitions.Index()
-        let complete = one.Item.EligibleLeaderReplicas.Length > 0 ? one.Item.EligibleLeaderReplicas : one.Item.LastKnownElr
-        where one.Item.Isr.Length == 0 && complete.Length > 0
-        select new PartitionChangeRecord { TopicId = topic.Id, PartitionId = one.Index, Isr = complete };
+        from entry in topic.Partitions.Index()
+        let complete = entry.Item.EligibleLeaderReplicas.Length > 0 ? entry.Item.EligibleLeaderReplicas : entry.Item.LastKnownElr
+        where entry.Item.Isr.Length == 0 && complete.Length > 0
+        select new PartitionChangeRecord { TopicId = topic.Id, PartitionId = entry.Index, Isr = complete };
 
     private static short LevelOf(ControllerContext context, string feature) => context.Image.Features.GetValueOrDefault(feature);
 

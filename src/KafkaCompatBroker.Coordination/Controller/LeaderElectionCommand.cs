@@ -50,7 +50,7 @@ internal static class LeaderElectionCommand
     private static IEnumerable<(string Topic, IEnumerable<int> Partitions)> Targets(
         ControllerContext context, ElectLeadersRequest request) =>
         request.TopicPartitions is { } named
-            ? named.Select(static one => (one.Topic, (IEnumerable<int>)one.Partitions))
+            ? named.Select(static partitions => (partitions.Topic, (IEnumerable<int>)partitions.Partitions))
             : context.Image.TopicsByName.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal)
                 .Select(static topic => (topic.Name, Enumerable.Range(0, topic.Partitions.Length)));
 

@@ -12,8 +12,8 @@ public static class OngoingReassignments
     public static ListPartitionReassignmentsResponse List(MetadataImage image, ListPartitionReassignmentsRequest request)
     {
         IEnumerable<(TopicImage Topic, IEnumerable<int> Partitions)> targets = request.Topics is { } named
-            ? named.Where(one => image.Topic(one.Name) is not null)
-            .Select(one => (image.Topic(one.Name)!, (IEnumerable<int>)one.PartitionIndexes))
+            ? named.Where(reassignmentsTopics => image.Topic(reassignmentsTopics.Name) is not null)
+            .Select(reassignmentsTopics => (image.Topic(reassignmentsTopics.Name)!, (IEnumerable<int>)reassignmentsTopics.PartitionIndexes))
             : image.TopicsByName.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal)
                 .Select(static topic => (topic, Enumerable.Range(0, topic.Partitions.Length)));
         var topics = new List<ListPartitionReassignmentsResponse.OngoingTopicReassignment>();

@@ -19,9 +19,9 @@ internal static class ScramCommand
     {
         var records = new List<IMessage>();
         var results = new List<AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult>();
-        var deletions = request.Deletions.ToLookup(static one => one.Name, StringComparer.Ordinal);
-        var upsertions = request.Upsertions.ToLookup(static one => one.Name, StringComparer.Ordinal);
-        foreach (string user in deletions.Select(static one => one.Key).Union(upsertions.Select(static one => one.Key)))
+        var deletions = request.Deletions.ToLookup(static deletion => deletion.Name, StringComparer.Ordinal);
+        var upsertions = request.Upsertions.ToLookup(static upsertion => upsertion.Name, StringComparer.Ordinal);
+        foreach (string user in deletions.Select(static grouping => grouping.Key).Union(upsertions.Select(static grouping => grouping.Key)))
         {
             CommandError? error = DecideOne(context, [.. deletions[user]], [.. upsertions[user]], records);
             results.Add(
@@ -50,7 +50,8 @@ internal static class ScramCommand
         if (deletions.Length + upsertions.Length > 1)
             return new CommandError(ErrorCode.DuplicateResource, "A user credential cannot be altered twice in the same request");
         records.AddRange(
-            deletions.Select(static one => new RemoveUserScramCredentialRecord { Name = one.Name, Mechanism = one.Mechanism }));
+            deletions.Select(static credentialDeletion =>
+                new RemoveUserScramCredentialRecord { Name = credentialDeletion.Name, Mechanism = credentialDeletion.Mechanism }));
         records.AddRange(upsertions.Select(Record));
         return null;
     }

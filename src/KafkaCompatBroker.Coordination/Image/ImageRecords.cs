@@ -142,8 +142,8 @@ public static class ImageRecords
     {
         foreach (AccessControlEntryRecord acl in image.Acls.Values.OrderBy(static acl => acl.Id.High).ThenBy(static acl => acl.Id.Low))
             yield return acl;
-        foreach (UserScramCredentialRecord credential in image.ScramCredentials.Values.OrderBy(static one =>
-            one.Name, StringComparer.Ordinal).ThenBy(static one => one.Mechanism))
+        foreach (UserScramCredentialRecord credential in image.ScramCredentials.Values.OrderBy(static credential =>
+            credential.Name, StringComparer.Ordinal).ThenBy(static credential => credential.Mechanism))
         {
             yield return credential;
         }

@@ -44,7 +44,7 @@ internal readonly struct HostPattern
         mask = prefixLength == 0 ? 0 : (all << (width - prefixLength)) & all;
         byte[] bytes = address.GetAddressBytes();
         UInt128 bits = 0;
-        foreach (byte one in bytes) bits = (bits << 8) | one;
+        foreach (byte candidate in bytes) bits = (bits << 8) | candidate;
         network = bits & mask;
         return true;
     }

@@ -26,7 +26,7 @@ public readonly record struct ShareStateBatch(long FirstOffset, long LastOffset,
         }
 
         if (sorted.Count == 0) return [];
-        sorted.Sort(static (one, other) => one.FirstOffset.CompareTo(other.FirstOffset));
+        sorted.Sort(static (batch, other) => batch.FirstOffset.CompareTo(other.FirstOffset));
         List<ShareStateBatch> merged = [];
         foreach (ShareStateBatch batch in sorted)
         {

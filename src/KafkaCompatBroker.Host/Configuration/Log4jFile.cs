@@ -23,7 +23,7 @@ internal sealed class Log4jFile(string javaOptions, Func<string, string?> variab
     {
         var named = Option("log4j2.configurationFile") ?? Option("log4j.configurationFile") ?? Option("log4j.configuration") ?? "";
         return named.Split(',', StringSplitOptions.RemoveEmptyEntries).SelectMany(Read)
-            .Select(one => $"{one.Logger}={Resolve(one.Level).Split(',')[0]}");
+            .Select(entry => $"{entry.Logger}={Resolve(entry.Level).Split(',')[0]}");
     }
 
     private string? Option(string name) => JavaOptions.Find(javaOptions, name);

@@ -28,7 +28,8 @@ internal sealed class GssCredential() : SafeHandleZeroOrMinusOneIsInvalid(ownsHa
     private static unsafe GssCredential Acquire(string? principal, int usage, params (string Name, string? Value)[] store)
     {
         using GssName name = principal is null ? new() : GssName.OfPrincipal(principal);
-        nint[] texts = [.. store.Where(static one => one.Value is not null).SelectMany(static one => new[] { one.Name, one.Value })
+        nint[] texts = [.. store.Where(static entry => entry.Value is not null)
+            .SelectMany(static entry => new[] { entry.Name, entry.Value })
             .Select(Marshal.StringToCoTaskMemUTF8)];
         fixed (nint* pairs = texts)
         {

@@ -78,7 +78,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     public IReadOnlyList<string> FindUnauthenticatedListeners() =>
     [
         .. config.Listeners.Where(listener => !IsLoopback(listener.Host) && !RequiresAuthentication(listener))
-            .Select(static one => $"{one.Name}://{one.Host}:{one.Port}"),
+            .Select(static listener => $"{listener.Name}://{listener.Host}:{listener.Port}"),
     ];
 
     /// <summary>Logs <see cref="FindWarnings"/> now and once a day, until the result is disposed.</summary>

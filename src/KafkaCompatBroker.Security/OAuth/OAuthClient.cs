@@ -9,7 +9,7 @@ public sealed class OAuthClient(string token, IEnumerable<(string Name, string V
     public string Mechanism => SaslMechanisms.OAuth;
 
     public byte[] First() => Encoding.UTF8.GetBytes(
-        $"n,,\u0001auth=Bearer {token}{string.Concat(extensions.Select(static one => $"\u0001{one.Name}={one.Value}"))}\u0001\u0001");
+        $"n,,\u0001auth=Bearer {token}{string.Concat(extensions.Select(static pair => $"\u0001{pair.Name}={pair.Value}"))}\u0001\u0001");
 
     // A non-empty response from the server is an error, which the client must acknowledge.
     public byte[]? Next(ReadOnlySpan<byte> response) => response.IsEmpty ? null : [1];

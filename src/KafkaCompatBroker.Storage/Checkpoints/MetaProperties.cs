@@ -66,7 +66,7 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid? Director
         try
         {
             // Operators edit this file by hand, and leave blanks behind values.
-            return JavaProperties.Parse(Encoding.UTF8.GetString(content)).ToDictionary(one => one.Key, one => one.Value.TrimEnd());
+            return JavaProperties.Parse(Encoding.UTF8.GetString(content)).ToDictionary(entry => entry.Key, entry => entry.Value.TrimEnd());
         }
         catch (FormatException cause)
         {

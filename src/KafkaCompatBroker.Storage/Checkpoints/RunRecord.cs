@@ -138,8 +138,8 @@ internal sealed class RunRecord(IFileStore store)
             return 0;
 
         ulong hash = 14695981039346656037;
-        foreach (byte one in Encoding.UTF8.GetBytes($"{log} {lastSegment}"))
-            hash = (hash ^ one) * 1099511628211;
+        foreach (byte candidate in Encoding.UTF8.GetBytes($"{log} {lastSegment}"))
+            hash = (hash ^ candidate) * 1099511628211;
         return hash;
     }
 }

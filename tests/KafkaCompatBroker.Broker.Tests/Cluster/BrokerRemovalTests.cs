@@ -31,10 +31,10 @@ public class BrokerRemovalTests
                     Topics =
                         [new() { Name = "t", Partitions = [.. Enumerable.Range(0, Partitions).Select(Move)] }],
                 }, 1);
-        Assert.All(moved.Responses[0].Partitions, static one => Assert.Equal(ErrorCode.None, one.ErrorCode));
+        Assert.All(moved.Responses[0].Partitions, static partition => Assert.Equal(ErrorCode.None, partition.ErrorCode));
         await UntilAsync(async () =>
             (await DescribeAsync(staying)).Topics[0].Partitions is { Length: Partitions } all
-            && all.All(static one => one is { LeaderId: 1, ReplicaNodes: [1] }));
+            && all.All(static partition => partition is { LeaderId: 1, ReplicaNodes: [1] }));
 
         await cluster.Brokers[1].Server.StopAsync();
         UnregisterBrokerResponse removed = await staying.CallAsync<UnregisterBrokerRequest, UnregisterBrokerResponse>(

@@ -19,7 +19,8 @@ public sealed class ControllerChannelTests
         using ControllerChannel channel = new(endpoints, nodeId: 1, "test", new NeverFiringTimeProvider());
         BrokerHeartbeatResponse response = new();
         Task<BrokerHeartbeatResponse> call = channel.CallAsync(
-            static () => new BrokerHeartbeatRequest(), () => Task.FromResult(response), static one => one.ErrorCode, TimeSpan.FromHours(1),
+            static () => new BrokerHeartbeatRequest(), () => Task.FromResult(response), static heartbeat => heartbeat.ErrorCode,
+            TimeSpan.FromHours(1),
             CancellationToken.None);
         Assert.False(call.IsCompleted);
 
@@ -36,7 +37,8 @@ public sealed class ControllerChannelTests
         using ControllerChannel channel = new(endpoints, nodeId: 1, "test", TimeProvider.System);
         int sent = 0;
         Task call = channel.CallAsync<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(
-            () => new() { BrokerEpoch = ++sent }, null, static one => one.ErrorCode, TimeSpan.FromSeconds(1), CancellationToken.None);
+            () => new() { BrokerEpoch = ++sent }, null, static response => response.ErrorCode, TimeSpan.FromSeconds(1),
+            CancellationToken.None);
 
         endpoints.LeaderIs(-1);
         endpoints.LeaderIs(2);
@@ -54,7 +56,8 @@ public sealed class ControllerChannelTests
         endpoints.Learn(1, "127.0.0.1", successor.Server.Endpoints["CONTROLLER"].Port);
         using ControllerChannel channel = new(endpoints, nodeId: 3, "test", TimeProvider.System);
         Task<BrokerHeartbeatResponse> call = channel.CallAsync<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(
-            static () => new() { BrokerId = 3 }, null, static one => one.ErrorCode, TimeSpan.FromMinutes(1), CancellationToken.None);
+            static () => new() { BrokerId = 3 }, null, static response => response.ErrorCode, TimeSpan.FromMinutes(1),
+            CancellationToken.None);
 
         endpoints.LeaderIs(-1);
         endpoints.LeaderIs(1);

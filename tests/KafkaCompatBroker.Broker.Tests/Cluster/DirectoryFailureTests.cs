@@ -175,9 +175,9 @@ public sealed class DirectoryFailureTests
         await UntilAsync(
             () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = topic }] }, 9),
             response => response.Topics[0].Partitions is { Length: Partitions } partitions && partitions.All(isRight),
-            static response => string.Join(" | ", response.Topics[0].Partitions.Select(static one =>
-                $"{one.PartitionIndex}: leader {one.LeaderId}, in sync {string.Join(',', one.IsrNodes)}, offline "
-                + $"{string.Join(',', one.OfflineReplicas)}")));
+            static response => string.Join(" | ", response.Topics[0].Partitions.Select(static partition =>
+                $"{partition.PartitionIndex}: leader {partition.LeaderId}, in sync {string.Join(',', partition.IsrNodes)}, offline "
+                + $"{string.Join(',', partition.OfflineReplicas)}")));
     }
 
     private static async Task CreateAsync(TestBroker broker, string topic, int[][] replicas)

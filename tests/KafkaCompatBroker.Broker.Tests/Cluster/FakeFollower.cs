@@ -55,9 +55,9 @@ internal sealed class FakeFollower : IDisposable
                 IncarnationId = RandomId.Next(),
                 Listeners = [new() { Name = "PLAINTEXT", Host = "127.0.0.1", Port = (ushort)((IPEndPoint)Listener.LocalEndPoint!).Port }],
                 Features =
-                    [.. FeatureCatalog.Supported.Select(static one => new BrokerRegistrationRequest.Feature
+                    [.. FeatureCatalog.Supported.Select(static entry => new BrokerRegistrationRequest.Feature
                     {
-                        Name = one.Key, MinSupportedVersion = one.Value.Lowest, MaxSupportedVersion = one.Value.Highest,
+                        Name = entry.Key, MinSupportedVersion = entry.Value.Lowest, MaxSupportedVersion = entry.Value.Highest,
                     }), .. IsBehindProxy ? [] : (BrokerRegistrationRequest.Feature[])[DirectListeners.Declare("PLAINTEXT")]],
                 LogDirs = [RandomId.Next()],
                 PreviousBrokerEpoch = -1,

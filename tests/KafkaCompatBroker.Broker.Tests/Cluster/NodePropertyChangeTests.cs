@@ -57,7 +57,7 @@ public sealed class NodePropertyChangeTests : IAsyncLifetime
         DescribeConfigsResponse described = await UntilAsync(
             () => client.CallAsync<DescribeConfigsRequest, DescribeConfigsResponse>(
                 new() { Resources = [new() { ResourceType = BrokerResource, ResourceName = node, ConfigurationKeys = [name] }] }, 4),
-            response => response.Results[0].Configs.Any(one => one.Value == value));
+            response => response.Results[0].Configs.Any(result => result.Value == value));
         return described.Results[0].Configs[0];
     }
 }

@@ -307,7 +307,7 @@ public sealed class ReplicationTests
         // Until then the broker may still serve a deleted topic of that name.
         await UntilAsync(
             () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12),
-            answer => answer.Topics.Any(one => one.TopicId == response.Topics[0].TopicId));
+            answer => answer.Topics.Any(responseTopic => responseTopic.TopicId == response.Topics[0].TopicId));
     }
 
     private static async Task ProduceAsync(TestBroker broker, string topic, int partition, short acks, byte[] batch)
@@ -340,7 +340,8 @@ public sealed class ReplicationTests
         {
             MetadataResponse response = await client.CallAsync<MetadataRequest, MetadataResponse>(
                 new() { Topics = [new() { Name = topic }] }, 12);
-            return response.Topics[0].Partitions.Single(one => one.PartitionIndex == partition).IsrNodes.Length == count;
+            return response.Topics[0].Partitions.Single(responsePartition => responsePartition.PartitionIndex == partition)
+                .IsrNodes.Length == count;
         });
     }
 

@@ -115,7 +115,8 @@ public class SeparateRolesTests
         using TestClient client = await broker.ConnectAsync();
         MetadataResponse response = await UntilAsync(
             () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = Topic }] }, MetadataVersion),
-            static response => response.Topics[0].Partitions is { Length: Partitions } all && all.All(static one => one.LeaderId > 0));
+            static response => response.Topics[0].Partitions is { Length: Partitions } all
+                && all.All(static partition => partition.LeaderId > 0));
         return response.Topics[0].Partitions;
     }
 

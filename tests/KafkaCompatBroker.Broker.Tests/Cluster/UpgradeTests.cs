@@ -34,7 +34,7 @@ public class UpgradeTests
         await UntilAsync(() => Mentions(log, directory) >= 5);
         MetadataResponse metadata = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);
         Assert.Equal(2, metadata.Topics.Length);
-        Assert.All(metadata.Topics.SelectMany(static topic => topic.Partitions), static one => Assert.Equal(1, one.LeaderId));
+        Assert.All(metadata.Topics.SelectMany(static topic => topic.Partitions), static partition => Assert.Equal(1, partition.LeaderId));
     }
 
     [Fact]

@@ -108,7 +108,8 @@ public abstract class CoordinatorTests : IDisposable
 
     private protected async Task<long> OffsetAsync(string group)
     {
-        ShardResult<Seen> response = await UntilAsync(() => FetchAsync(group), one => one.Error != ErrorCode.CoordinatorLoadInProgress);
+        ShardResult<Seen> response = await UntilAsync(
+            () => FetchAsync(group), result => result.Error != ErrorCode.CoordinatorLoadInProgress);
         return response.Response!.Offset;
     }
 

@@ -58,8 +58,8 @@ public sealed class ShareGroupTests
         await client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = ["g"], KeyType = 0 }, 5);
 
         AlterShareGroupOffsetsResponse altered = await UntilAsync(
-            () => AlterAsync(7), static one => one is { Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None }, _] }] },
-            static one => $"{one.ErrorCode} {one.ErrorMessage}");
+            () => AlterAsync(7), static response => response is { Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None }, _] }] },
+            static response => $"{response.ErrorCode} {response.ErrorMessage}");
 
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, altered.Responses[0].Partitions[1].ErrorCode);
         Assert.Equal(7, (await DescribeAsync()).Single().Partitions.Single().StartOffset);

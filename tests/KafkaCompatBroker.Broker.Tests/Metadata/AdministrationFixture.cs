@@ -96,7 +96,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         Log.AddRange(records);
         Appends.Add((records.Count, atomic));
         _end += records.Count;
-        _machine.Committed(_end - 1, 1, [.. records.Select(one => one.Record)]);
+        _machine.Committed(_end - 1, 1, [.. records.Select(record => record.Record)]);
         return Task.FromResult(_end - 1);
     }
 

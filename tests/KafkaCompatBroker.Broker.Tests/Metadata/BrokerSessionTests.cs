@@ -84,7 +84,7 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
     {
         if (_disk is { } disk) await disk.Task;
         _end += records.Count;
-        _machine.Committed(_end - 1, 1, [.. records.Select(static one => one.Record)]);
+        _machine.Committed(_end - 1, 1, [.. records.Select(static record => record.Record)]);
         return _end - 1;
     }
 

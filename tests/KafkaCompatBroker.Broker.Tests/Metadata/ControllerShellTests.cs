@@ -29,7 +29,7 @@ public class ControllerShellTests
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => Task.Run(() => fixture.CreateAsync("same"))));
-        Assert.Single(fixture.Log, one => one.Record is TopicRecord);
+        Assert.Single(fixture.Log, entry => entry.Record is TopicRecord);
     }
 
     [Fact]
@@ -53,9 +53,9 @@ public class ControllerShellTests
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         Assert.Equal(
             ["FeatureLevelRecord", "ConfigRecord", "RegisterControllerRecord", "RegisterBrokerRecord", "BrokerRegistrationChangeRecord"],
-            fixture.Log.Select(one => one.Record.GetType().Name).Distinct());
+            fixture.Log.Select(entry => entry.Record.GetType().Name).Distinct());
         Assert.False(fixture.Cluster.Image.Brokers[1].IsFenced);
-        Assert.Equal(4, fixture.Log.Single(one => one.Record is RegisterBrokerRecord).Version);
+        Assert.Equal(4, fixture.Log.Single(entry => entry.Record is RegisterBrokerRecord).Version);
     }
 
     [Fact]

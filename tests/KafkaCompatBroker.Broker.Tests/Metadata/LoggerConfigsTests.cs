@@ -109,7 +109,7 @@ public sealed class LoggerConfigsTests
     private void Alter(params (string Name, sbyte Operation, string? Value)[] changes) =>
         Assert.Equal((ErrorCode.None, null), _configs.Alter(Resource("1", changes), validateOnly: false));
 
-    private string Level(string name) => Assert.Single(_configs.All, one => one.Name == name).Level;
+    private string Level(string name) => Assert.Single(_configs.All, entry => entry.Name == name).Level;
 
     private sealed class Recorder(List<LogLevel> events) : ILoggerFactory, ILogger
     {

@@ -14,7 +14,7 @@ internal static class WatchedNode
     /// <summary>Properties for such a node, with more of them as key=value.</summary>
     public static Dictionary<string, string> Properties(params string[] more) =>
         more.Concat(["http.listener=127.0.0.1:0", "offsets.topic.num.partitions=1", "offsets.topic.replication.factor=1"])
-            .Select(static one => one.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]);
+            .Select(static name => name.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]);
 
     /// <summary>Starts one with the topic orders, of three partitions.</summary>
     public static async Task<TestBroker> StartAsync(string[]? properties = null, ILoggerFactory? log = null)

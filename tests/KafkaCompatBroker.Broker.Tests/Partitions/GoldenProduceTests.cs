@@ -99,8 +99,8 @@ public sealed class GoldenProduceTests : OneBrokerTests
         if (expected.GetProperty("logAppendTime").GetString() == "none" != (response.LogAppendTimeMs == -1))
             return $"append time {response.LogAppendTimeMs}";
         return !expected.TryGetProperty("recordErrors", out JsonElement recordErrors)
-            || recordErrors.EnumerateArray().Select(one => one.GetProperty("batchIndex").GetInt32())
-            .SequenceEqual(response.RecordErrors.Select(one => one.BatchIndex))
+            || recordErrors.EnumerateArray().Select(element => element.GetProperty("batchIndex").GetInt32())
+            .SequenceEqual(response.RecordErrors.Select(errorMessage => errorMessage.BatchIndex))
                 ? null
                 : "other record errors";
     }

@@ -22,7 +22,7 @@ public class LeaderWatchTests
         Assert.Null(Note(isAnswered: false, 1040));
         RaftEndQuorumEpochRequest farewell = Note(isAnswered: false, 1060)!;
         Assert.Equal((2, 5), (farewell.Source, farewell.Epoch));
-        Assert.Equal([1, 3], farewell.PreferredSuccessors.Select(static one => one.Id));
+        Assert.Equal([1, 3], farewell.PreferredSuccessors.Select(static key => key.Id));
     }
 
     [Fact]

@@ -34,7 +34,8 @@ public sealed class AuthorizationBypassTests
         };
         var response = await ann.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
             new() { Resources = [loggers, loggers] }, 1);
-        Assert.Equal([ErrorCode.InvalidRequest, ErrorCode.InvalidRequest], response.Responses.Select(static one => one.ErrorCode));
+        Assert.Equal(
+            [ErrorCode.InvalidRequest, ErrorCode.InvalidRequest], response.Responses.Select(static resource => resource.ErrorCode));
     }
 
     [Fact]
@@ -111,7 +112,7 @@ public sealed class AuthorizationBypassTests
             Upsertions = [new() { Name = "ann", Mechanism = 9 }, new() { Name = "bob", Mechanism = 1 }],
         }, 0);
         Assert.Equal(
-            [ErrorCode.DuplicateResource, ErrorCode.UnsupportedSaslMechanism], response.Results.Select(static one => one.ErrorCode));
+            [ErrorCode.DuplicateResource, ErrorCode.UnsupportedSaslMechanism], response.Results.Select(static result => result.ErrorCode));
     }
 
     private static async Task<TestClient> AnnAsync(TestBroker broker)

@@ -124,7 +124,7 @@ public sealed class RequiredPermissionsTests : IAsyncLifetime
     private async Task<TestClient> UserAsync(string[] rights)
     {
         string user = string.Join('+', ["with", .. rights]);
-        foreach (string[] right in _users.Add(user) ? rights.Select(static one => one.Split('.')) : [])
+        foreach (string[] right in _users.Add(user) ? rights.Select(static right => right.Split('.')) : [])
             await _broker.AllowAsync($"User:{user}", Enum.Parse<AclOperation>(right[1]), Enum.Parse<AclResourceType>(right[0]), Name);
         TestClient client = await _broker.ConnectAsync("CLIENTS");
         await client.AuthenticateAsync(

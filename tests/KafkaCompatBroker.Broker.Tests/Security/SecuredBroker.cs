@@ -59,7 +59,8 @@ internal static class SecuredBroker
     public static Func<Task<ISaslClient>> User(string mechanism, params (string Name, string Value)[] properties)
     {
         NodeSecurity security = NodeSecurity.From(
-            ListenerProperties.OfClient(Enumerable.Reverse(properties).DistinctBy(static one => one.Name).ToDictionary()), "SASL_PLAINTEXT",
+            ListenerProperties.OfClient(Enumerable.Reverse(properties).DistinctBy(static entry => entry.Name).ToDictionary()),
+            "SASL_PLAINTEXT",
             mechanism, TimeProvider.System, static _ => { });
         return async () => (await security.BeginAuthenticationAsync("127.0.0.1", CancellationToken.None))!;
     }

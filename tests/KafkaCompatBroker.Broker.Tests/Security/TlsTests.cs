@@ -126,8 +126,8 @@ public sealed class TlsTests
         }
 
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, await DescribeAsync(broker, certificates.Issue("CN=Ann")));
-        foreach (TcpClient one in stalled)
-            using (one) await UntilAsync(() => one.Client.Poll(0, SelectMode.SelectRead));
+        foreach (TcpClient client in stalled)
+            using (client) await UntilAsync(() => client.Client.Poll(0, SelectMode.SelectRead));
     }
 
     private static Task<TestBroker> StartAsync(TestCertificates certificates, string store) => TestBroker.StartAsync(

@@ -202,7 +202,8 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
                     ResourceName = "g",
                     Configs =
                     [
-                        .. configs.Select(one => new IncrementalAlterConfigsRequest.AlterableConfig { Name = one.Name, Value = one.Value }),
+                        .. configs.Select(
+                            config => new IncrementalAlterConfigsRequest.AlterableConfig { Name = config.Name, Value = config.Value }),
                     ],
                 },
             ],
@@ -217,7 +218,8 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
             NumPartitions = -1,
             ReplicationFactor = -1,
             Assignments = [new() { BrokerIds = [broker] }],
-            Configs = [.. configs.Select(one => new CreateTopicsRequest.CreatableTopicConfig { Name = one.Name, Value = one.Value })],
+            Configs =
+                [.. configs.Select(config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Name, Value = config.Value })],
         };
         CreateTopicsResponse created = await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(1, new() { Topics = [topic] }, 7);
         await UntilAsync(() => FetchAsync(1, name), read => read.ErrorCode == (broker == 1 ? 0 : ErrorCode.NotLeaderOrFollower));

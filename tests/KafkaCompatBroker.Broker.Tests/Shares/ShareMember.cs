@@ -24,7 +24,8 @@ internal sealed class ShareMember(TestClient client, string memberId, Uuid topic
             Topics = [new() { TopicId = topic, Partitions = [new()] }],
         }, 2);
         Assert.Equal(ErrorCode.None, response.ErrorCode);
-        return string.Join(' ', response.Responses.SelectMany(static one => one.Partitions).SelectMany(static one => one.AcquiredRecords)
+        return string.Join(' ', response.Responses.SelectMany(static topicResponse => topicResponse.Partitions)
+            .SelectMany(static partition => partition.AcquiredRecords)
             .Select(static range => $"{range.FirstOffset}-{range.LastOffset}x{range.DeliveryCount}"));
     }
 

@@ -56,6 +56,6 @@ public sealed class CrossBrokerTransactionTests
         // The controller responds before the forwarding broker knows of the topic.
         await UntilAsync(
             () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12),
-            answer => answer.Topics.Any(one => one.Name == topic));
+            answer => answer.Topics.Any(responseTopic => responseTopic.Name == topic));
     }
 }

@@ -58,7 +58,7 @@ public sealed class ExactlyOnceStreamsTests
             {
                 Assert.Equal(
                     Enumerable.Range(1, (Kills + 1) * LinesPerRound).Select(static count => (long)count),
-                    seen.Where(one => one.Word == word).Select(static one => one.Count));
+                    seen.Where(entry => entry.Word == word).Select(static entry => entry.Count));
             }
         }
 

@@ -31,7 +31,8 @@ internal sealed class OtlpReceiver : IDisposable
 
     public void Dispose() => _listener.Close();
 
-    private IEnumerable<byte[]> Bodies(string signal) => _received.Where(one => one.Path == $"/v1/{signal}").Select(static one => one.Body);
+    private IEnumerable<byte[]> Bodies(string signal) =>
+        _received.Where(entry => entry.Path == $"/v1/{signal}").Select(static entry => entry.Body);
 
     private async Task ReceiveAsync()
     {

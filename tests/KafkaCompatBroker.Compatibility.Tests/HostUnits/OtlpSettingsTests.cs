@@ -16,7 +16,7 @@ public sealed class OtlpSettingsTests
     [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=http://c OTEL_EXPORTER_OTLP_PROTOCOL=http/json", null, null, "http/json")]
     public void Variables_say_where_the_log_goes(string variables, string? endpoint, bool? isGrpc, string problem = "^$")
     {
-        var environment = variables.Split(' ').ToDictionary(static one => one.Split('=')[0], static one => one.Split('=')[1]);
+        var environment = variables.Split(' ').ToDictionary(static name => name.Split('=')[0], static name => name.Split('=')[1]);
         var settings = new OtlpSettings(new Dictionary<string, string>(), environment);
         Assert.Equal((endpoint, isGrpc), (settings.Logs?.Endpoint.ToString(), settings.Logs?.IsGrpc));
         Assert.Matches(problem, settings.Problem ?? "");

@@ -15,7 +15,8 @@ public sealed class LostQuorumTests
         await using var cluster = await NodeCluster.StartAsync(plan, plan, plan);
         await ConfluentClients.CreateTopicAsync(cluster.Bootstrap(1), Topic, partitions: 3);
         await cluster.UntilKnownAsync(Topic);
-        var partition = (await cluster.PartitionsAsync(Topic, 1)).Single(static one => one.LeaderId == 1).PartitionIndex;
+        var partition = (await cluster.PartitionsAsync(Topic, 1)).Single(static responsePartition => responsePartition.LeaderId == 1)
+            .PartitionIndex;
         using var producer = ConfluentClients.Producer(cluster.Bootstrap(1));
         await ProduceAsync(producer, partition, "before");
 

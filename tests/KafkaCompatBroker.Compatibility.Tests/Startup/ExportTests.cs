@@ -36,8 +36,8 @@ public sealed class ExportTests : IDisposable
 
         using var admin = ConfluentClients.Admin(node.Bootstrap);
         await admin.DeleteGroupsAsync(["billing"]);
-        await UntilAsync(() => _collector.Metrics.Last(static all => all.Exists(static one => one.Name == "kafka.brokers"))
-            .TrueForAll(static one => one.Name != Lag));
+        await UntilAsync(() => _collector.Metrics.Last(static all => all.Exists(static value => value.Name == "kafka.brokers"))
+            .TrueForAll(static value => value.Name != Lag));
     }
 
     [BrokerExecutableFact]
@@ -77,5 +77,5 @@ public sealed class ExportTests : IDisposable
     }
 
     private bool HasCome(string metric, string label, string value) => _collector.Metrics.SelectMany(static all => all)
-        .Any(one => one.Name == metric && one.Value > 0 && one.Labels.Contains(new(label, value)));
+        .Any(pushedValue => pushedValue.Name == metric && pushedValue.Value > 0 && pushedValue.Labels.Contains(new(label, value)));
 }

@@ -42,9 +42,9 @@ public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<Run
             List<(int Delivery, int Number)> got = [Parse(await secondLine)];
             while (await second.StandardOutput.ReadLineAsync(limit.Token) is { } line) got.Add(Parse(line));
 
-            var again = got.Where(static one => one.Delivery == 2).Select(static one => one.Number).ToHashSet();
+            var again = got.Where(static entry => entry.Delivery == 2).Select(static entry => entry.Number).ToHashSet();
             Assert.Contains(Parse(await firstLine).Number, again);
-            Assert.Equal(Enumerable.Range(0, RecordCount), got.Select(static one => one.Number).Order());
+            Assert.Equal(Enumerable.Range(0, RecordCount), got.Select(static entry => entry.Number).Order());
         }
         finally
         {

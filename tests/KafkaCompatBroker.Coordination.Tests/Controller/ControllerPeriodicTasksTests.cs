@@ -132,7 +132,7 @@ public class ControllerPeriodicTasksTests
         AssignReplicasToDirsResponse response = fixture.Run(fixture.Controller.AssignReplicasToDirs(request));
         Assert.Equal(
             [ErrorCode.None, ErrorCode.UnknownTopicOrPartition, ErrorCode.UnknownTopicId],
-            response.Directories[0].Topics.SelectMany(static one => one.Partitions.Select(static partition => partition.ErrorCode)));
+            response.Directories[0].Topics.SelectMany(static data => data.Partitions.Select(static partition => partition.ErrorCode)));
         PartitionImage after = fixture.Image.Topic("t")!.Partitions[0];
         Assert.Equal(directory, after.Directories[Array.IndexOf(after.Replicas, 2)]);
         Assert.Equal(Uuid.UnassignedDirectory, after.Directories[Array.IndexOf(after.Replicas, 1)]);

@@ -83,8 +83,11 @@ public class QuotasAndCredentialsTests
                     Entity =
                         [.. entity.Select(static part =>
                             new AlterClientQuotasRequest.EntityData { EntityType = part.Type, EntityName = part.Name })],
-                    Ops = [.. operations.Select(static one =>
-                        new AlterClientQuotasRequest.OpData { Key = one.Key, Value = one.Value ?? 0, Remove = one.Value is null })],
+                    Ops = [.. operations.Select(static operation =>
+                        new AlterClientQuotasRequest.OpData
+                        {
+                            Key = operation.Key, Value = operation.Value ?? 0, Remove = operation.Value is null,
+                        })],
                 },
             ],
         }, UnknownHosts)).Entries).ErrorCode;

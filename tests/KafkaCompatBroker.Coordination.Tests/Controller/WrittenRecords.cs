@@ -24,9 +24,9 @@ internal static class WrittenRecords
 
     public static IMessage[] Reread(IReadOnlyList<IMessage> records, short metadataVersion)
     {
-        short after = records.OfType<FeatureLevelRecord>().SingleOrDefault(static one => one.Name == FeatureNames.MetadataVersion)
+        short after = records.OfType<FeatureLevelRecord>().SingleOrDefault(static record => record.Name == FeatureNames.MetadataVersion)
             ?.FeatureLevel ?? metadataVersion;
-        return [.. RecordVersions.Of(records, metadataVersion).Select(one => Reread(one.Record, one.Version, after))];
+        return [.. RecordVersions.Of(records, metadataVersion).Select(entry => Reread(entry.Record, entry.Version, after))];
     }
 
     private static IMessage Reread(IMessage record, short version, short metadataVersion)

@@ -67,7 +67,7 @@ public sealed class StreamsHeartbeatTests
         StreamsThread[] threads = [.. "xxyy".Select((zone, at) => new StreamsThread(_run, $"m{at}", $"p{at}") { Zone = $"{zone}" })];
         RunUntilStable(threads);
         Assert.All(threads.GroupBy(static thread => thread.Zone), static zone => Assert.Equal(
-            [0, 1, 2, 3], zone.SelectMany(one => one.Active.Concat(one.Standby)).Where(task => task.Part == "1")
+            [0, 1, 2, 3], zone.SelectMany(thread => thread.Active.Concat(thread.Standby)).Where(task => task.Part == "1")
                 .Select(task => task.Partition).Order()));
 
         (string, int) orphan = threads[0].Active.Single(static task => task.Part == "1");

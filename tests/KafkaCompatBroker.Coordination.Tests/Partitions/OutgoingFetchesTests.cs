@@ -219,7 +219,7 @@ public sealed class OutgoingFetchesTests
     }
 
     private static int[] Indexes(FetchRequest request) =>
-        [.. request.Topics.SelectMany(static topic => topic.Partitions).Select(static one => one.Partition)];
+        [.. request.Topics.SelectMany(static topic => topic.Partitions).Select(static partition => partition.Partition)];
 
     private FetchRequest Exchange(long nowMs = 0, int session = Session, int asked = -1)
     {

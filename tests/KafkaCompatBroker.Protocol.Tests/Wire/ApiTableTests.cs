@@ -19,7 +19,7 @@ public sealed class ApiTableTests
             Assert.Equal(api.GetProperty("highest").GetInt16(), info.HighestVersion);
             Assert.Equal(api.GetProperty("highestStable").GetInt16(), info.HighestStableVersion);
             var listeners = api.GetProperty("listeners").EnumerateArray().Select(item => Enum.Parse<ApiListeners>(item.GetString()!, true));
-            Assert.Equal(listeners.Aggregate(ApiListeners.None, (all, one) => all | one), info.Listeners);
+            Assert.Equal(listeners.Aggregate(ApiListeners.None, (all, apiListeners) => all | apiListeners), info.Listeners);
             foreach (JsonElement version in api.GetProperty("versions").EnumerateArray())
             {
                 short number = version.GetProperty("version").GetInt16();

@@ -99,8 +99,8 @@ internal sealed class ControllerMachine : IStateMachine
         var digest = 0UL;
         foreach (var record in ImageRecords.Of(image))
         {
-            foreach (var one in MetadataRecords.Write(record, RecordVersions.Of(record, image.MetadataVersion)))
-                digest = (digest ^ one) * 1099511628211;
+            foreach (var candidate in MetadataRecords.Write(record, RecordVersions.Of(record, image.MetadataVersion)))
+                digest = (digest ^ candidate) * 1099511628211;
         }
 
         return digest;

@@ -18,7 +18,7 @@ internal sealed class DigestMachine : IStateMachine
             digest = (digest ^ BinaryPrimitives.ReadUInt64LittleEndian(bytes)) * 0x9E3779B97F4A7C15;
             bytes = bytes[8..];
         }
-        foreach (var one in bytes) digest = (digest ^ one) * 0x9E3779B97F4A7C15;
+        foreach (var candidate in bytes) digest = (digest ^ candidate) * 0x9E3779B97F4A7C15;
         return digest ^ (digest >> 31);
     }
 

@@ -304,7 +304,7 @@ internal sealed class SimulatedNode
             return;
         }
         if (_history.Fault == HarnessFault.InstallsTornSnapshots && _random.Next(2) == 0) bytes = bytes[..^1];
-        var snapshot = _history.Snapshots.Find(one => one.Id == chunk.Snapshot && bytes.AsSpan().SequenceEqual(one.Bytes))
+        var snapshot = _history.Snapshots.Find(file => file.Id == chunk.Snapshot && bytes.AsSpan().SequenceEqual(file.Bytes))
             ?? throw new InvariantViolation(
                 "SnapshotsAreWhole", $"Node {Id} has {bytes.Length} bytes of {chunk.Snapshot} that no node has written.");
         Disk.Keep(snapshot);

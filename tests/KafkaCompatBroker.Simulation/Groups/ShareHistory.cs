@@ -143,12 +143,19 @@ internal sealed class ShareHistory : GroupHistory
     {
         List<Acknowledgement> said = [];
         foreach (long offset in _records.HeldBy(member))
+        {
             if (whim() is { } type) said.Add(new(offset, offset, [(sbyte)type]));
+        }
+
         if (said.Count == 0) return $"{member} has nothing to say";
         Require(_window.Acknowledge("stranger", said, _limits, Shell.NowMs).Error == ErrorCode.InvalidRecordState, "a stranger is heard");
         AcknowledgeOutcome outcome = _window.Acknowledge(member, said, _limits, Shell.NowMs);
         Require(outcome.Error == ErrorCode.None, "a holder is not heard");
-        foreach (Acknowledgement one in said) _records.Said(one.First, (AcknowledgeType)one.Types[0], Shell.NowMs);
+        foreach (Acknowledgement acknowledgement in said)
+        {
+            _records.Said(acknowledgement.First, (AcknowledgeType)acknowledgement.Types[0], Shell.NowMs);
+        }
+
         _writing.Add(outcome.Change);
         return $"{member} acknowledges {said.Count} records";
     }

@@ -24,14 +24,15 @@ internal sealed class SharedRecords
     public List<ReadBatch> Batches { get; } = [];
 
     /// <summary>The first record with which the group is not done; null when there is none.</summary>
-    public long? FirstOpen => _fates.Where(static one => !one.Value.IsSettled || one.Value.OwesLetter).Select(static one => (long?)one.Key)
+    public long? FirstOpen =>
+        _fates.Where(static entry => !entry.Value.IsSettled || entry.Value.OwesLetter).Select(static entry => (long?)entry.Key)
         .FirstOrDefault();
 
     public int HeldCount => _fates.Values.Count(static fate => fate.Holder is not null);
 
     /// <summary>What a member may acknowledge.</summary>
     public IEnumerable<long> HeldBy(string member) =>
-        _fates.Where(one => one.Value.Holder == member && one.Value.Said is null).Select(static one => one.Key);
+        _fates.Where(entry => entry.Value.Holder == member && entry.Value.Said is null).Select(static entry => entry.Key);
 
     public void Delivered(string member, AcquiredRange range, long nowMs)
     {

@@ -74,7 +74,7 @@ internal sealed class StreamsHistory : GroupHistory
         StreamsThread[] members = [.. _threads.Where(thread => _group.Members.Any(member => member.MemberId == thread.MemberId))];
         Require(AreDistinct(members.SelectMany(static thread => thread.Active)), "a task has two active owners");
         Require(
-            AreDistinct(members.SelectMany(one => one.Active.Concat(one.Standby), (one, task) => (one.ProcessId, task))),
+            AreDistinct(members.SelectMany(thread => thread.Active.Concat(thread.Standby), (thread, task) => (thread.ProcessId, task))),
             "a process has a task twice");
     }
 

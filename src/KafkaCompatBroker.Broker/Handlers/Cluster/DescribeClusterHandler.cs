@@ -89,7 +89,7 @@ public sealed class DescribeClusterHandler(ClusterView cluster) : IRequestHandle
     [
         .. image.Controllers.Values.Where(controller => controller.Endpoints.Any(endpoint => endpoint.Listener == listener))
             .Select(controller => (Controller: controller, Endpoint: controller.Endpoints.First(endpoint => endpoint.Listener == listener)))
-            .Select(static one =>
-                new DescribeClusterBroker { BrokerId = one.Controller.Id, Host = one.Endpoint.Host, Port = one.Endpoint.Port }),
+            .Select(static entry =>
+                new DescribeClusterBroker { BrokerId = entry.Controller.Id, Host = entry.Endpoint.Host, Port = entry.Endpoint.Port }),
     ];
 }

@@ -20,13 +20,13 @@ public sealed class AlterConfigsHandler(IActiveController controller, ClusterVie
     public AuthorizationResult<AlterConfigsResponse> Authorize(RequestContext context, AlterConfigsRequest request)
     {
         (request.Resources, var refused) = ConfigAuthorization.SplitAlterable(
-            context, request.Resources, static one => (one.ResourceType, one.ResourceName));
+            context, request.Resources, static resource => (resource.ResourceType, resource.ResourceName));
         return new Action<AlterConfigsResponse>(response => response.Responses =
         [
             .. response.Responses,
-            .. refused.Select(static one => new AlterConfigsResponse.AlterConfigsResourceResponse
+            .. refused.Select(static refusal => new AlterConfigsResponse.AlterConfigsResourceResponse
             {
-                ErrorCode = one.Code, ErrorMessage = one.Text, ResourceType = one.Type, ResourceName = one.Name,
+                ErrorCode = refusal.Code, ErrorMessage = refusal.Text, ResourceType = refusal.Type, ResourceName = refusal.Name,
             }),
         ]);
     }

@@ -19,7 +19,7 @@ internal static class ConfigAuthorization
         (T[] allowed, T[] refused) = Split(resources, resource => keyOf(resource) is var (type, name)
             && May(context, type == Logger && !isAtBroker ? AclOperation.ClusterAction : AclOperation.AlterConfigs, type, name));
         HashSet<(sbyte, string)> twice = Duplicates(refused.Select(keyOf));
-        return (allowed, [.. refused.Select(keyOf).Select(one => Refuse(one.Type, one.Name))]);
+        return (allowed, [.. refused.Select(keyOf).Select(entry => Refuse(entry.Type, entry.Name))]);
 
         Refusal Refuse(sbyte type, string name) =>
             twice.Contains((type, name)) || !IsKnown(type) || (type == Logger && context.ApiKey == ApiKey.AlterConfigs)

@@ -21,13 +21,13 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
     public AuthorizationResult<IncrementalAlterConfigsResponse> Authorize(RequestContext context, IncrementalAlterConfigsRequest request)
     {
         (request.Resources, var refused) = ConfigAuthorization.SplitAlterable(
-            context, request.Resources, static one => (one.ResourceType, one.ResourceName));
+            context, request.Resources, static resource => (resource.ResourceType, resource.ResourceName));
         return new Action<IncrementalAlterConfigsResponse>(response => response.Responses =
         [
             .. response.Responses,
-            .. refused.Select(static one => new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
+            .. refused.Select(static refusal => new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
             {
-                ErrorCode = one.Code, ErrorMessage = one.Text, ResourceType = one.Type, ResourceName = one.Name,
+                ErrorCode = refusal.Code, ErrorMessage = refusal.Text, ResourceType = refusal.Type, ResourceName = refusal.Name,
             }),
         ]);
     }
@@ -38,7 +38,7 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
         var localResults = new AlterConfigsResourceResponse?[request.Resources.Length];
         for (int index = 0; index < localResults.Length; index++)
             localResults[index] = await HandleLocallyAsync(context, request.Resources[index], request.ValidateOnly).ConfigureAwait(false);
-        if (Array.TrueForAll(localResults, static one => one is null))
+        if (Array.TrueForAll(localResults, static resource => resource is null))
             return await controller.IncrementalAlterConfigsAsync(request, context, token).ConfigureAwait(false);
         var others =
             new IncrementalAlterConfigsRequest
@@ -49,7 +49,7 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
         IncrementalAlterConfigsResponse response = others.Resources.Length == 0
             ? new() : await controller.IncrementalAlterConfigsAsync(others, context, token).ConfigureAwait(false);
         var rest = new Queue<AlterConfigsResourceResponse>(response.Responses);
-        response.Responses = [.. localResults.Select(one => one ?? rest.Dequeue())];
+        response.Responses = [.. localResults.Select(resource => resource ?? rest.Dequeue())];
         return response;
     }
 

@@ -16,7 +16,7 @@ public sealed class LoggerConfigs(int nodeId, LoggerLevels levels)
     private static readonly string[] Levels = ["DEBUG", "ERROR", "FATAL", "INFO", "TRACE", "WARN"];
 
     /// <summary>Every logger and its level, by name.</summary>
-    public IEnumerable<(string Name, string Level)> All => levels.All.Select(static one => (one.Name, LevelNames.Of(one.Level)));
+    public IEnumerable<(string Name, string Level)> All => levels.All.Select(static entry => (entry.Name, LevelNames.Of(entry.Level)));
 
     /// <summary>Applies all changes of the resource, or none and returns the error.</summary>
     public (ErrorCode Code, string? Message) Alter(IncrementalAlterConfigsRequest.AlterConfigsResource resource, bool validateOnly)

@@ -77,7 +77,7 @@ internal static class OwnConfigRules
             return problem == known ? null : problem;
 
         // A port that another listener uses now may be free by the time it is needed.
-        opened = then!.Listeners.Where(one => !now.Listeners.Any(other => other.Port == one.Port));
+        opened = then!.Listeners.Where(listener => !now.Listeners.Any(other => other.Port == listener.Port));
         good = after;
         return FindChangedProtocol(now, then!);
     }
@@ -119,7 +119,7 @@ internal static class OwnConfigRules
     }
 
     private static string? FindChangedProtocol(BrokerConfig now, BrokerConfig then) =>
-        now.Listeners.FirstOrDefault(one =>
-            then.Listeners.Any(other => other.Name == one.Name && other.SecurityProtocol != one.SecurityProtocol)) is { } changed
+        now.Listeners.FirstOrDefault(listener =>
+            then.Listeners.Any(other => other.Name == listener.Name && other.SecurityProtocol != listener.SecurityProtocol)) is { } changed
             ? $"Security protocol cannot be updated for existing listener {changed.Name}" : null;
 }

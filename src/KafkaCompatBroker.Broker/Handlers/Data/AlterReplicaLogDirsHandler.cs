@@ -95,7 +95,7 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
                 TopicName = topic.Key,
                 Partitions =
                 [
-                    .. topic.SelectMany(static one => one.Partitions)
+                    .. topic.SelectMany(static dirTopic => dirTopic.Partitions)
                         .Select(index => new AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult
                         {
                             PartitionIndex = index, ErrorCode = code,

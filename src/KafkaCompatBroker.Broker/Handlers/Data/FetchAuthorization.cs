@@ -31,7 +31,7 @@ internal sealed class FetchAuthorization(
         if ((nameOf is null ? key.Topic : nameOf(key.TopicId)) is not { } name) return ErrorCode.UnknownTopicId;
         _byTopic ??= new(StringComparer.Ordinal);
         if (_byTopic.TryGetValue(name, out ErrorCode known)) return known;
-        _references ??= partitions.CountBy(static one => (one.Key.Topic, one.Key.TopicId)).ToDictionary();
+        _references ??= partitions.CountBy(static partition => (partition.Key.Topic, partition.Key.TopicId)).ToDictionary();
         return _byTopic[name] = context.TopicRefusal(AclOperation.Read, name, _references.GetValueOrDefault((key.Topic, key.TopicId)));
     }
 }

@@ -23,7 +23,8 @@ public sealed class ConsumerGroupDescribeHandler(CoordinatorRuntime<GroupShard> 
             context, request.GroupIds, static (id, code, text) => new() { GroupId = id, ErrorCode = code, ErrorMessage = text },
             static (group, rights) => group.AuthorizedOperations = rights(group.AuthorizedOperations),
             static group => (group.GroupId, group.Members.SelectMany(static member =>
-                member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions)).Select(static one => one.TopicName)));
+                member.Assignment.TopicPartitions.Concat(member.TargetAssignment.TopicPartitions))
+                    .Select(static partitions => partitions.TopicName)));
         return new Action<ConsumerGroupDescribeResponse>(response => response.Groups = complete(response.Groups));
     }
 

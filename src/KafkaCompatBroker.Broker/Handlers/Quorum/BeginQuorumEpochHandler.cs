@@ -34,7 +34,8 @@ public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster
         if (answer.Error == RaftError.None)
         {
             endpoints.Learn(
-                raftRequest!.Source, [.. request.LeaderEndpoints.Select(static one => new VoterEndpoint(one.Name, one.Host, one.Port))]);
+                raftRequest!.Source,
+                [.. request.LeaderEndpoints.Select(static endpoint => new VoterEndpoint(endpoint.Name, endpoint.Host, endpoint.Port))]);
             leader = endpoints.Find(answer.LeaderId);
         }
 

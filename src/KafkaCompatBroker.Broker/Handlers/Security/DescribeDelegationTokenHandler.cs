@@ -26,14 +26,15 @@ public sealed class DescribeDelegationTokenHandler(ClusterView cluster, TokenSec
         if (!TokenRequests.IsAllowed(context))
             return new(new DescribeDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed });
         if (secret is null) return new(new DescribeDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenAuthDisabled });
-        string[]? owners = request.Owners is { } named ? [.. named.Select(static one => $"{one.PrincipalType}:{one.PrincipalName}")] : null;
+        string[]? owners = request.Owners is { } named ? [.. named.Select(static owner => $"{owner.PrincipalType}:{owner.PrincipalName}")]
+            : null;
         return new(new DescribeDelegationTokenResponse
         {
             Tokens =
             [
                 .. cluster.Image.DelegationTokens.Values
-                    .Where(one => (owners is null || owners.Any(owner => Concerns(one, owner))) && MaySee(context, one))
-                    .Select(one => Describe(one, secret, context.ApiVersion)),
+                    .Where(record => (owners is null || owners.Any(owner => Concerns(record, owner))) && MaySee(context, record))
+                    .Select(record => Describe(record, secret, context.ApiVersion)),
             ],
         });
     }

@@ -23,8 +23,9 @@ public sealed class DescribeUserScramCredentialsHandler(ClusterView cluster)
         RequestContext context, DescribeUserScramCredentialsRequest request, CancellationToken token)
     {
         MetadataImage image = cluster.Image;
-        ILookup<string, CredentialInfo> known = image.ScramCredentials.Values.OrderBy(static one => one.Mechanism).ToLookup(
-            static one => one.Name, static one => new CredentialInfo { Mechanism = one.Mechanism, Iterations = one.Iterations },
+        ILookup<string, CredentialInfo> known = image.ScramCredentials.Values.OrderBy(static credential => credential.Mechanism).ToLookup(
+            static credential => credential.Name,
+            static credential => new CredentialInfo { Mechanism = credential.Mechanism, Iterations = credential.Iterations },
             StringComparer.Ordinal);
         IEnumerable<IGrouping<string, string>> users = request.Users is { Length: > 0 } named
             ? named.Select(static user => user.Name).GroupBy(static name => name, StringComparer.Ordinal)

@@ -38,10 +38,10 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
             {
                 TopicId = cluster.Image.Topic(topic.TopicName)?.Id ?? default,
                 TopicName = topic.TopicName,
-                Partitions = [.. topic.Partitions.Select(static one =>
+                Partitions = [.. topic.Partitions.Select(static partition =>
                     new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition
                     {
-                        PartitionIndex = one.PartitionIndex,
+                        PartitionIndex = partition.PartitionIndex,
                         ErrorCode = ErrorCode.TopicAuthorizationFailed,
                         ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
                     })],

@@ -47,9 +47,9 @@ public sealed class DeleteShareGroupStateHandler(ShareStates states)
         Results = [.. request.Topics.Select(topic => new DeleteShareGroupStateResponse.DeleteStateResult
         {
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(one => new DeleteShareGroupStateResponse.PartitionResult
+            Partitions = [.. topic.Partitions.Select(partition => new DeleteShareGroupStateResponse.PartitionResult
             {
-                Partition = one.Partition, ErrorCode = code, ErrorMessage = text,
+                Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
             })],
         })],
     };

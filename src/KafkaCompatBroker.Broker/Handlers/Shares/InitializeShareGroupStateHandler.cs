@@ -50,9 +50,9 @@ public sealed class InitializeShareGroupStateHandler(ShareStates states)
         Results = [.. request.Topics.Select(topic => new InitializeShareGroupStateResponse.InitializeStateResult
         {
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(one => new InitializeShareGroupStateResponse.PartitionResult
+            Partitions = [.. topic.Partitions.Select(partition => new InitializeShareGroupStateResponse.PartitionResult
             {
-                Partition = one.Partition, ErrorCode = code, ErrorMessage = text,
+                Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
             })],
         })],
     };

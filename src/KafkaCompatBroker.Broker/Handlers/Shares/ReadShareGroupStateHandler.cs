@@ -56,9 +56,9 @@ public sealed class ReadShareGroupStateHandler(ShareStates states)
         Results = [.. request.Topics.Select(topic => new ReadShareGroupStateResponse.ReadStateResult
         {
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(one => new ReadShareGroupStateResponse.PartitionResult
+            Partitions = [.. topic.Partitions.Select(partition => new ReadShareGroupStateResponse.PartitionResult
             {
-                Partition = one.Partition, ErrorCode = code, ErrorMessage = text,
+                Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
             })],
         })],
     };

@@ -51,9 +51,9 @@ public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
         Results = [.. request.Topics.Select(topic => new ReadShareGroupStateSummaryResponse.ReadStateSummaryResult
         {
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(one => new ReadShareGroupStateSummaryResponse.PartitionResult
+            Partitions = [.. topic.Partitions.Select(partition => new ReadShareGroupStateSummaryResponse.PartitionResult
             {
-                Partition = one.Partition, ErrorCode = code, ErrorMessage = text,
+                Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
             })],
         })],
     };

@@ -74,12 +74,12 @@ public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHos
         return new()
         {
             AcquisitionLockTimeoutMs = session.Settings.Limits.LockMs,
-            Responses = [.. acknowledged.GroupBy(static one => one.TopicId).Select(topic => new ShareAcknowledgeTopicResponse
+            Responses = [.. acknowledged.GroupBy(static partition => partition.TopicId).Select(topic => new ShareAcknowledgeTopicResponse
             {
-                TopicId = topic.Key, Partitions = [.. topic.Select(one => PartitionResponse(one, leaders))],
+                TopicId = topic.Key, Partitions = [.. topic.Select(partition => PartitionResponse(partition, leaders))],
             })],
-            NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(static one =>
-                new NodeEndpoint { NodeId = one.NodeId, Host = one.Host, Port = one.Port, Rack = one.Rack })],
+            NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(static endpoint =>
+                new NodeEndpoint { NodeId = endpoint.NodeId, Host = endpoint.Host, Port = endpoint.Port, Rack = endpoint.Rack })],
         };
     }
 

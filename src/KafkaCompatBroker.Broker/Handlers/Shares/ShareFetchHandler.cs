@@ -34,10 +34,10 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
         foreach (ShareFetchRequest.FetchTopic topic in request.Topics)
         {
             ShareFetchRequest.FetchPartition[] acknowledged =
-                [.. topic.Partitions.Where(static one => one.AcknowledgementBatches is not [])];
+                [.. topic.Partitions.Where(static partition => partition.AcknowledgementBatches is not [])];
             if (acknowledged.Length == 0 || context.MayRead(topic.TopicId)) continue;
             if (request.ShareSessionEpoch == 0) return new ShareFetchResponse { ErrorCode = ErrorCode.InvalidRequest };
-            refused.AddRange(acknowledged.Select(one => (topic.TopicId, one.PartitionIndex)));
+            refused.AddRange(acknowledged.Select(partition => (topic.TopicId, partition.PartitionIndex)));
             foreach (ShareFetchRequest.FetchPartition partition in acknowledged) partition.AcknowledgementBatches = [];
         }
 
@@ -49,7 +49,10 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
         ErrorCode error = ShareMembers.Check(cluster, request.GroupId, request.MemberId);
         bool isRenewal = context.ApiVersion >= RenewalVersion && request.IsRenewAck;
         if (error == ErrorCode.None && isRenewal && (request.MaxWaitMs | request.MinBytes | request.MaxBytes | request.MaxRecords) != 0)
+        {
             error = ErrorCode.InvalidRequest;
+        }
+
         ShareSession? session = null;
         if (error == ErrorCode.None) error = Plan(request, context.Session.Closed, out session);
         if (error == ErrorCode.None && request.ShareAcquireMode is < 0 or > StrictRecordLimit) error = ErrorCode.InvalidRequest;
@@ -64,7 +67,8 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
                     new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes))]));
         Refused[] forbidden = Forbidden(context, session);
         IReadOnlyList<SharedRead> reads = isRenewal || request.ShareSessionEpoch == LastEpoch ? [] : await delivery.FetchAsync(
-            session, forbidden.Length == 0 ? session.Partitions : [.. session.Partitions.Except(forbidden.Select(static one => one.Key))],
+            session, forbidden.Length == 0 ? session.Partitions
+                : [.. session.Partitions.Except(forbidden.Select(static refused => refused.Key))],
             Limits(context, request), forbidden.Length == 0 ? request.MaxWaitMs : 0, token);
         AcknowledgedPartition[] acknowledged = await acknowledging;
         if (request.ShareSessionEpoch == LastEpoch) delivery.End(session);
@@ -80,7 +84,7 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
     /// </summary>
     private Refused[] Forbidden(RequestContext context, ShareSession session) => !context.Authorizer.IsOn ? [] :
     [
-        .. from topic in session.Partitions.GroupBy(static one => one.Topic)
+        .. from topic in session.Partitions.GroupBy(static partition => partition.Topic)
            let error = context.TopicRefusal(AclOperation.Read, host.Image.Topic(topic.Key)?.Name)
            where error != ErrorCode.None
            from partition in topic
@@ -102,13 +106,18 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
         int epoch = request.ShareSessionEpoch;
 
         // A member has no records to acknowledge before its first fetch.
-        if (epoch == FirstEpoch && request.Topics.Any(topic => topic.Partitions.Any(one => one.AcknowledgementBatches.Length > 0)))
+        if (epoch == FirstEpoch
+            && request.Topics.Any(topic => topic.Partitions.Any(partition => partition.AcknowledgementBatches.Length > 0)))
+        {
             return ErrorCode.InvalidRequest;
+        }
+
         ErrorCode error = epoch == FirstEpoch ? delivery.Open(request.GroupId!, request.MemberId!, connection, out session)
             : delivery.Continue(request.GroupId!, request.MemberId!, epoch == LastEpoch ? null : epoch, out session);
         return session is null || session.TryChange(
-            request.Topics.SelectMany(static topic => topic.Partitions, static (topic, one) => (topic.TopicId, one.PartitionIndex)),
-            request.ForgottenTopicsData.SelectMany(static topic => topic.Partitions, static (topic, one) => (topic.TopicId, one)))
+            request.Topics.SelectMany(static topic => topic.Partitions,
+            static (topic, partition) => (topic.TopicId, partition.PartitionIndex)),
+            request.ForgottenTopicsData.SelectMany(static topic => topic.Partitions, static (topic, number) => (topic.TopicId, number)))
             ? error : ErrorCode.InvalidRequest;
     }
 
@@ -134,16 +143,24 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
             });
         }
 
-        foreach (Refused one in forbidden) rows.Add(one.Key, new() { PartitionIndex = one.Key.Partition, ErrorCode = one.Error });
-        foreach (AcknowledgedPartition one in acknowledged)
+        foreach (Refused refused in forbidden)
         {
-            if (!rows.TryGetValue((one.TopicId, one.Partition), out PartitionData? row))
+            rows.Add(refused.Key, new() { PartitionIndex = refused.Key.Partition, ErrorCode = refused.Error });
+        }
+
+        foreach (AcknowledgedPartition partition in acknowledged)
+        {
+            if (!rows.TryGetValue((partition.TopicId, partition.Partition), out PartitionData? row))
             {
-                row = new() { PartitionIndex = one.Partition, CurrentLeader = Leader(one.TopicId, one.Partition, one.Error, leaders) };
-                rows.Add((one.TopicId, one.Partition), row);
+                row = new()
+                {
+                    PartitionIndex = partition.Partition,
+                    CurrentLeader = Leader(partition.TopicId, partition.Partition, partition.Error, leaders),
+                };
+                rows.Add((partition.TopicId, partition.Partition), row);
             }
 
-            (row.AcknowledgeErrorCode, row.AcknowledgeErrorMessage) = (one.Error, one.Reason);
+            (row.AcknowledgeErrorCode, row.AcknowledgeErrorMessage) = (partition.Error, partition.Reason);
         }
 
         return new()
@@ -151,8 +168,8 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
             AcquisitionLockTimeoutMs = session.Settings.Limits.LockMs,
             Responses = [.. rows.GroupBy(static row => row.Key.Topic, static row => row.Value).Select(static topic =>
                 new ShareFetchableTopicResponse { TopicId = topic.Key, Partitions = [.. topic] })],
-            NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(static one =>
-                new NodeEndpoint { NodeId = one.NodeId, Host = one.Host, Port = one.Port, Rack = one.Rack })],
+            NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(static endpoint =>
+                new NodeEndpoint { NodeId = endpoint.NodeId, Host = endpoint.Host, Port = endpoint.Port, Rack = endpoint.Rack })],
         };
     }
 
@@ -165,7 +182,10 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
         if (response.ErrorCode != ErrorCode.None) return;
         Dictionary<(Uuid Topic, int Partition), ShareFetchResponse.PartitionData> rows = [];
         foreach (ShareFetchResponse.ShareFetchableTopicResponse topic in response.Responses)
+        {
             foreach (ShareFetchResponse.PartitionData row in topic.Partitions) rows[(topic.TopicId, row.PartitionIndex)] = row;
+        }
+
         foreach ((Uuid Topic, int Partition) key in refused)
         {
             rows.TryAdd(key, new() { PartitionIndex = key.Partition });

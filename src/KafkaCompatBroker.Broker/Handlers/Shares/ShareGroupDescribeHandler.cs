@@ -23,7 +23,7 @@ public sealed class ShareGroupDescribeHandler(CoordinatorRuntime<GroupShard> gro
             context, request.GroupIds, static (id, code, text) => new() { GroupId = id, ErrorCode = code, ErrorMessage = text },
             static (group, rights) => group.AuthorizedOperations = rights(group.AuthorizedOperations),
             static group => (group.GroupId, group.Members.SelectMany(static member => member.Assignment.TopicPartitions)
-                .Select(static one => one.TopicName)));
+                .Select(static partitions => partitions.TopicName)));
         return new Action<ShareGroupDescribeResponse>(response => response.Groups = complete(response.Groups));
     }
 

@@ -42,9 +42,9 @@ public sealed class WriteShareGroupStateHandler(ShareStates states)
         Results = [.. request.Topics.Select(topic => new WriteShareGroupStateResponse.WriteStateResult
         {
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(one => new WriteShareGroupStateResponse.PartitionResult
+            Partitions = [.. topic.Partitions.Select(partition => new WriteShareGroupStateResponse.PartitionResult
             {
-                Partition = one.Partition, ErrorCode = code, ErrorMessage = text,
+                Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
             })],
         })],
     };

@@ -24,7 +24,7 @@ public sealed class StreamsGroupDescribeHandler(CoordinatorRuntime<GroupShard> g
             context, request.GroupIds, static (id, code, text) => new() { GroupId = id, ErrorCode = code, ErrorMessage = text },
             static (group, rights) => group.AuthorizedOperations = rights(group.AuthorizedOperations),
             static group => (group.GroupId, (group.Topology?.Subtopologies ?? []).SelectMany(static part =>
-                part.RepartitionSourceTopics.Concat(part.StateChangelogTopics).Select(static one => one.Name)
+                part.RepartitionSourceTopics.Concat(part.StateChangelogTopics).Select(static topic => topic.Name)
                     .Concat(part.SourceTopics).Concat(part.RepartitionSinkTopics))));
         return new Action<StreamsGroupDescribeResponse>(response => response.Groups = complete(response.Groups));
     }

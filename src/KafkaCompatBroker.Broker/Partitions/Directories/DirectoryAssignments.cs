@@ -156,12 +156,13 @@ internal sealed class DirectoryAssignments(
                     Id = directory.Key!.Value,
                     Topics =
                     [
-                        .. directory.GroupBy(static one => one.TopicId).Select(static topic => new AssignReplicasToDirsRequest.TopicData
+                        .. directory.GroupBy(static partition => partition.TopicId)
+                            .Select(static topic => new AssignReplicasToDirsRequest.TopicData
                         {
                             TopicId = topic.Key,
                             Partitions =
-                                [.. topic.Select(static one =>
-                                    new AssignReplicasToDirsRequest.PartitionData { PartitionIndex = one.Partition })],
+                                [.. topic.Select(static partition =>
+                                    new AssignReplicasToDirsRequest.PartitionData { PartitionIndex = partition.Partition })],
                         }),
                     ],
                 }),

@@ -95,7 +95,8 @@ internal static class AuthorizationChecks
     /// error of a denied item and never skips a check.
     /// </summary>
     public static HashSet<T> Duplicates<T>(IEnumerable<T> named)
-        where T : notnull => [.. named.CountBy(static one => one).Where(static one => one.Value > 1).Select(static one => one.Key)];
+        where T : notnull =>
+            [.. named.CountBy(static candidate => candidate).Where(static entry => entry.Value > 1).Select(static entry => entry.Key)];
 
     private static int Bits(RequestContext context, AclResourceType type, string name, AclOperation[] operations)
     {

@@ -31,10 +31,10 @@ internal static class SaslStateErrors
             case ApiKey.FindCoordinator when version >= FirstVersionWithManyKeys:
                 return new FindCoordinatorResponse
                 {
-                    Coordinators = [.. FindCoordinatorRequest.Read(ref reader, version).CoordinatorKeys.Select(static one =>
+                    Coordinators = [.. FindCoordinatorRequest.Read(ref reader, version).CoordinatorKeys.Select(static name =>
                         new FindCoordinatorResponse.Coordinator
                         {
-                            Key = one, NodeId = -1, Host = "", Port = -1, ErrorCode = Code, ErrorMessage = Code.Message(),
+                            Key = name, NodeId = -1, Host = "", Port = -1, ErrorCode = Code, ErrorMessage = Code.Message(),
                         })],
                 };
             case ApiKey.FindCoordinator:

@@ -18,7 +18,7 @@ internal sealed class RecentDurations
     public static double[] Percentiles(IEnumerable<RecentDurations> together, long span, ReadOnlySpan<double> shares)
     {
         List<DurationHistogram> recent = [];
-        foreach (Spans spans in together.Select(static one => one._spans))
+        foreach (Spans spans in together.Select(static durations => durations._spans))
         {
             if (spans.Newest is not null && spans.Number >= span - 1)
                 recent.Add(spans.Newest);

@@ -34,7 +34,7 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
 
     /// <summary>The usages that have not expired.</summary>
     internal IEnumerable<KeyValuePair<(QuotaKind Kind, QuotaShare Share), QuotaUsage>> Usages =>
-        _usages.Where(one => NowMs - one.Value.LastUsedMs is >= 0 and < ForgottenAfterMs);
+        _usages.Where(entry => NowMs - entry.Value.LastUsedMs is >= 0 and < ForgottenAfterMs);
 
     /// <summary>Applies the quotas of the newest image and of every later one.</summary>
     public void Follow(MetadataPublisher publisher) => publisher.Follow(TakeOver, (before, after, _) =>

@@ -36,8 +36,8 @@ public sealed class ConnectionQuotas(BrokerConfig config, MetadataPublisher publ
                 ConnectionsPerSecondByAddress = image.ClientQuotas.Keys
                     .Where(static entity => entity.Parts is [("ip", not null)])
                     .Select(entity => (Address: entity.Parts[0].Name!, Rate: RateOf(image, entity.Parts[0].Name)))
-                    .Where(static one => one.Rate is not null)
-                    .ToDictionary(static one => one.Address, static one => one.Rate!.Value, StringComparer.Ordinal),
+                    .Where(static entry => entry.Rate is not null)
+                    .ToDictionary(static entry => entry.Address, static entry => entry.Rate!.Value, StringComparer.Ordinal),
             });
         }
     }

@@ -94,7 +94,7 @@ public sealed class PartitionsByTopic : IEquatable<PartitionsByTopic>
     private static PartitionsByTopic Of(List<(Uuid Topic, int[] Partitions)> topics)
     {
         if (topics.Count == 0) return Empty;
-        topics.Sort(static (one, other) => one.Topic.CompareTo(other.Topic));
+        topics.Sort(static (topic, other) => topic.Topic.CompareTo(other.Topic));
         int last = 0;
         for (int i = 1; i < topics.Count; i++)
         {

@@ -14,8 +14,9 @@ internal static class ClassicLeave
             GroupInstanceId = member.GroupInstanceId,
             ErrorCode = Remove(group, step, member),
         })];
-        string[] left = [.. request.Members.Zip(members).Where(static one => one.Second.ErrorCode == ErrorCode.None)
-            .Select(static one => $"{one.First.GroupInstanceId ?? one.First.MemberId} (client reason: {one.First.Reason ?? "none"})")];
+        string[] left = [.. request.Members.Zip(members).Where(static entry => entry.Second.ErrorCode == ErrorCode.None)
+            .Select(
+                static entry => $"{entry.First.GroupInstanceId ?? entry.First.MemberId} (client reason: {entry.First.Reason ?? "none"})")];
         if (!group.IsEmpty && left.Length > 0)
             group.Rebalance.PrepareOrComplete(step, $"explicit LeaveGroup of {string.Join(", ", left)}");
         step.Respond(reply, new LeaveGroupResponse { Members = members });

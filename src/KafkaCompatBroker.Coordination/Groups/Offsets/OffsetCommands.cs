@@ -17,7 +17,8 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
     {
         Committer committer = new(request.GroupId, request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch);
         ErrorCode error = Check(client, committer, isTransactional: false, request.Topics.SelectMany(
-            static topic => topic.Partitions, static (topic, one) => (topic.TopicId, new TopicPartition(topic.Name, one.PartitionIndex))));
+            static topic => topic.Partitions,
+            static (topic, partition) => (topic.TopicId, new TopicPartition(topic.Name, partition.PartitionIndex))));
         if (error == ErrorCode.None && table.TryFind(request.GroupId, out Group? group)) group.OffsetsCommitted(step, request.MemberId);
 
         long expireTimestampMs = request.RetentionTimeMs < 0 ? -1 : step.WallClockMs + request.RetentionTimeMs;
@@ -27,12 +28,13 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
             {
                 Name = topic.Name,
                 TopicId = topic.TopicId,
-                Partitions = Array.ConvertAll(topic.Partitions, one => new OffsetCommitResponse.OffsetCommitResponsePartition
+                Partitions = Array.ConvertAll(topic.Partitions, partition => new OffsetCommitResponse.OffsetCommitResponsePartition
                 {
-                    PartitionIndex = one.PartitionIndex,
+                    PartitionIndex = partition.PartitionIndex,
                     ErrorCode = error != ErrorCode.None ? error : Write(
-                        step, request.GroupId, topic.TopicId, new(topic.Name, one.PartitionIndex),
-                        new(one.CommittedOffset, one.CommittedLeaderEpoch, one.CommittedMetadata ?? "", expireTimestampMs)),
+                        step, request.GroupId, topic.TopicId, new(topic.Name, partition.PartitionIndex),
+                        new(partition.CommittedOffset, partition.CommittedLeaderEpoch, partition.CommittedMetadata ?? "",
+                        expireTimestampMs)),
                 }),
             }),
         });
@@ -43,7 +45,8 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
     {
         Committer committer = new(request.GroupId, request.MemberId, request.GroupInstanceId, request.GenerationIdOrMemberEpoch);
         ErrorCode error = Check(client, committer, isTransactional: true, request.Topics.SelectMany(
-            static topic => topic.Partitions, static (topic, one) => (topic.TopicId, new TopicPartition(topic.Name, one.PartitionIndex))));
+            static topic => topic.Partitions,
+            static (topic, partition) => (topic.TopicId, new TopicPartition(topic.Name, partition.PartitionIndex))));
         if (error == ErrorCode.StaleMemberEpoch && client.ApiVersion < FirstTransactionalVersionWithEpochs)
             error = ErrorCode.IllegalGeneration;
 
@@ -54,12 +57,12 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
             {
                 Name = topic.Name,
                 TopicId = topic.TopicId,
-                Partitions = Array.ConvertAll(topic.Partitions, one => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
+                Partitions = Array.ConvertAll(topic.Partitions, partition => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
                 {
-                    PartitionIndex = one.PartitionIndex,
+                    PartitionIndex = partition.PartitionIndex,
                     ErrorCode = error != ErrorCode.None ? error : Write(
-                        step, request.GroupId, topic.TopicId, new(topic.Name, one.PartitionIndex),
-                        new(one.CommittedOffset, one.CommittedLeaderEpoch, one.CommittedMetadata ?? "")),
+                        step, request.GroupId, topic.TopicId, new(topic.Name, partition.PartitionIndex),
+                        new(partition.CommittedOffset, partition.CommittedLeaderEpoch, partition.CommittedMetadata ?? "")),
                 }),
             }),
         });

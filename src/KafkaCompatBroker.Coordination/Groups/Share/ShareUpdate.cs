@@ -39,8 +39,8 @@ internal static class ShareUpdate
 
     /// <summary>A deleted or unsubscribed topic is removed at once, without waiting for the next assignment.</summary>
     private static PartitionsByTopic StillWanted(PartitionsByTopic target, ShareMember member, MetadataImage image) =>
-        PartitionsByTopic.Of(target.Topics.Where(one => image.Topic(one.Topic) is { } topic && member.TopicNames.Contains(topic.Name))
-            .Select(static one => (one.Topic, (IEnumerable<int>)one.Partitions)));
+        PartitionsByTopic.Of(target.Topics.Where(entry => image.Topic(entry.Topic) is { } topic && member.TopicNames.Contains(topic.Name))
+            .Select(static topic => (topic.Topic, (IEnumerable<int>)topic.Partitions)));
 
     private static bool IsInitializationOverdue(ShardStep step, ShareGroup group) =>
         group.State.InitializingTopics.Length > 0 && step.NowMs >= group.InitializingUntilMs;

@@ -109,10 +109,10 @@ public sealed class DeliveryWindow
     public AcknowledgeOutcome Acknowledge(string member, IReadOnlyList<Acknowledgement> all, in DeliveryLimits limits, long nowMs)
     {
         long before = -1;
-        foreach (Acknowledgement one in all)
+        foreach (Acknowledgement acknowledgement in all)
         {
-            if ((one.First == before ? NotAcquired : Check(member, one, limits)) is { } refusal) return refusal;
-            before = one.Last;
+            if ((acknowledgement.First == before ? NotAcquired : Check(member, acknowledgement, limits)) is { } refusal) return refusal;
+            before = acknowledgement.Last;
         }
 
         DeliveryChange change = new();
@@ -188,7 +188,8 @@ public sealed class DeliveryWindow
     public DeliveryChange Archive(IEnumerable<DeadLetter> deadLetters)
     {
         DeliveryChange change = new();
-        foreach (DeliveryRange range in deadLetters.SelectMany(one => _ranges.CutOut(one.Offset, one.Offset, DeliveryState.Archiving)))
+        foreach (DeliveryRange range in deadLetters.SelectMany(
+            letter => _ranges.CutOut(letter.Offset, letter.Offset, DeliveryState.Archiving)))
         {
             range.Free(DeliveryState.Archived);
             change.AddDone(range);

@@ -32,7 +32,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
         string topic = log.Settings.DeadLetterTopic;
         if (!log.Settings.Limits.HasDeadLetters) return letters.Count;
         Outcome outcome = await attempts.RunAsync(
-            () => TrySendAsync(groupId, topic, log, letters), static one => one.Error, new(ErrorCode.LeaderNotAvailable))
+            () => TrySendAsync(groupId, topic, log, letters), static attempt => attempt.Error, new(ErrorCode.LeaderNotAvailable))
             .ConfigureAwait(false);
         if (outcome.Error == ErrorCode.None) return outcome.Count;
         if (attempts.IsStopped || log.View().Error != ErrorCode.None) return 0;

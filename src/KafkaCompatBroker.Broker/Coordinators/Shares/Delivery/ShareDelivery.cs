@@ -50,7 +50,7 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
             group.Sessions[memberId] = opened;
         }
 
-        opened.Connection = connection.UnsafeRegister(one => End((ShareSession)one!), opened);
+        opened.Connection = connection.UnsafeRegister(candidate => End((ShareSession)candidate!), opened);
         session = opened;
         return ErrorCode.None;
     }

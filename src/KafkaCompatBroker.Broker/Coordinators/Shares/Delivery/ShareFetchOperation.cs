@@ -42,7 +42,8 @@ internal sealed class ShareFetchOperation : TimerEntry
         _isDue = waitMs <= 0;
         if (!TryRead() && !_isDue && _reads.Length > 0)
         {
-            using CancellationTokenRegistration closing = closed.UnsafeRegister(static one => ((ShareFetchOperation)one!).OnDue(), this);
+            using CancellationTokenRegistration closing = closed.UnsafeRegister(
+                static candidate => ((ShareFetchOperation)candidate!).OnDue(), this);
             timers.Add(this, waitMs);
             bool isLast;
             do

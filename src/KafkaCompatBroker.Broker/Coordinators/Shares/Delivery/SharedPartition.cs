@@ -152,7 +152,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             if (_error != ErrorCode.None) return;
             (_window, _error) = (null, error);
             Timers.Cancel(this);
-            foreach (Unwritten one in _unwritten) one.Completion?.SetResult(error);
+            foreach (Unwritten unwritten in _unwritten) unwritten.Completion?.SetResult(error);
             _unwritten.Clear();
             foreach (ShareFetchOperation fetch in _waiting) fetch.WakeOnPool();
         }
@@ -294,7 +294,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
 
             // The state belongs to another leader or to a later state epoch.
             if (error is not (ErrorCode.None or ErrorCode.CoordinatorNotAvailable)) delivery.Forget(this);
-            foreach (Unwritten one in taken) one.Completion?.SetResult(error);
+            foreach (Unwritten unwritten in taken) unwritten.Completion?.SetResult(error);
             OnWindowChanged();
         }
     }
@@ -306,7 +306,8 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             if (_isWriting || _window is null || _unwritten.Count == 0) return null;
             List<Unwritten> taken = _unwritten;
             (_unwritten, _isWriting) = ([], true);
-            return (taken, ToWrite(_window.StartOffset, _window.SettledCount, taken.SelectMany(static one => one.Change.Batches)));
+            return (taken, ToWrite(
+                _window.StartOffset, _window.SettledCount, taken.SelectMany(static unwritten => unwritten.Change.Batches)));
         }
     }
 
