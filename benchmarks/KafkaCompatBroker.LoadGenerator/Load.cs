@@ -11,7 +11,10 @@ internal static class Load
     {
         var connections = new LoadConnection[options.Connections];
         for (int i = 0; i < connections.Length; i++)
+        {
             connections[i] = connect(new WireClient(options.Bootstrap).Secure(options.Certificate), i);
+        }
+
         foreach (LoadConnection connection in connections) connection.Start();
         Wait(options.WarmupSeconds, () => connections.Any(connection => connection.Errors > 0));
 

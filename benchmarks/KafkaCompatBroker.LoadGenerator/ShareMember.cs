@@ -54,7 +54,10 @@ internal sealed class ShareMember(WireClient client, string group, Uuid topic, L
         }, FetchVersion, buffer);
         ShareFetchResponse.PartitionData got = response.Responses is [{ Partitions: [var one] }] ? one : new();
         if ((response.ErrorCode, got.ErrorCode, got.AcknowledgeErrorCode) is var errors && errors != default)
+        {
             throw new IOException($"a share fetch failed: {errors}");
+        }
+
         _held = got.AcquiredRecords;
         return got.Records;
     }

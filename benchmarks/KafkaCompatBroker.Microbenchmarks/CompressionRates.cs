@@ -13,7 +13,10 @@ internal static class CompressionRates
         Random random = new(1);
         StringBuilder text = new();
         while (text.Length < 64 * 1024)
+        {
             text.Append($$"""{"order":{{random.Next()}},"customer":"customer-{{random.Next(500)}}","cents":{{random.Next(9999)}}}""");
+        }
+
         byte[] plain = Encoding.UTF8.GetBytes(text.ToString(0, 64 * 1024));
 
         Console.WriteLine("| codec | compress MB/s | expand MB/s | size |\n|---|---|---|---|");

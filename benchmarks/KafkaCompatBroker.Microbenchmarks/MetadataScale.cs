@@ -105,7 +105,9 @@ internal static class MetadataScale
                 0x5eed_0000_0000_4000UL + ((ulong)topic << 16), 0x8000_0000_0000_0000UL + ((ulong)topic * 2_654_435_761));
             delta.Apply(new TopicRecord { Name = $"orders.region_{topic % 32}.stream-{topic:d7}", TopicId = topicId });
             for (int index = 0; index < Math.Min(perTopic, partitions - (topic * perTopic)); index++)
+            {
                 delta.Apply(Partition(topicId, index, topic));
+            }
         }
 
         return delta.ToImage(0, 1);

@@ -110,7 +110,9 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         {
             if (topic.ErrorCode == ErrorCode.TopicAuthorizationFailed) throw KafkaErrors.OfTopic(topic);
             foreach (MetadataResponse.MetadataResponsePartition partition in topic.Partitions)
+            {
                 leaders[new TopicPartition(topic.Name!, partition.PartitionIndex)] = partition.LeaderId;
+            }
         }
 
         return leaders;
@@ -240,11 +242,17 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     {
         ServerConnection server = Any();
         if (server.VersionOf(ApiKey.FindCoordinator) < FindCoordinatorsLowest)
+        {
             throw new ServerErrorException(ErrorCode.UnsupportedVersion, "The cluster is older than Apache Kafka 3.0.");
+        }
+
         FindCoordinatorResponse.Coordinator found = server.Call<FindCoordinatorRequest, FindCoordinatorResponse>(
             new FindCoordinatorRequest { KeyType = (sbyte)kind, CoordinatorKeys = [key] }).Coordinators[0];
         if (found.ErrorCode == ErrorCode.GroupAuthorizationFailed)
+        {
             throw new ServerErrorException(found.ErrorCode, $"Not authorized to access group: {key}");
+        }
+
         if (found.ErrorCode != ErrorCode.None) throw new ServerErrorException(found.ErrorCode, found.ErrorMessage);
         _brokers[found.NodeId] = new DnsEndPoint(found.Host, found.Port);
         return found;
@@ -264,7 +272,10 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
             new DescribeClusterRequest { EndpointType = ControllerEndpoints });
         if (cluster.ErrorCode != ErrorCode.None) throw new ServerErrorException(cluster.ErrorCode, cluster.ErrorMessage);
         foreach (DescribeClusterResponse.DescribeClusterBroker node in cluster.Brokers)
+        {
             _brokers[node.BrokerId] = new DnsEndPoint(node.Host, node.Port);
+        }
+
         return _brokers.TryGetValue(cluster.ControllerId, out DnsEndPoint? active) ? Reach([active]) : one;
     }
 
@@ -294,14 +305,20 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         }
 
         if (!isAnyNameKnown)
+        {
             throw new ServerErrorException(ErrorCode.BrokerNotAvailable, "No resolvable bootstrap urls given in bootstrap.servers");
+        }
+
         throw last ?? new IOException("There is no server to connect to.");
     }
 
     private void Remember(MetadataResponse response)
     {
         foreach (MetadataResponse.MetadataResponseBroker broker in response.Brokers)
+        {
             _brokers[broker.NodeId] = new DnsEndPoint(broker.Host, broker.Port);
+        }
+
         _lastSeen = [.. _brokers.Values];
     }
 

@@ -29,7 +29,10 @@ public static class PartitionOffsets
             List<TopicPartition> missing = [.. times.Keys.Where(partition => !found.ContainsKey(partition) && !failed.Contains(partition))];
             if (missing.Count == 0) return true;
             foreach (IGrouping<int, TopicPartition> group in ByLeader(client, missing, failed, skipped))
+            {
                 ListAtLeader(client, group, times, committedOnly, found, failed, skipped);
+            }
+
             return true;
         });
         return found;
@@ -50,7 +53,9 @@ public static class PartitionOffsets
         {
             errors[topic.Name!] = topic.ErrorCode;
             foreach (MetadataResponse.MetadataResponsePartition partition in topic.Partitions)
+            {
                 leaders[new TopicPartition(topic.Name!, partition.PartitionIndex)] = partition.LeaderId;
+            }
         }
 
         foreach (TopicPartition topicPartition in partitions)
@@ -72,7 +77,10 @@ public static class PartitionOffsets
             .Request(group, partition => times[partition]);
         ServerConnection leader = client.Broker(group.Key);
         if (group.Any(partition => times[partition] < Earliest) && leader.VersionOf(ApiKey.ListOffsets) < MaxTimestampVersion)
+        {
             throw new ServerErrorException(ErrorCode.UnsupportedVersion);
+        }
+
         foreach (ListedOffset result in OffsetListing.Results(leader.Call<ListOffsetsRequest, ListOffsetsResponse>(request)))
         {
             // A leader may learn of a new topic later than the broker that named it as the leader.
@@ -87,8 +95,7 @@ public static class PartitionOffsets
             Action<TopicPartition, ServerErrorException>? skipped)
     {
         // Leadership errors are thrown so that the enclosing retry loop retries them; only other errors skip the partition.
-        if (skipped is null || error.Code is ErrorCode.NotLeaderOrFollower or ErrorCode.OffsetNotAvailable)
-            throw error;
+        if (skipped is null || error.Code is ErrorCode.NotLeaderOrFollower or ErrorCode.OffsetNotAvailable) throw error;
         failed.Add(one);
         skipped(one, error);
     }

@@ -135,7 +135,10 @@ public sealed class ServerConnection : IDisposable
             _stream.ReadExactly(_length);
             int size = BinaryPrimitives.ReadInt32BigEndian(_length);
             if (!ClientFrames.IsResponseSize(size))
+            {
                 throw new IOException($"{Address.Host}:{Address.Port} sent a frame of {size} bytes. {ProtocolHint}");
+            }
+
             if (isBorrowed && _lent.Length < size) _lent = GC.AllocateUninitializedArray<byte>(size + (size / 4));
             Memory<byte> frame = isBorrowed ? _lent.AsMemory(0, size) : GC.AllocateUninitializedArray<byte>(size);
             _stream.ReadExactly(frame.Span);

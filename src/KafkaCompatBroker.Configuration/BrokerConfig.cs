@@ -81,23 +81,22 @@ public sealed record BrokerConfig
         DamageConfig damage = DamageConfig.Take(given);
         FailureConfig failures = FailureConfig.Take(given);
         // KIP-1232: broker.id is the old name.
-        if (!given.ContainsKey("node.id") && given.TryGetValue("broker.id", out string? brokerId))
-            given["node.id"] = brokerId;
+        if (!given.ContainsKey("node.id") && given.TryGetValue("broker.id", out string? brokerId)) given["node.id"] = brokerId;
         foreach (string required in (string[])["process.roles", "node.id"])
         {
             if (!given.ContainsKey(required))
+            {
                 throw new BrokerConfigException($"Missing required configuration \"{required}\" which has no default value.");
+            }
         }
 
-        if (BrokerConfigRules.CheckStatic(given) is { Count: > 0 } problems)
-            throw new BrokerConfigException(problems[0]);
+        if (BrokerConfigRules.CheckStatic(given) is { Count: > 0 } problems) throw new BrokerConfigException(problems[0]);
 
         ConfigResolver resolver = new(given);
         ConfigValues values = resolver.BrokerValues(DynamicBrokerConfigs.None);
         string? conflict = SecurityPluginClasses.Find(given) ?? BrokerConfigRules.CheckTogether(values)
             ?? BrokerConfigRules.CheckCordons(values);
-        if (conflict is not null)
-            throw new BrokerConfigException(conflict);
+        if (conflict is not null) throw new BrokerConfigException(conflict);
         (bool isBroker, bool isController) = Roles(values);
         string[] directories = Directories(values);
         BrokerConfig config = new(resolver, values)
@@ -123,8 +122,7 @@ public sealed record BrokerConfig
     public static IReadOnlyDictionary<string, string> Merge(IReadOnlyDictionary<string, string> properties, DynamicBrokerConfigs dynamic)
     {
         Dictionary<string, string> merged = new(properties, StringComparer.Ordinal);
-        foreach ((string name, string value) in dynamic.OfCluster.Concat(dynamic.OfBroker))
-            merged[name] = value;
+        foreach ((string name, string value) in dynamic.OfCluster.Concat(dynamic.OfBroker)) merged[name] = value;
         return merged;
     }
 
@@ -187,8 +185,7 @@ public sealed record BrokerConfig
     private static string[] Directories(ConfigValues values)
     {
         IReadOnlyList<string> named = ConfigItems.Of(values, "log.dirs");
-        if (named.Count == 0)
-            named = ConfigItems.Of(values, "log.dir");
+        if (named.Count == 0) named = ConfigItems.Of(values, "log.dir");
         return named.Count > 0
             ? [.. named.Select(DirectoryPath.Of).Distinct(StringComparer.Ordinal)]
             : throw new BrokerConfigException("log.dirs=: at least one log directory must be given.");
@@ -211,7 +208,10 @@ public sealed record BrokerConfig
         {
             int colon = entry.LastIndexOf(':');
             if (colon <= 0 || !int.TryParse(entry.AsSpan(colon + 1), out int count))
+            {
                 throw new BrokerConfigException($"{key}={entry}: expected ADDRESS:COUNT.");
+            }
+
             overrides[entry[..colon]] = count;
         }
 

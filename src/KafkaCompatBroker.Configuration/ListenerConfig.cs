@@ -117,13 +117,14 @@ public sealed record ListenerConfig(
     {
         const string Property = "listener.security.protocol.map";
         if (SecurityProtocolMap.TryParse(values.Text(Property) ?? "", out Dictionary<string, string> map) is { } problem)
+        {
             throw new BrokerConfigException(problem);
+        }
 
         // As long as no listener uses TLS or SASL, controller listeners need no entry in the map.
         if (!properties.ContainsKey(Property) && bound.TrueForAll(address => map.GetValueOrDefault(address.Name, Plaintext) == Plaintext))
         {
-            foreach (string name in controllerNames)
-                map.TryAdd(name, Plaintext);
+            foreach (string name in controllerNames) map.TryAdd(name, Plaintext);
         }
 
         return map;

@@ -47,8 +47,7 @@ public static class NodeRules
                     + "controller.quorum.voters must contain a parseable set of controllers.";
         }
 
-        if (isVoter == node.IsController)
-            return null;
+        if (isVoter == node.IsController) return null;
 
         string voters = string.Join(',', node.QuorumVoters);
         return node.IsController

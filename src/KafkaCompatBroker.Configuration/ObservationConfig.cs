@@ -89,8 +89,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
             Groups = Filter("metrics.groups"),
             Console = ConsoleConfig.Read(properties),
         };
-        foreach (string name in properties.Keys.Where(Owns).ToList())
-            properties.Remove(name);
+        foreach (string name in properties.Keys.Where(Owns).ToList()) properties.Remove(name);
         return config;
 
         NameFilter Filter(string of) => new(Read<Regex?>($"{of}.include", Pattern, null), Read<Regex?>($"{of}.exclude", Pattern, null));

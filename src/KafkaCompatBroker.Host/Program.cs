@@ -21,8 +21,7 @@ internal static class Program
         // The runtime reads this once, when the first socket is used. Completions then run on the thread that polls the sockets, with no
         // hand-off.
         Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
-        if (JavaOptions.OfProcess("java.security.krb5.conf") is { } realms)
-            KerberosLibrary.Configure(realms);
+        if (JavaOptions.OfProcess("java.security.krb5.conf") is { } realms) KerberosLibrary.Configure(realms);
         try
         {
             return arguments is [var name, .. var rest] && Toolbox.Run(name, rest, ToolStreams.Open) is { } exitCode

@@ -18,9 +18,13 @@ internal sealed class BeanPattern
         {
             // Metricbeat's own list names a key twice.
             if (part == "*")
+            {
                 _admitsMore = true;
+            }
             else if (part.Split('=', 2) is not [{ Length: > 0 } key, var value] || !(_keys.TryAdd(key, value) || _keys[key] == value))
+            {
                 throw new FormatException($"{text} is no name of an MBean.");
+            }
         }
 
         IsPattern = text.Where((letter, at) => letter is '*' or '?' && (at == 0 || text[at - 1] != '\\')).Any();

@@ -16,7 +16,10 @@ internal sealed class BrokerListMetrics(ClusterView cluster, string listener) : 
     {
         MetadataImage image = cluster.Image;
         if (image.Brokers.Values.FirstOrDefault(static broker => !broker.IsFenced)?.Id == cluster.NodeId)
+        {
             Write(writer, image, listener);
+        }
+
         return ValueTask.CompletedTask;
     }
 
@@ -26,6 +29,8 @@ internal sealed class BrokerListMetrics(ClusterView cluster, string listener) : 
         writer.Add(Metric.Gauge("kafka_brokers", "Brokers that serve."), live.Length);
         Metric info = Metric.Gauge("kafka_broker_info", "1 for each broker that serves.");
         foreach (BrokerImage broker in live)
+        {
             writer.Add(info, 1, ("id", $"{broker.Id}"), ("address", broker.EndpointOf(listener) is { } at ? $"{at.Host}:{at.Port}" : ""));
+        }
     }
 }

@@ -33,8 +33,7 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
     public void Take(TelemetryClient client, int intervalMs, List<PushedValue> values)
     {
         values = values.FindAll(static value => IsName(value.Name));
-        if (values.Count == 0)
-            return;
+        if (values.Count == 0) return;
 
         List<PushedValue> news = [];
         lock (_gate)
@@ -117,8 +116,7 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
         long nowTicks = time.GetTimestamp();
         foreach ((Uuid id, Pusher client) in _clients)
         {
-            if (time.GetElapsedTime(client.PushedTicks, nowTicks) > client.Kept && _clients.Remove(id))
-                _bytes -= client.Bytes;
+            if (time.GetElapsedTime(client.PushedTicks, nowTicks) > client.Kept && _clients.Remove(id)) _bytes -= client.Bytes;
         }
     }
 
@@ -157,15 +155,16 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
             {
                 string label = Plain(given);
                 if (text.Length > 0 && ObservationConfig.IsLabelName(label) && !Array.Exists(Labels, known => known.Name == label))
+                {
                     own.TryAdd(label, text);
+                }
             }
 
             string name = Plain(value.Name);
             string key = string.Join('\n', own);
             double sum = value.IsDelta ? before?.ByName.GetValueOrDefault(name)?.GetValueOrDefault(key)?.Value ?? 0 : 0;
             sum += value.IsCounter ? Math.Max(0, value.Value) : value.Value;
-            if (!ByName.TryGetValue(name, out Dictionary<string, Series>? same))
-                ByName[name] = same = [];
+            if (!ByName.TryGetValue(name, out Dictionary<string, Series>? same)) ByName[name] = same = [];
             same[key] = new(this, [.. own.Select(static label => (label.Key, label.Value))], sum, value.IsCounter);
             Bytes += SeriesBytes + (own.Count * LabelBytes) + (sizeof(char) * (name.Length + (2 * key.Length)))
                 + Labels.Sum(static label => label.Value.Length);

@@ -16,10 +16,16 @@ internal sealed class DirectoryMetrics(LogStore logs) : IMetricsSource
             logs.Directories.Count(static directory => directory.IsOffline));
         Metric offline = Logs.Gauge("LogDirectoryOffline", "1 for a log directory that failed.");
         foreach (LogDirectory directory in logs.Directories)
+        {
             writer.Add(offline, directory.IsOffline ? 1 : 0, ("logDirectory", directory.Path));
+        }
+
         Metric stalled = Metric.Gauge("kafka_log_directory_stalled", "1 while a log directory completes no writes.");
         foreach (LogDirectory directory in logs.Directories)
+        {
             writer.Add(stalled, directory.Disk.IsStalled ? 1 : 0, ("logDirectory", directory.Path));
+        }
+
         Add(writer, Metric.Gauge("kafka_log_directory_size_bytes", "Size of a log directory's disk."), static disk => disk.TotalSize);
         Add(writer, Metric.Gauge("kafka_log_directory_usable_bytes", "Room left on it."), static disk => disk.AvailableFreeSpace);
         AddReserves(writer, "reserve_bytes", "Free space that producers may not take.", static reserve => reserve.Bytes);

@@ -21,8 +21,7 @@ internal sealed class ElectionCounts
     {
         foreach (Uuid id in changes.ChangedTopics)
         {
-            if (before.Topic(id) is { } old && after.Topic(id) is { } topic)
-                Count(old, topic);
+            if (before.Topic(id) is { } old && after.Topic(id) is { } topic) Count(old, topic);
         }
     });
 
@@ -36,10 +35,8 @@ internal sealed class ElectionCounts
         for (int index = 0; index < before.Partitions.Length && index < after.Partitions.Length; index++)
         {
             (PartitionImage old, PartitionImage now) = (before.Partitions[index], after.Partitions[index]);
-            if (now.Leader != old.Leader && now.Leader != PartitionImage.NoLeader)
-                Interlocked.Increment(ref _all);
-            if (IsUnclean(old, now))
-                Interlocked.Increment(ref _unclean);
+            if (now.Leader != old.Leader && now.Leader != PartitionImage.NoLeader) Interlocked.Increment(ref _all);
+            if (IsUnclean(old, now)) Interlocked.Increment(ref _unclean);
         }
     }
 }

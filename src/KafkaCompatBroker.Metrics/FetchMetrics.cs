@@ -39,10 +39,8 @@ internal sealed class FetchMetrics(FetchSessions sessions, TimerQueue timers, Re
         Dictionary<ReplicaFetcher, double> rates = [];
         foreach ((FollowerCopy copy, ReplicaFetcher lane) in fetchers.Followed())
         {
-            if (copy.Lag > 0)
-                behind.Add(new(copy));
-            if (!rates.ContainsKey(lane))
-                rates[lane] = _rates.PerSecond($"{copy.LeaderId} {lane.GetHashCode()}", lane.FetchCount);
+            if (copy.Lag > 0) behind.Add(new(copy));
+            if (!rates.ContainsKey(lane)) rates[lane] = _rates.PerSecond($"{copy.LeaderId} {lane.GetHashCode()}", lane.FetchCount);
         }
 
         writer.Add(

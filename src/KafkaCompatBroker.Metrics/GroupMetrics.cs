@@ -19,8 +19,7 @@ internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, Partit
             static (shard, step, reply) => shard.Progress(step, reply)).ConfigureAwait(false);
         List<GroupProgress> all = [.. responses.SelectMany(static response => response.Response ?? [])];
         AddCounts(writer, all);
-        if (!writer.Wants(LagSeries.Lag))
-            return;
+        if (!writer.Wants(LagSeries.Lag)) return;
 
         all.RemoveAll(group => !writer.Config.Groups.Admits(group.GroupId));
         HashSet<TopicPartition> wanted =
@@ -34,10 +33,16 @@ internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, Partit
         writer.Add(ByState.Gauge("NumOffsets", "Committed offsets that this broker keeps."), all.Sum(static group => group.Offsets.Count));
         writer.Add(ByState.Gauge("NumGroups", "Groups that this broker coordinates."), all.Count);
         foreach (string state in States)
+        {
             writer.Add(ByState.Gauge($"NumGroups{state}", $"Groups in the state {state}."), all.Count(group => group.StateName == state));
+        }
+
         Metric byKind = Coordinator.Attribute("group-count", "Groups that this broker coordinates, by their protocol.");
         foreach (GroupKind kind in Enum.GetValues<GroupKind>())
+        {
             writer.Add(byKind, all.Count(group => group.Kind == kind), ("protocol", kind.ToString().ToLowerInvariant()));
+        }
+
         AddStates(GroupKind.Consumer, "empty", "assigning", "reconciling", "stable", "dead");
         AddStates(GroupKind.Share, "empty", "stable", "dead");
         AddStates(GroupKind.Streams, "empty", "not_ready", "assigning", "reconciling", "stable", "dead");

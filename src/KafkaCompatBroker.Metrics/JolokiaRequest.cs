@@ -30,9 +30,13 @@ internal sealed record JolokiaRequest(string Type, string Bean, string[] Attribu
         for (int at = 0; at < path.Length; at++)
         {
             if (path[at] == '/')
+            {
                 parts.Add(new());
+            }
             else
+            {
                 parts[^1].Append(path[path[at] == '!' && at + 1 < path.Length ? ++at : at]);
+            }
         }
 
         string[] attributes = Part(2).Split(',', StringSplitOptions.RemoveEmptyEntries);
@@ -60,8 +64,7 @@ internal sealed record JolokiaRequest(string Type, string Bean, string[] Attribu
     {
         json.WriteStartObject("request");
         json.WriteString("type", Type);
-        if (Pattern is not null)
-            json.WriteString("mbean", Bean);
+        if (Pattern is not null) json.WriteString("mbean", Bean);
         if (IsSingle)
         {
             json.WriteString("attribute", Attributes[0]);

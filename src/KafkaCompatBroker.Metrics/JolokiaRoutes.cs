@@ -159,11 +159,17 @@ internal sealed class JolokiaRoutes(NodeBeans beans, TimeProvider time)
     private static void WriteValue(Utf8JsonWriter json, object value)
     {
         if (value is double real)
+        {
             json.WriteRawValue(real.ToString("0.0##############", CultureInfo.InvariantCulture));
+        }
         else if (value is long whole)
+        {
             json.WriteNumberValue(whole);
+        }
         else
+        {
             json.WriteStringValue((string)value);
+        }
     }
 
     private static void Refuse(Utf8JsonWriter json, int status, string type, string reason)

@@ -47,14 +47,17 @@ internal static class LagSeries
         List<WatchedTopic> topics = SumByTopic(PositionsOf(groups, ends), groups.Count, out int count);
         writer.Add(OfPartitions, PositionsOf(groups, ends), count);
         writer.Add(OfTopics, topics);
-        if (!reportsAges)
-            return;
+        if (!reportsAges) return;
 
         // Each age is a read of a log, and ages cannot be added up.
         if (count <= writer.Config.SeriesMax)
+        {
             writer.Add(Ages, PositionsOf(groups, ends), count);
+        }
         else
+        {
             writer.Add(Ages, topics.Select(static topic => topic.MostBehind), topics.Count);
+        }
     }
 
     private static IEnumerable<WatchedPosition> PositionsOf(List<GroupProgress> groups, Dictionary<TopicPartition, PartitionEnd?> ends)
@@ -65,7 +68,9 @@ internal static class LagSeries
             {
                 // Some clients commit -1 for a partition that they have not read.
                 if (group.Offsets[index] is { Offset: >= 0 } at && ends.TryGetValue(new(at.Topic, at.Partition), out PartitionEnd? end))
+                {
                     yield return new(group.GroupId, at, end);
+                }
             }
         }
     }
@@ -79,9 +84,13 @@ internal static class LagSeries
         {
             count++;
             if (topics is [.., var last] && last.MostBehind.FoldsWith(position))
+            {
                 last.Add(position);
+            }
             else
+            {
                 topics.Add(new(position));
+            }
         }
 
         return topics;

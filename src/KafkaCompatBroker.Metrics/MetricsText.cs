@@ -49,8 +49,7 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
     /// <summary>Ends the page and gives it, in pieces that are valid until this is disposed.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Finish()
     {
-        if (_gzip?.BaseStream is not MemoryStream compressed)
-            return [.. _full, _piece.AsMemory(0, _used)];
+        if (_gzip?.BaseStream is not MemoryStream compressed) return [.. _full, _piece.AsMemory(0, _used)];
 
         _gzip.Write(_piece, 0, _used);
         _gzip.Dispose();
@@ -69,18 +68,19 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
     {
         bool isForConfluent = Naming == MetricNaming.Confluent;
         string name = isForConfluent ? metric.ConfluentName : metric.Name;
-        if (name != _begun)
-            Write($"# HELP {name} {metric.Help}\n# TYPE {name} {TypeOf(name, metric.Kind)}\n");
+        if (name != _begun) Write($"# HELP {name} {metric.Help}\n# TYPE {name} {TypeOf(name, metric.Kind)}\n");
         _begun = name;
         Write(name);
         Write(part);
         int count = 0;
         foreach ((string label, string text) in labels)
+        {
             WriteLabel(isForConfluent ? label.ToLowerInvariant() : label, text, count++);
+        }
+
         foreach ((string label, string text) in Config.Labels)
         {
-            if (!Has(labels, label))
-                WriteLabel(label, text, count++);
+            if (!Has(labels, label)) WriteLabel(label, text, count++);
         }
 
         Write(count > 0 ? "} "u8 : " "u8);
@@ -101,8 +101,7 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
     {
         foreach ((string own, _) in labels)
         {
-            if (own.Equals(name, StringComparison.OrdinalIgnoreCase))
-                return true;
+            if (own.Equals(name, StringComparison.OrdinalIgnoreCase)) return true;
         }
 
         return false;
@@ -140,9 +139,14 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
         Span<byte> room = Room(NumberBytesMax);
         int written;
         if ((long)value == value)
+        {
             ((long)value).TryFormat(room, out written, default, CultureInfo.InvariantCulture);
+        }
         else
+        {
             value.TryFormat(room, out written, default, CultureInfo.InvariantCulture);
+        }
+
         _used += written;
     }
 
@@ -171,8 +175,7 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
         if (_piece.Length - _used < bytes)
         {
             _full.Add(new(_piece, 0, _used));
-            if (IsCompressed || (takesGzip && _full.Count == PlainPiecesMax))
-                CompressFull();
+            if (IsCompressed || (takesGzip && _full.Count == PlainPiecesMax)) CompressFull();
             _piece = ArrayPool<byte>.Shared.Rent(Math.Max(PieceBytes, bytes));
             _used = 0;
 

@@ -44,15 +44,16 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
     /// <summary>Writes one sample of a summary or a histogram.</summary>
     public void AddPart(Metric metric, string part, double value, params ReadOnlySpan<(string Name, string Value)> labels)
     {
-        if (Wants(metric))
-            Write(metric, part, labels, value);
+        if (Wants(metric)) Write(metric, part, labels, value);
     }
 
     /// <summary>Writes a sample for each of <see cref="Shares"/>.</summary>
     public void AddPercentiles(Metric metric, double[] values, params ReadOnlySpan<(string Name, string Value)> labels)
     {
         for (int index = 0; index < Quantiles.Length; index++)
+        {
             Add(metric, Math.Round(values[index], 3), [.. labels, ("quantile", Quantiles[index])]);
+        }
     }
 
     public void AddPercentiles(Metric metric, RecentDurations durations) =>
@@ -69,20 +70,16 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
         bool isFolded = count > config.SeriesMax;
         foreach (MetricRow<TSubject> row in rows)
         {
-            if (!Wants(row.Metric))
-                continue;
-            if (isFolded)
-                _folded.Add(row.Metric.Name);
-            if (!isFolded || row.IsSummable)
-                Add(row, subjects, isFolded);
+            if (!Wants(row.Metric)) continue;
+            if (isFolded) _folded.Add(row.Metric.Name);
+            if (!isFolded || row.IsSummable) Add(row, subjects, isFolded);
         }
     }
 
     /// <summary>Names the metrics that were folded; after all others.</summary>
     public void AddFolded()
     {
-        foreach (string metric in _folded.Distinct())
-            Add(FoldedMetrics, 1, ("family", metric));
+        foreach (string metric in _folded.Distinct()) Add(FoldedMetrics, 1, ("family", metric));
     }
 
     /// <summary>Adds a label of the subject being written.</summary>
@@ -106,10 +103,8 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
         {
             TSubject subject = next.Current;
             hasNext = next.MoveNext();
-            if (row.Read(subject) is { } value)
-                sum = sum.GetValueOrDefault() + value;
-            if (sum is null || (isFolded && hasNext && subject.FoldsWith(next.Current)))
-                continue;
+            if (row.Read(subject) is { } value) sum = sum.GetValueOrDefault() + value;
+            if (sum is null || (isFolded && hasNext && subject.FoldsWith(next.Current))) continue;
 
             _labels.Clear();
             subject.Label(this, isFolded);

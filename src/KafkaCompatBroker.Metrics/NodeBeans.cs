@@ -37,8 +37,7 @@ internal sealed class NodeBeans(NodeMetrics metrics, TimeProvider time)
         {
             foreach ((string name, Reading reading) in _last)
             {
-                if (time.GetElapsedTime(reading.Ticks) > ForgottenAfter)
-                    _last.Remove(name);
+                if (time.GetElapsedTime(reading.Ticks) > ForgottenAfter) _last.Remove(name);
             }
 
             samples.ForEach(sample => Add(beans, sample));
@@ -60,18 +59,25 @@ internal sealed class NodeBeans(NodeMetrics metrics, TimeProvider time)
         {
             // Exporters make labels of percentiles, and of attributes that are texts.
             if (label == "quantile")
+            {
                 (attribute, value) = ($"{text["0.".Length..]}thPercentile", sample.Value);
+            }
             else if (label.Replace('_', '-') == attribute)
+            {
                 value = text;
+            }
             else if (text.Length > 0)
+            {
                 name += $",{label}={BeanPattern.Quote(text)}";
+            }
         }
 
-        if (!beans.TryGetValue(name, out Bean? bean))
-            beans[name] = bean = new(name);
+        if (!beans.TryGetValue(name, out Bean? bean)) beans[name] = bean = new(name);
         bean.Attributes[attribute] = value;
         if (attribute == "Count" && Array.Exists(Rated, end => sample.Metric.Bean!.EndsWith(end, StringComparison.Ordinal)))
+        {
             AddRates(bean, sample.Value);
+        }
     }
 
     private void AddRates(Bean bean, double count)
@@ -83,15 +89,16 @@ internal sealed class NodeBeans(NodeMetrics metrics, TimeProvider time)
         {
             double seconds = Seconds(last.Ticks);
             for (int index = 0; index < rates.Length; index++)
+            {
                 rates[index] = double.Lerp((count - last.Count) / seconds, last.Rates[index], Math.Exp(-seconds / Rates[index].Seconds));
+            }
         }
 
         _last[bean.Name] = new(nowTicks, count, rates);
         string meter = bean.Name.Split(',')[1];
         string events = Array.Find(Events, word => meter.Contains(word, StringComparison.OrdinalIgnoreCase)) ?? "requests";
         (bean.Attributes["MeanRate"], bean.Attributes["RateUnit"], bean.Attributes["EventType"]) = (mean, "SECONDS", events);
-        for (int index = 0; index < rates.Length; index++)
-            bean.Attributes[Rates[index].Name] = rates[index];
+        for (int index = 0; index < rates.Length; index++) bean.Attributes[Rates[index].Name] = rates[index];
 
         double Seconds(long sinceTicks) => Math.Max(0.001, time.GetElapsedTime(sinceTicks, nowTicks).TotalSeconds);
     }

@@ -89,8 +89,7 @@ internal sealed class NodeInstruments(Meter meter, NodeMetrics metrics, int node
         lock (_gate)
         {
             _count++;
-            foreach (Part part in parts)
-                _wanted.Add(part.Metric);
+            foreach (Part part in parts) _wanted.Add(part.Metric);
         }
 
         return () => Observe(ReadFor(name), parts);
@@ -107,8 +106,7 @@ internal sealed class NodeInstruments(Meter meter, NodeMetrics metrics, int node
                 List<KeyValuePair<string, object?>> tags = [new("kafka.node.id", nodeId)];
                 foreach ((string label, string value) in part.Tag is { } tag ? [.. sample.Labels, tag] : sample.Labels)
                 {
-                    if (label != part.Where?.Label)
-                        tags.Add(new(TagOf(label), value));
+                    if (label != part.Where?.Label) tags.Add(new(TagOf(label), value));
                 }
 
                 yield return new(sample.Value, tags);
@@ -131,8 +129,7 @@ internal sealed class NodeInstruments(Meter meter, NodeMetrics metrics, int node
 
             ILookup<string, MetricSample> reading = _reading;
             _served.Add(instrument);
-            if (_served.Count == _count)
-                _reading = null;
+            if (_served.Count == _count) _reading = null;
             return reading;
         }
     }

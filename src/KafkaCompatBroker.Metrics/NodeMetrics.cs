@@ -25,12 +25,16 @@ internal sealed class NodeMetrics(ObservationConfig config, IReadOnlyList<IMetri
             {
                 cancellation.ThrowIfCancellationRequested();
                 if (ofBroker is null || source.IsOfBroker is null || source.IsOfBroker == ofBroker)
+                {
                     await source.WriteAsync(writer).ConfigureAwait(false);
+                }
             }
 
             writer.AddFolded();
             if (string.Join(", ", writer.Folded.Where(_loggedFolded.Add)) is { Length: > 0 } news)
+            {
                 MetricsLog.MetricsFolded(logger, config.SeriesMax, news);
+            }
         }
         finally
         {

@@ -23,9 +23,13 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
         {
             found[name] = null;
             if (host.Find(name.Topic, name.Partition, out Partition? partition) == ErrorCode.None)
+            {
                 found[name] = new PartitionEnd(partition!.HighWatermark, partition.Log, nowMs);
+            }
             else if (host.Placement(name.Topic, name.Partition) is { Leader: >= 0 } placement && placement.Leader != host.BrokerId)
+            {
                 (elsewhere.TryGetValue(placement.Leader, out List<TopicPartition>? led) ? led : elsewhere[placement.Leader] = []).Add(name);
+            }
         }
 
         ListOffsetsResponse[] responses =

@@ -56,7 +56,9 @@ internal sealed class PartitionMetrics(PartitionHost host) : IMetricsSource
         foreach (LeaderSeries series in led)
         {
             if (series.Name.Partition == 0 && host.Image.Topic(series.Name.Topic) is { } topic)
+            {
                 writer.Add(LeaderSeries.Partitions, topic.Partitions.Length, ("topic", topic.Name));
+            }
         }
 
         return ValueTask.CompletedTask;

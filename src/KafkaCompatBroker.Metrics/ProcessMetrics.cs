@@ -27,18 +27,15 @@ internal sealed class ProcessMetrics(TimeProvider time) : IMetricsSource
         GCMemoryInfo memory = GC.GetGCMemoryInfo();
         long heapBytes = Math.Max(GC.GetTotalMemory(forceFullCollection: false), memory.HeapSizeBytes - memory.FragmentedBytes);
         writer.Add(Gauge("dotnet_total_memory_bytes", "Bytes in use on the heap of .NET."), heapBytes);
-        if (OperatingSystem.IsLinux())
-            AddOfLinux(writer);
-        if (writer.Config.HasJvmNames)
-            AddMemory(writer, memory, heapBytes, residentBytes);
+        if (OperatingSystem.IsLinux()) AddOfLinux(writer);
+        if (writer.Config.HasJvmNames) AddMemory(writer, memory, heapBytes, residentBytes);
         return ValueTask.CompletedTask;
     }
 
     private void AddOfLinux(MetricsWriter writer)
     {
         Metric open = Gauge("process_open_fds", "Open files and sockets.");
-        if (writer.Wants(open))
-            writer.Add(open, Directory.EnumerateFileSystemEntries("/proc/self/fd").Count());
+        if (writer.Wants(open)) writer.Add(open, Directory.EnumerateFileSystemEntries("/proc/self/fd").Count());
         Add(Gauge("process_virtual_memory_bytes", "Addresses that the process uses."), "/proc/self/status", "VmSize:", unit: 1024);
         Add(Gauge("process_max_fds", "Most files and sockets that may be open."), "/proc/self/limits", "Max open files");
         Add(BeanType.Server.Gauge("linux-disk-read-bytes", "Bytes read from disks."), "/proc/self/io", "read_bytes:");
@@ -51,8 +48,7 @@ internal sealed class ProcessMetrics(TimeProvider time) : IMetricsSource
 
         void Add(Metric metric, string file, string words, int unit = 1)
         {
-            if (writer.Wants(metric) && NumberIn(file, words) is { } value)
-                writer.Add(metric, value * unit);
+            if (writer.Wants(metric) && NumberIn(file, words) is { } value) writer.Add(metric, value * unit);
         }
     }
 
@@ -108,8 +104,7 @@ internal sealed class ProcessMetrics(TimeProvider time) : IMetricsSource
             using StreamReader lines = new(file, new FileStreamOptions { BufferSize = 0 });
             while (lines.ReadLine() is { } line)
             {
-                if (line.StartsWith(words, StringComparison.Ordinal))
-                    return line[words.Length..].TrimStart().Split(' ')[0];
+                if (line.StartsWith(words, StringComparison.Ordinal)) return line[words.Length..].TrimStart().Split(' ')[0];
             }
 
             return null;

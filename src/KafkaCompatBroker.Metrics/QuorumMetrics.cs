@@ -16,8 +16,7 @@ internal sealed class QuorumMetrics(MetadataLog log, PeerTraffic traffic, bool i
 
     public ValueTask WriteAsync(MetricsWriter writer)
     {
-        if (log.Standing is not { } now)
-            return ValueTask.CompletedTask;
+        if (log.Standing is not { } now) return ValueTask.CompletedTask;
 
         writer.Add(Raft.Attribute("current-state", "1 for this node's role in the quorum."), 1, ("current_state", now.Role));
         Add("current-leader", "Node that leads the quorum; -1 when none is known.", log.Leadership.LeaderId);
@@ -38,8 +37,7 @@ internal sealed class QuorumMetrics(MetadataLog log, PeerTraffic traffic, bool i
         {
             const string Help = "Age in milliseconds of the last record of metadata when this node applied it.";
             writer.Add(OfBroker.Attribute("last-applied-record-lag-ms", Help), lagMs);
-            if (isController)
-                writer.Add(BeanType.Controller.Gauge("LastAppliedRecordLagMs", Help), lagMs);
+            if (isController) writer.Add(BeanType.Controller.Gauge("LastAppliedRecordLagMs", Help), lagMs);
         }
 
         return ValueTask.CompletedTask;

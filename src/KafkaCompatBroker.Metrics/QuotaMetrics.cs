@@ -47,8 +47,7 @@ internal sealed class QuotaMetrics(ClientQuotas quotas) : IMetricsSource
         public void Label(MetricsWriter writer, bool isFolded)
         {
             // The usual rules make a label of what is the type of the MBean and a part of Confluent's names.
-            if (writer.Naming == MetricNaming.Usual)
-                writer.Label("resource", Kind.ToString());
+            if (writer.Naming == MetricNaming.Usual) writer.Label("resource", Kind.ToString());
             writer.Label("user", isFolded ? MetricsWriter.All : User);
             string client = writer.Naming switch { MetricNaming.Usual => "clientId", MetricNaming.Beans => "client-id", _ => "client_id" };
             writer.Label(client, isFolded ? MetricsWriter.All : ClientId);

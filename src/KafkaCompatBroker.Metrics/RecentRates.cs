@@ -19,12 +19,10 @@ internal sealed class RecentRates(TimeProvider time)
         Reading? last = _last.GetValueOrDefault(name);
         long nowTicks = time.GetTimestamp();
         TimeSpan span = time.GetElapsedTime(last?.Ticks ?? _startedTicks, nowTicks);
-        if (span < SpanMin && last is not null)
-            return last.PerSecond;
+        if (span < SpanMin && last is not null) return last.PerSecond;
 
         double perSecond = span > TimeSpan.Zero ? Math.Max(0, count - (last?.Count ?? 0)) / span.TotalSeconds : 0;
-        if (last is null)
-            Forget();
+        if (last is null) Forget();
         _last[name] = new(nowTicks, count, perSecond);
         return perSecond;
     }
@@ -41,8 +39,7 @@ internal sealed class RecentRates(TimeProvider time)
     {
         foreach ((string name, Reading reading) in _last)
         {
-            if (time.GetElapsedTime(reading.Ticks) > ForgottenAfter)
-                _last.Remove(name);
+            if (time.GetElapsedTime(reading.Ticks) > ForgottenAfter) _last.Remove(name);
         }
     }
 

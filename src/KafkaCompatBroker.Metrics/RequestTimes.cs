@@ -33,16 +33,16 @@ internal sealed class RequestTimes(RequestMetrics requests) : IMetricsSource
     public ValueTask WriteAsync(MetricsWriter writer)
     {
         (string Name, IReadOnlyList<ApiMeasures> Rows)[] all = [.. requests.Measured];
-        foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all)
-            AddVersions(writer, request, rows);
-        foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all)
-            AddErrors(writer, request, rows);
+        foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all) AddVersions(writer, request, rows);
+        foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all) AddErrors(writer, request, rows);
         foreach ((RequestStage stage, string name, string help) in Stages)
+        {
             AddStage(writer, Beans.Gauge(name, $"Milliseconds of a request {help}."), stage, all);
+        }
+
         foreach ((_, IReadOnlyList<ApiMeasures> rows) in all)
         {
-            if (rows is [var row])
-                AddBuckets(writer, row);
+            if (rows is [var row]) AddBuckets(writer, row);
         }
 
         return ValueTask.CompletedTask;
@@ -56,7 +56,9 @@ internal sealed class RequestTimes(RequestMetrics requests) : IMetricsSource
         {
             long count = counts.Sum(byVersion => byVersion[version]);
             if (count > 0 || version == counts[0].Length - 1)
+            {
                 writer.Add(Requests, count, ("request", request), ("version", $"{version}"));
+            }
         }
     }
 
@@ -65,12 +67,13 @@ internal sealed class RequestTimes(RequestMetrics requests) : IMetricsSource
         Dictionary<ErrorCode, long> sums = [];
         foreach (ApiMeasures row in rows)
         {
-            foreach ((ErrorCode error, long count) in row.Errors)
-                sums[error] = sums.GetValueOrDefault(error) + count;
+            foreach ((ErrorCode error, long count) in row.Errors) sums[error] = sums.GetValueOrDefault(error) + count;
         }
 
         foreach ((ErrorCode error, long count) in sums)
+        {
             writer.Add(Errors, count, ("request", request), ("error", error.WireName()));
+        }
     }
 
     private static void AddStage(MetricsWriter writer, Metric metric, RequestStage stage, (string, IReadOnlyList<ApiMeasures>)[] all)
@@ -84,7 +87,9 @@ internal sealed class RequestTimes(RequestMetrics requests) : IMetricsSource
 
         Metric count = metric.CountOf("Requests that were completed.");
         foreach ((string request, IReadOnlyList<ApiMeasures> rows) in all)
+        {
             writer.Add(count, rows.Sum(static row => row.ByVersion.Sum()), ("request", request));
+        }
     }
 
     private static void AddBuckets(MetricsWriter writer, ApiMeasures row)

@@ -59,8 +59,7 @@ internal sealed class ServerMetrics(NodeHealth health, NetworkServer network, Le
 
         void Add(Metric metric, Func<WatchedListener, double> read)
         {
-            foreach (WatchedListener listener in listeners)
-                writer.Add(metric, read(listener), ("listener", listener.Name));
+            foreach (WatchedListener listener in listeners) writer.Add(metric, read(listener), ("listener", listener.Name));
         }
     }
 
@@ -84,9 +83,11 @@ internal sealed class ServerMetrics(NodeHealth health, NetworkServer network, Le
             Channel.Gauge("ResponseQueueSize", "Connections with responses that their peers have not read yet."),
             network.Connections.Count(static connection => connection.UnsentBytes > 0));
         if (writer.Config.HasJvmNames)
+        {
             writer.Add(Metric.Gauge("jvm_threads_deadlocked", "Network threads that have hung for 30 seconds."), health.HungThreads);
-        if (network.BusyTicks is not { Count: > 0 } threads)
-            return;
+        }
+
+        if (network.BusyTicks is not { Count: > 0 } threads) return;
 
         double idle = Math.Max(0, 1 - (_rates.PerSecond("busy", threads.Sum()) / Stopwatch.Frequency / threads.Count));
         writer.Add(SocketServer.Gauge("NetworkProcessorAvgIdlePercent", "Share of their time that network threads wait, 0 to 1."), idle);

@@ -34,14 +34,15 @@ internal sealed class StopCheck(ClusterView cluster, IQuorumView quorum, Func<Ta
             for (int index = 0; index < topic.Partitions.Length; index++)
             {
                 PartitionImage partition = topic.Partitions[index];
-                if (!partition.Replicas.Contains(cluster.NodeId))
-                    continue;
+                if (!partition.Replicas.Contains(cluster.NodeId)) continue;
 
                 inSyncMin = inSyncMin > 0 ? inSyncMin : settings.Of(image, topic.Name).MinInSyncReplicas;
                 int needed = Math.Min(inSyncMin, partition.Replicas.Length);
                 bool isUnavoidable = partition.Replicas.Length - 1 < needed;
                 if (partition.Isr.Count(id => id != cluster.NodeId) < needed && !(isUnavoidable && acceptsUnavoidable))
+                {
                     atRisk.Add(new(topic.Name, index));
+                }
             }
         }
 
@@ -64,7 +65,10 @@ internal sealed class StopCheck(ClusterView cluster, IQuorumView quorum, Func<Ta
                 DescribeQuorumResponse response = await describeQuorum().ConfigureAwait(false);
                 DescribeQuorumResponse.PartitionData? found = response.Topics.FirstOrDefault()?.Partitions.FirstOrDefault();
                 if (found is not { ErrorCode: ErrorCode.None })
+                {
                     return $"the active controller does not describe the quorum: {found?.ErrorCode ?? response.ErrorCode}";
+                }
+
                 voters = [.. found.CurrentVoters.Select(static voter => (voter.ReplicaId, voter.LastCaughtUpTimestamp))];
             }
             catch (TimeoutException)
@@ -73,8 +77,7 @@ internal sealed class StopCheck(ClusterView cluster, IQuorumView quorum, Func<Ta
             }
         }
 
-        if (!voters.Any(voter => voter.Id == cluster.NodeId))
-            return null;
+        if (!voters.Any(voter => voter.Id == cluster.NodeId)) return null;
 
         // The times are those of the leader's clock, and the leader is always caught up.
         long nowMs = voters.Max(static voter => voter.CaughtUpMs);

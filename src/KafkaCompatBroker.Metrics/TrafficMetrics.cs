@@ -36,8 +36,7 @@ internal sealed class TrafficMetrics(PartitionHost host) : IMetricsSource
         List<WatchedTopic> topics = [new(null, sum)];
         foreach ((string topic, TopicTraffic traffic) in byTopic)
         {
-            if (writer.Config.Topics.Admits(topic))
-                topics.Add(new(topic, traffic));
+            if (writer.Config.Topics.Admits(topic)) topics.Add(new(topic, traffic));
         }
 
         writer.Add(Rows, topics);
@@ -57,8 +56,7 @@ internal sealed class TrafficMetrics(PartitionHost host) : IMetricsSource
 
         public void Label(MetricsWriter writer, bool isFolded)
         {
-            if (Name is not null)
-                writer.Label("topic", isFolded ? MetricsWriter.All : Name);
+            if (Name is not null) writer.Label("topic", isFolded ? MetricsWriter.All : Name);
         }
 
         public bool FoldsWith(WatchedTopic other) => Name is not null;

@@ -52,7 +52,9 @@ internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics m
         else if (reason == CloseReason.AuthenticationFailed)
         {
             if (_rejections.TryPass(nowMs(), out long leftOut))
+            {
                 NetworkLog.AuthenticationFailed(logger, connection.RemoteAddress, connection.ListenerName, detail, leftOut);
+            }
         }
         else if (_rejections.TryPass(nowMs(), out long suppressed))
         {

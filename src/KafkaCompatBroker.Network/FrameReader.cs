@@ -105,9 +105,14 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConne
     public void Park()
     {
         if (_buffer is null) return;
-        if (BufferedBytes == 0) Release();
+        if (BufferedBytes == 0)
+        {
+            Release();
+        }
         else if (BufferedBytes <= ParkedBytesMax && _buffer.Bytes.Length > 2 * ParkedBytesMax)
+        {
             MoveTo(ReceiveBuffer.Rent(ParkedBytesMax, Budget));
+        }
     }
 
     public void Release()

@@ -26,7 +26,9 @@ internal static unsafe partial class NativeSocket
             {
                 nint received = ReceiveBytes(socket, start, (nuint)destination.Length, DoNotWait);
                 if (StatusOf(received, out bytes) is { } status)
+                {
                     return status == TransferStatus.Done && bytes == 0 ? TransferStatus.Closed : status;
+                }
             }
         }
     }
@@ -37,7 +39,9 @@ internal static unsafe partial class NativeSocket
     public static TransferStatus Send(SafeHandle socket, ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes)
     {
         if (FileBytes.TryGet(pieces[0], out FileBytes? file, out long position))
+        {
             return SendFile(socket, file, position, pieces[0], out bytes);
+        }
 
         int count = 1;
         while (count < pieces.Length && !FileBytes.TryGet(pieces[count], out _, out _)) count++;

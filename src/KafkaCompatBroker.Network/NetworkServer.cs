@@ -95,7 +95,9 @@ public sealed class NetworkServer : IAsyncDisposable
         lock (_listeners) _listeners.Remove(listener);
         listener.Stop();
         foreach (Connection connection in _services.Events.Open)
+        {
             if (ReferenceEquals(connection.Origin.Listener, listener.Options)) connection.CloseWhenDrained(CloseReason.ListenerClosed);
+        }
     }
 
     /// <summary>Applies only the connection limits of new options. Open connections stay open.</summary>

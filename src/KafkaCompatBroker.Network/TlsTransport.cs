@@ -59,7 +59,10 @@ internal sealed class TlsTransport : ITransport
             bytes = _isOpen ? _stream.Read(destination) : 0;
             // One read gives one record.
             for (int more = bytes; more > 0 && bytes < destination.Length && _wire.HasUnread && IsDecrypted(); bytes += more)
+            {
                 more = _stream.Read(destination[bytes..]);
+            }
+
             return bytes > 0 ? TransferStatus.Done : TransferStatus.Closed;
         }
         catch (Exception cause) when (IsEnd(cause))

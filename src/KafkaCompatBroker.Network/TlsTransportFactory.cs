@@ -32,6 +32,8 @@ public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> opt
     internal void Failed(EndPoint remote, string reason)
     {
         if (_failures.TryPass(time.GetTimestamp() / (time.TimestampFrequency / 1000), out long suppressed))
+        {
             NetworkLog.HandshakeFailed(logger, remote, reason, suppressed);
+        }
     }
 }

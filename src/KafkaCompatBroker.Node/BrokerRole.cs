@@ -159,7 +159,10 @@ internal sealed class BrokerRole
         _node.Stops.Add("broker lifecycle", async isClean =>
         {
             if (isClean && _node.Config.Values.Boolean("controlled.shutdown.enable"))
+            {
                 await _lifecycle.ShutDownAsync(CancellationToken.None).ConfigureAwait(false);
+            }
+
             _lifecycle.Dispose();
         });
         await alive.Task.WaitAsync(token).ConfigureAwait(false);
@@ -205,8 +208,7 @@ internal sealed class BrokerRole
 
     private void CompleteIfAlive(TaskCompletionSource alive, MetadataImage image)
     {
-        if (image.IsAlive(NodeId))
-            alive.TrySetResult();
+        if (image.IsAlive(NodeId)) alive.TrySetResult();
     }
 
     private ProducerIds ProducerIdsFrom(ActiveController controller)
@@ -217,7 +219,10 @@ internal sealed class BrokerRole
             AllocateProducerIdsResponse block = await controller.AllocateProducerIdsAsync(
                 new AllocateProducerIdsRequest { BrokerId = NodeId, BrokerEpoch = _lifecycle.BrokerEpoch }, CancellationToken.None);
             if (block.ErrorCode != ErrorCode.None && refusals.ShouldLog("producer ids", block.ErrorCode.ToString()))
+            {
                 NodeLog.ProducerIdsRefused(_node.Logger, block.ErrorCode);
+            }
+
             return block;
         });
     }

@@ -308,7 +308,10 @@ public sealed class BrokerServer : IAsyncDisposable
         new ConnectionQuotas(_config, _publisher, network).Start();
         RequestMetrics metrics = _observation.WatchRequests(meter, spans);
         foreach (HandlerTable table in (HandlerTable[])[brokers, controllers])
+        {
             table.Add(new ApiVersionsHandler(table, cluster, ClusterId, NodeId));
+        }
+
         ConsoleNode node = new(context, cluster, network, () => Endpoints, brokers.Authorizer, _warnings);
         NodeHttp http = _http = new(node, network);
         _services.Stops.Add("console", _ => http.Dispose());
@@ -338,8 +341,7 @@ public sealed class BrokerServer : IAsyncDisposable
 
     private async Task StopPartsAsync(bool isClean)
     {
-        if (Interlocked.Exchange(ref _isStopped, 1) != 0)
-            return;
+        if (Interlocked.Exchange(ref _isStopped, 1) != 0) return;
 
         _observation.Health.State = NodeState.PendingShutdown;
         NodeLog.Stopping(_logger, NodeId);

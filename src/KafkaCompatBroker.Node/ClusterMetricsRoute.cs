@@ -45,7 +45,9 @@ internal sealed class ClusterMetricsRoute(ConsoleNode node)
         ];
         writer.Add(LeaderSeries.Rows, partitions);
         foreach ((string topic, int count) in partitions.CountBy(static series => series.Name.Topic))
+        {
             writer.Add(LeaderSeries.Partitions, count, ("topic", topic));
+        }
 
         List<GroupProgress> groups = [];
         IEnumerable<GroupSummary> wanted = snapshot.Groups.Values.Where(summary => writer.Config.Groups.Admits(summary.Name));

@@ -87,7 +87,9 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
             Endpoint = loop.LocalEndPoint;
             loop.Start();
             if (node.Config.IsBroker && Config.Console.Mode != ConsoleMode.Off)
+            {
                 NodeLog.ConsoleOpen(node.Logger, tls is null ? "http" : "https", Endpoint);
+            }
         }
         catch (SocketException cause)
         {

@@ -84,8 +84,7 @@ internal sealed class NodeListeners(
     /// <summary>From now on, opens and closes broker listeners according to this node's dynamic configs.</summary>
     public void Follow(MetadataPublisher publisher) => publisher.Follow(ScheduleUpdate, (before, after, _) =>
     {
-        if (!ReferenceEquals(before.Configs, after.Configs))
-            ScheduleUpdate(after);
+        if (!ReferenceEquals(before.Configs, after.Configs)) ScheduleUpdate(after);
     });
 
     /// <summary>Stops applying changes.</summary>
@@ -103,7 +102,9 @@ internal sealed class NodeListeners(
     private void Start(Func<ListenerConfig, bool> which)
     {
         foreach ((ListenerConfig listener, TcpListenerLoop loop) in _open.Values)
+        {
             if (which(listener)) loop.Start();
+        }
     }
 
     // Runs on the thread pool, because DNS lookups must not block the publishing thread. The newest image always applies.
@@ -117,8 +118,7 @@ internal sealed class NodeListeners(
     {
         lock (_changing)
         {
-            if (_isStopped)
-                return;
+            if (_isStopped) return;
 
             DynamicBrokerConfigs dynamic = _newest.DynamicConfigsOf(config.NodeId);
             try
@@ -145,8 +145,7 @@ internal sealed class NodeListeners(
 
         foreach (ListenerConfig listener in wanted)
         {
-            if (_open.ContainsKey(listener.Name))
-                continue;
+            if (_open.ContainsKey(listener.Name)) continue;
 
             try
             {

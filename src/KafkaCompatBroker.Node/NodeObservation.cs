@@ -89,8 +89,7 @@ internal sealed class NodeObservation(ObservationConfig config, TimeProvider tim
         NodeMetrics metrics = new(config, _sources, logger);
         new NodeInstruments(meter, metrics, cluster.NodeId, time).Publish();
         Clients.Meter = meter;
-        if (!http.IsEnabled)
-            return;
+        if (!http.IsEnabled) return;
 
         JolokiaRoutes jolokia = new(new NodeBeans(metrics, time), time);
         http.Open(

@@ -38,7 +38,9 @@ internal sealed class EpochHistory
         for (var i = _starts.Count - 1; i >= 0; i--)
         {
             if (_starts[i].Epoch <= epoch)
+            {
                 return new LogPosition(i + 1 < _starts.Count ? _starts[i + 1].Offset : logEndOffset, _starts[i].Epoch);
+            }
         }
 
         return null;
@@ -48,7 +50,10 @@ internal sealed class EpochHistory
     public int? EpochAt(long offset)
     {
         for (var i = _starts.Count - 1; i >= 0; i--)
+        {
             if (_starts[i].Offset <= offset) return _starts[i].Epoch;
+        }
+
         return null;
     }
 

@@ -24,11 +24,16 @@ internal sealed class LogView
         // What a snapshot holds was committed when it was taken.
         HighWatermark = disk.LatestSnapshot?.Offset ?? 0;
         if (StartOffset > 0 && (LatestSnapshot is null || LatestSnapshot.Value.Offset < StartOffset))
+        {
             throw new InvalidOperationException($"The log starts at {StartOffset} but no snapshot holds what was below.");
+        }
+
         // The node stopped between receiving the last chunk of a snapshot and resetting the log that it replaces.
         if (LatestSnapshot is { } snapshot && !End.IsAtLeastAsNewAs(snapshot)) StartAfter(snapshot);
         if (HighWatermark > EndOffset)
+        {
             throw new InvalidOperationException($"The log ends at {EndOffset}, below its snapshot {LatestSnapshot}.");
+        }
     }
 
     public long StartOffset { get; private set; }
@@ -63,7 +68,10 @@ internal sealed class LogView
     {
         if (LatestSnapshot is { } snapshot && snapshot.Offset == offset) return snapshot;
         if (offset < StartOffset || offset > EndOffset)
+        {
             throw new ArgumentOutOfRangeException(nameof(offset), offset, $"The log is {StartOffset}..{EndOffset}.");
+        }
+
         return new LogPosition(offset, _epochs.EpochAt(offset - 1) ?? 0);
     }
 
@@ -88,11 +96,17 @@ internal sealed class LogView
     public void TruncateTo(long endOffset)
     {
         if (endOffset < HighWatermark)
+        {
             throw new InvalidOperationException($"Truncation to {endOffset} would take back committed records below {HighWatermark}.");
+        }
+
         if (endOffset >= EndOffset) return;
         _entries.RemoveAll(entry => entry.BaseOffset >= endOffset);
         if (_entries.Count > 0 && _entries[^1].NextOffset > endOffset)
+        {
             throw new InvalidOperationException($"Offset {endOffset} is inside a batch.");
+        }
+
         if (endOffset < _handedOutTo)
         {
             _truncateTo = Math.Min(endOffset, _truncateTo ?? long.MaxValue);
@@ -107,7 +121,10 @@ internal sealed class LogView
     public void RaiseHighWatermark(long offset)
     {
         if (offset < HighWatermark || offset > EndOffset)
+        {
             throw new InvalidOperationException($"High watermark {offset} outside {HighWatermark}..{EndOffset}.");
+        }
+
         HighWatermark = offset;
     }
 
@@ -123,7 +140,10 @@ internal sealed class LogView
     public void StartRaised(LogPosition earliestSnapshot)
     {
         if (LatestSnapshot is not { } latest || earliestSnapshot.Offset > latest.Offset || earliestSnapshot.Offset < StartOffset)
+        {
             throw new InvalidOperationException($"The log cannot start at snapshot {earliestSnapshot}.");
+        }
+
         EarliestSnapshot = earliestSnapshot;
         StartOffset = earliestSnapshot.Offset;
         _epochs.TrimTo(StartOffset);

@@ -200,8 +200,13 @@ public sealed class RaftNode
         if (RevealsLeader(response))
         {
             if (response.LeaderId >= 0 && response.LeaderId != _state.Options.Local.Id)
+            {
                 _state.BecomeFollower(response.Epoch, response.LeaderId, nowMs);
-            else _state.BecomeUnattached(response.Epoch, nowMs);
+            }
+            else
+            {
+                _state.BecomeUnattached(response.Epoch, nowMs);
+            }
             return;
         }
         switch (response)

@@ -96,7 +96,10 @@ internal sealed class RaftState
     {
         EnterEpoch(epoch);
         if (LeaderId != QuorumStateRecord.NoLeader && LeaderId != leaderId)
+        {
             throw new InvalidOperationException($"Epoch {epoch} is led by {LeaderId}, it cannot be led by {leaderId}.");
+        }
+
         if (leaderId == Options.Local.Id) throw new InvalidOperationException("A node does not follow itself.");
         (LeaderId, _contests) = (leaderId, 0);
         Become(new Follower(this, leaderId, nowMs));
@@ -138,7 +141,10 @@ internal sealed class RaftState
     public void GrantVote(ReplicaKey candidate)
     {
         if (Voted is not null && Voted != candidate)
+        {
             throw new InvalidOperationException($"The vote of epoch {Epoch} was given to {Voted}.");
+        }
+
         Voted = candidate;
     }
 

@@ -77,10 +77,18 @@ internal sealed class RequestHandling(RaftState state)
 
     public void Handle(RaftFetchRequest request, long nowMs)
     {
-        if (CheckLeader(request.Epoch) is var error and not RaftError.None) state.Send(Responses.Fetch(state, request, error));
+        if (CheckLeader(request.Epoch) is var error and not RaftError.None)
+        {
+            state.Send(Responses.Fetch(state, request, error));
+        }
         else if (request.Position.Offset < 0 || request.Position.Epoch < 0 || request.Position.Epoch > request.Epoch)
+        {
             state.Send(Responses.Fetch(state, request, RaftError.InvalidRequest));
-        else ((Leader)state.Role).OnFetch(request, nowMs);
+        }
+        else
+        {
+            ((Leader)state.Role).OnFetch(request, nowMs);
+        }
     }
 
     public void Handle(RaftFetchSnapshotRequest request, long nowMs)
@@ -165,7 +173,10 @@ internal sealed class RequestHandling(RaftState state)
         // A candidate's epoch is above every epoch in its log; a pre-vote carries its current epoch.
         var lastEpoch = request.LastLog.Epoch;
         if (request.LastLog.Offset < 0 || lastEpoch < 0 || (request.PreVote ? lastEpoch > request.Epoch : lastEpoch >= request.Epoch))
+        {
             return RaftError.InvalidRequest;
+        }
+
         return IsMeantForAnother(request.Voter) ? RaftError.InvalidVoterKey : RaftError.None;
     }
 

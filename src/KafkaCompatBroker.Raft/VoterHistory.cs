@@ -30,7 +30,10 @@ internal sealed class VoterHistory
     public VoterSet? RecordedBelow(long offset)
     {
         for (var i = _sets.Count - 1; i >= 0; i--)
+        {
             if (_sets[i].Offset < offset) return _sets[i].Voters;
+        }
+
         return null;
     }
 
@@ -48,7 +51,10 @@ internal sealed class VoterHistory
     public void Add(long offset, VoterSet voters)
     {
         if (_sets.Count > 0 && _sets[^1].Offset >= offset)
+        {
             throw new InvalidOperationException($"Voters at {offset} follow those at {_sets[^1].Offset}.");
+        }
+
         _sets.Add((offset, voters));
     }
 

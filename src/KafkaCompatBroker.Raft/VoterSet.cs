@@ -41,7 +41,9 @@ public sealed class VoterSet
         for (int i = 1; i < _voters.Length; i++)
         {
             if (_voters[i].Key.Id == _voters[i - 1].Key.Id)
+            {
                 throw new ArgumentException($"Voter {_voters[i].Key.Id} is listed twice.", nameof(voters));
+            }
         }
     }
 

@@ -104,7 +104,10 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
     public JaasModule? JaasModule(string mechanism, string orWithOption = "")
     {
         foreach (string property in (string[])[JaasProperty(mechanism), $"{mechanism.ToLowerInvariant()}.{JaasConfig}"])
+        {
             if (Given(property) is { } text) return OperatorInput.Read(property, () => JaasText.ReadModule(text));
+        }
+
         return SystemProperty(JavaOptions.JaasFile) is { } location
             ? JaasFile.FindModule(location, [$"{Listener.ToLowerInvariant()}.{JaasContext}", JaasContext], mechanism, orWithOption)
             : null;

@@ -81,7 +81,10 @@ public sealed class NodeSecurity
     {
         ScramHash? hash = ScramHash.Of(mechanism);
         if (hash is null && mechanism is not (SaslMechanisms.Plain or SaslMechanisms.OAuth or SaslMechanisms.Kerberos))
+        {
             throw new BrokerConfigException($"Unsupported SASL mechanism {mechanism}: expected {SaslMechanisms.Listed}.");
+        }
+
         // In Java, the username and password of any login module work for every mechanism that needs them.
         JaasModule module = properties.JaasModule(mechanism, orWithOption: "username")
             ?? throw new BrokerConfigException(properties.MissingModule(mechanism));
@@ -93,7 +96,10 @@ public sealed class NodeSecurity
         }
 
         if (module.Option("username") is not { } user || module.Option("password") is not { } password)
+        {
             throw new BrokerConfigException($"The login module of {properties.JaasProperty(mechanism)} has no username and password.");
+        }
+
         return (_, _) => Task.FromResult<ISaslClient>(
             hash is null ? new PlainClient(user, password) : new ScramClient(hash, user, password, NewNonce(), module.IsOn("tokenauth")));
     }

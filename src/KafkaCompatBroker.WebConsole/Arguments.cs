@@ -17,8 +17,7 @@ internal sealed class Arguments(JsonObject given)
         JsonDocumentOptions strict = new() { AllowDuplicateProperties = false };
         JsonObject given = request.Body.IsEmpty ? []
             : Read("The body", () => JsonNode.Parse(request.Body.Span, documentOptions: strict)?.AsObject() ?? []);
-        foreach ((string name, string value) in request.Query)
-            given[name] = value;
+        foreach ((string name, string value) in request.Query) given[name] = value;
         return new(given);
     }
 

@@ -102,7 +102,10 @@ internal sealed class ConsoleRoutes(IConsoleNode node) : IDisposable
         }
 
         if (!ApiCalls.Changes.TryGetValue(name, out ApiCall? change))
+        {
             throw new RefusedCallException(HttpStatusCode.NotFound, "There is no such call.");
+        }
+
         if (!mayChange) throw RefusedCallException.Forbidden($"This console is read-only ({ConsoleConfig.ModeProperty}).");
         if (request.Method != "POST") throw new RefusedCallException(HttpStatusCode.MethodNotAllowed, "A change needs POST.");
         Arguments given = Arguments.Of(request);

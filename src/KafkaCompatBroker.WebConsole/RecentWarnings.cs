@@ -41,7 +41,10 @@ internal sealed class RecentWarnings(ILoggerFactory inner, TimeProvider time) : 
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             if (logLevel >= LogLevel.Warning)
+            {
                 warnings.Remember(logLevel, formatter(state, exception) + (exception is null ? "" : $": {exception.Message}"));
+            }
+
             inner.Log(logLevel, eventId, state, exception, formatter);
         }
     }

@@ -161,7 +161,9 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
         foreach (CreateTopicsResponse.CreatableTopicResult topic in response.Topics)
         {
             if (topic.ErrorCode != ErrorCode.None && !(mayExist && topic.ErrorCode == ErrorCode.TopicAlreadyExists))
+            {
                 throw new KafkaBrokerException($"Topic {topic.Name}: {topic.ErrorMessage ?? topic.ErrorCode.ToString()}");
+            }
         }
     }
 

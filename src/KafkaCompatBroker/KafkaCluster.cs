@@ -30,7 +30,9 @@ public sealed class KafkaCluster : IAsyncDisposable, IDisposable
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nodes);
         options ??= new KafkaBrokerOptions();
         if (options.DataDirectory is not null)
+        {
             throw new ArgumentException("A cluster keeps its data in temporary directories.", nameof(options));
+        }
 
         string clusterId = RandomId.Next().ToString();
         (IReadOnlyList<Dictionary<string, string>> properties, string voters) = NodeSetup.Quorum(nodes, options);

@@ -33,7 +33,9 @@ internal sealed class LocalNode : IAsyncDisposable
             ["log.dirs"] = dataDirectory ?? Path.Combine(Directory, "data"),
         };
         foreach ((string key, string value) in properties)
+        {
             _properties[key] = value.Replace("{directory}", Directory, StringComparison.Ordinal);
+        }
     }
 
     public string Directory { get; }

@@ -47,8 +47,7 @@ internal static class NodeSetup
         properties["share.coordinator.state.topic.replication.factor"] = replicationFactor;
         properties["share.coordinator.state.topic.min.isr"] = inSync;
         properties["group.initial.rebalance.delay.ms"] = "0";
-        foreach ((string key, string value) in options.Properties)
-            properties[key] = value;
+        foreach ((string key, string value) in options.Properties) properties[key] = value;
         return properties;
     }
 

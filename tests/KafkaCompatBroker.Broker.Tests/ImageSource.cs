@@ -25,8 +25,7 @@ internal sealed class ImageSource
     public void Publish(params IMessage[] records)
     {
         MetadataDelta delta = new(Publisher.Image);
-        foreach (IMessage record in records)
-            delta.Apply(record);
+        foreach (IMessage record in records) delta.Apply(record);
         Publisher.Publish(delta.ToImage(++_offset, 1), delta.Changes);
     }
 }

@@ -61,8 +61,7 @@ public sealed class ClientMetricsTests
     {
         List<PushedValue> push =
             [.. Enumerable.Range(0, values).Select(static index => new PushedValue(Name, [new("k", $"{index,255}")], 1, false, false))];
-        for (int client = 0; client < clients; client++)
-            _metrics.Take(NewClient(), IntervalMs, push);
+        for (int client = 0; client < clients; client++) _metrics.Take(NewClient(), IntervalMs, push);
         Assert.Equal([kept, clients - kept], (await ReadAsync())[..2]);
     }
 

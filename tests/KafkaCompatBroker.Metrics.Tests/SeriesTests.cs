@@ -138,12 +138,13 @@ public sealed class SeriesTests
         listener.InstrumentPublished = static (instrument, listening) =>
         {
             if (instrument is { Name: "kafka.consumer_group.lag", Meter.Name: "KafkaCompatBroker" })
+            {
                 listening.EnableMeasurementEvents(instrument);
+            }
         };
         listener.SetMeasurementEventCallback<double>((_, value, tags, _) =>
         {
-            if (tags.ToArray().Contains(new("group", "on-the-meter")))
-                lags.Add(value);
+            if (tags.ToArray().Contains(new("group", "on-the-meter"))) lags.Add(value);
         });
         listener.Start();
 
@@ -176,7 +177,9 @@ public sealed class SeriesTests
         Assert.Equal("""["kafka.log:name=Size,partition=2,topic=orders,type=Log"]""", ValueOf(2));
         Assert.Matches("""999thPercentile":\d+\.\d+,"Count":1}""", ValueOf(3));
         foreach (string nonsense in (string[])["{", "[1]", """{"type":7}""", """{"type":"read","mbean":"no name"}"""])
+        {
             Assert.Equal(400, (int)JsonNode.Parse(await node.HttpRequestAsync("/jolokia", nonsense))!["status"]!);
+        }
 
         string ValueOf(int index) => responses[index]!["value"]!.ToJsonString();
     }

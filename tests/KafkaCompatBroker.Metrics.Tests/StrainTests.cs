@@ -37,8 +37,7 @@ public sealed class StrainTests
             await consumer.SendAsync(
                 new FetchRequest { MaxWaitMs = 600_000, MinBytes = 1, Topics = [new() { Topic = "orders", Partitions = [new()] }] }, 11);
             await reader.ConnectAsync(node.Server.HttpEndpoint!);
-            for (int page = 0; page < 30; page++)
-                await reader.SendAsync("GET /metrics HTTP/1.1\r\n\r\n"u8.ToArray());
+            for (int page = 0; page < 30; page++) await reader.SendAsync("GET /metrics HTTP/1.1\r\n\r\n"u8.ToArray());
             await UntilAsync(() => node.ScrapeAsync(), static all => (all[Stalled], all[WatchedNode.Waiting("Fetch")]) == (1, 1));
         }
 

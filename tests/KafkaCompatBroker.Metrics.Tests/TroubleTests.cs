@@ -17,8 +17,7 @@ public sealed class TroubleTests
         string endpoint = $"127.0.0.1:{Ports.Next()}";
         await using TestBroker node = await TestBroker.StartAsync(new Dictionary<string, string> { ["http.listener"] = endpoint }, _log);
         await node.CreateTopicAsync("orders", 3, ("segment.bytes", "1048576"), ("retention.ms", "-1"));
-        for (int segment = 0; segment < 2; segment++)
-            await node.AppendAsync("orders", Batches.Of(new string('x', 600_000)));
+        for (int segment = 0; segment < 2; segment++) await node.AppendAsync("orders", Batches.Of(new string('x', 600_000)));
         await node.RestartAsync();
         await node.Server.KillAsync();
         string log = Assert.Single(Directory.GetDirectories(node.Directory, "orders-0", SearchOption.AllDirectories));

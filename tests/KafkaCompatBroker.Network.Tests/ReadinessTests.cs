@@ -13,7 +13,10 @@ public sealed class ReadinessTests
         {
             // The first frames may be read by the thread that accepted the connection.
             if (Thread.CurrentThread.Name?.StartsWith("network", StringComparison.Ordinal) != true)
+            {
                 return TestServer.Echo(connection, frame);
+            }
+
             held.Set();
             return released.Wait(TimeSpan.FromMinutes(1)) && TestServer.Echo(connection, frame);
         });

@@ -46,7 +46,10 @@ public sealed class LeaderTests
     {
         var node = Elect();
         for (ulong i = 1; i <= 10_100; i++)
+        {
             Step(node, Fetch(new ReplicaKey(9, new DirectoryId(9, i)), new LogPosition(3, 2)) with { WaitMs = 0 });
+        }
+
         Assert.Equal(10_000, node.Describe(0).Observers.Count);
     }
 
@@ -123,7 +126,10 @@ public sealed class LeaderTests
         {
             var responses = Step(node, message);
             if (message is not RaftResponse)
+            {
                 Assert.NotEqual(RaftError.None, Assert.IsAssignableFrom<RaftResponse>(Assert.Single(responses)).Error);
+            }
+
             Assert.Equal((RoleKind.Leader, 2), (node.Role, node.Epoch));
         }
     }

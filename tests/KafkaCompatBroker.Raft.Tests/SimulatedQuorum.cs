@@ -129,7 +129,10 @@ internal sealed class SimulatedQuorum
     {
         var nextMs = _wire.TryPeek(out _, out var due) ? due.DueMs : long.MaxValue;
         foreach (var node in _nodes.Values)
+        {
             if (node is { Node: { } running, Held: null }) nextMs = Math.Min(nextMs, Math.Max(NowMs, running.DeadlineMs));
+        }
+
         return nextMs;
     }
 
@@ -144,7 +147,10 @@ internal sealed class SimulatedQuorum
         {
             // The shell of the new voter responds to this request.
             if (_nodes[ask.Destination].Node is not null)
+            {
                 Post([new KRaftVersionResponse(ask.CorrelationId, ask.Destination, ask.Source, RaftError.None, 0, 1)]);
+            }
+
             return;
         }
         if (!_nodes.TryGetValue(message.Destination, out var node) || node.Node is null

@@ -51,7 +51,10 @@ public sealed class VoterTests
         var node = Start(new QuorumStateRecord(1, -1, null));
         node.Tick(5_000);
         foreach (var request in Carry(node).OfType<RaftVoteRequest>().Where(request => request.PreVote))
+        {
             node.Step(new RaftVoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, 1, -1, true), 5_000);
+        }
+
         Assert.Equal((RoleKind.Candidate, 2), (node.Role, node.Epoch));
         Assert.False(Vote(node, NewVoteRequest(3, 2), 5_000));
         Assert.True(Vote(node, NewVoteRequest(3, 3), 5_000));
@@ -67,10 +70,16 @@ public sealed class VoterTests
             node.Tick(nowMs);
             Assert.Equal(RoleKind.Prospective, node.Role);
             foreach (var request in Carry(node).OfType<RaftVoteRequest>().Where(request => request is { PreVote: true, Destination: 2 }))
+            {
                 node.Step(new RaftVoteResponse(request.CorrelationId, 2, 1, RaftError.None, node.Epoch, -1, true), nowMs);
+            }
+
             Assert.Equal(RoleKind.Candidate, node.Role);
             foreach (var request in Carry(node).OfType<RaftVoteRequest>().Where(request => request is { PreVote: false, Destination: 2 }))
+            {
                 node.Step(new RaftVoteResponse(request.CorrelationId, 2, 1, RaftError.None, node.Epoch, -1, false), nowMs);
+            }
+
             // Longer every time, so that the rivals come to stand at different times, and never longer than configured.
             var pauseMs = node.DeadlineMs - nowMs;
             var mostMs = Math.Min(1_000, 100 << contest);
@@ -85,7 +94,10 @@ public sealed class VoterTests
         var node = Start(new QuorumStateRecord(1, -1, null));
         node.Tick(5_000);
         foreach (var request in Carry(node).OfType<RaftVoteRequest>().Where(request => request is { PreVote: true, Destination: 2 }))
+        {
             node.Step(new RaftVoteResponse(request.CorrelationId, 2, 1, RaftError.None, node.Epoch, -1, false), 5_000);
+        }
+
         Assert.Equal((RoleKind.Prospective, 1), (node.Role, node.Epoch));
         Assert.InRange(node.DeadlineMs, 5_050, 5_100);
         node.Tick(node.DeadlineMs);

@@ -53,7 +53,9 @@ public sealed class TransactionHistoryTests
         for (int seed = 1; seed < 300 && !found.Contains(invariant); seed++)
         {
             if (new SimulatedCluster(seed, bug).Play() is { } problem)
+            {
                 found.Add(problem[..problem.IndexOf(':', StringComparison.Ordinal)]);
+            }
         }
 
         Assert.True(found.Contains(invariant), $"found only {string.Join(", ", found)}");

@@ -82,7 +82,10 @@ internal sealed class History
         RunUntil(Swarm.DurationMs, () => false);
         Heal();
         if (!RunUntil(NowMs + HealedMs, Workload.HasProgressed) && !_nemesis.HasLostMajority)
+        {
             throw new InvariantViolation("Liveness", $"No progress in {HealedMs} ms after everything was healed.");
+        }
+
         Judge.Ended();
     }
 

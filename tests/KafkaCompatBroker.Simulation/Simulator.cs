@@ -28,7 +28,10 @@ public static class Simulator
     public static string? FirstViolation(ulong first, ulong end, SimulationForm form, HarnessFault fault)
     {
         for (var seed = first; seed < end; seed++)
+        {
             if (Run(seed, form, fault) is { Violation: { } violation }) return $"seed {seed}: {violation}";
+        }
+
         return null;
     }
 }

@@ -50,7 +50,10 @@ internal sealed class Workload(History history, SimulatedRandom random)
     public bool HasProgressed()
     {
         foreach (var node in history.Nodes)
+        {
             if (node.PublishedHighWatermark <= _progressFrom || node.Applied < node.PublishedHighWatermark) return false;
+        }
+
         // A leader without a vote has only its own removal to commit.
         return Leaders()
             .Any(leader => leader.PublishedHighWatermark == history.Judge.Committed.EndOffset && leader.Voters.Contains(leader.Key));

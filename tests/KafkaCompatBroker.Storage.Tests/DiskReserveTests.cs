@@ -99,7 +99,9 @@ public sealed class DiskReserveTests : IDisposable
 
         int appends = 0;
         for (; appends < 1_000 && Append(log, valueBytes: 10_000).Error == ErrorCode.None; appends++)
+        {
             _freeBytes = (3 * Reserve) - log.SizeBytes;
+        }
 
         Assert.InRange(_freeBytes, Reserve, Reserve + 11_000);
         Assert.InRange(_measurements, 1, appends / 5);

@@ -23,7 +23,9 @@ public sealed class PowerLossTests : IDisposable
     {
         WriteTwoSegments(isFlushed);
         using (FileStream first = File.OpenWrite(Path.Combine(LogPath, SegmentName.Of(0, SegmentName.LogSuffix))))
+        {
             first.SetLength(BatchBytes);
+        }
 
         using TestLog reopened = TestLog.Open(_home.Path);
 

@@ -57,7 +57,10 @@ public class RunRecordTests
                 break;
             case "the files of a log are gone":
                 foreach (string file in Directory.GetFiles(log).Where(static file => !file.EndsWith(".metadata", StringComparison.Ordinal)))
+                {
                     File.Delete(file);
+                }
+
                 break;
             case "a log is gone":
                 Directory.Delete(log, recursive: true);

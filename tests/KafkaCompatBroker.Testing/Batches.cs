@@ -21,8 +21,7 @@ public static class Batches
     public static byte[] Build(RecordBatchOptions options, params string[] values)
     {
         RecordBatchBuilder builder = new(options);
-        for (int i = 0; i < values.Length; i++)
-            builder.Append(TimestampMs + i, null, Encoding.UTF8.GetBytes(values[i]));
+        for (int i = 0; i < values.Length; i++) builder.Append(TimestampMs + i, null, Encoding.UTF8.GetBytes(values[i]));
         return builder.Build();
     }
 }

@@ -23,7 +23,9 @@ public sealed class EventCounts(ILoggerFactory inner) : ILoggerFactory
         foreach (((string category, EventId id), int count) in _counts)
         {
             if (count > LinesMax)
+            {
                 throw new InvalidOperationException($"{category} logged {id.Name} {count} times: something does not come to rest.");
+            }
         }
     }
 

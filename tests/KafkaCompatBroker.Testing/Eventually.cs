@@ -51,7 +51,10 @@ public static class Eventually
             T seen = await poll();
             if (isExpected(seen)) return seen;
             if (Stopwatch.GetElapsedTime(started) > WaitTimeout)
+            {
                 throw new TimeoutException($"Gave up after {WaitTimeout.TotalSeconds} s: {describe?.Invoke(seen) ?? seen?.ToString()}");
+            }
+
             await Task.Delay(pauseMs);
         }
     }

@@ -25,7 +25,9 @@ public sealed partial class PowerCutDisk : IDisposable
         Directory = System.IO.Directory.CreateTempSubdirectory("power-cut-").FullName;
         using (FileStream file = File.OpenWrite(_image)) file.SetLength(64L * 1024 * 1024);
         if (Run("mkfs.ext4", "-q", _image) != 0 || Run("mount", "-o", "loop", _image, Directory) != 0)
+        {
             throw new InvalidOperationException("There is no loop device.");
+        }
     }
 
     /// <summary>The reason why such a disk is not available here, or null.</summary>

@@ -51,8 +51,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (TestBroker broker in _brokers)
-            await broker.DisposeAsync();
+        foreach (TestBroker broker in _brokers) await broker.DisposeAsync();
         await Controller.DisposeAsync();
     }
 }

@@ -12,8 +12,7 @@ internal static class Client
     {
         using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(
             new ProducerConfig { BootstrapServers = servers, Acks = Acks.All }).Build();
-        foreach (string value in values)
-            await producer.ProduceAsync(topic, new Message<Null, string> { Value = value });
+        foreach (string value in values) await producer.ProduceAsync(topic, new Message<Null, string> { Value = value });
     }
 
     /// <summary>Reads from the beginning, in a group of its own.</summary>
@@ -24,8 +23,7 @@ internal static class Client
         consumer.Subscribe(topic);
         StringBuilder values = new();
         using CancellationTokenSource deadline = new(ReadTimeMax);
-        while (count-- > 0)
-            values.Append(consumer.Consume(deadline.Token).Message.Value);
+        while (count-- > 0) values.Append(consumer.Consume(deadline.Token).Message.Value);
         consumer.Close();
         return values.ToString();
     }

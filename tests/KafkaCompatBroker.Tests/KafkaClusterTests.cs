@@ -62,7 +62,9 @@ public sealed class KafkaClusterTests
     {
         using CancellationTokenSource deadline = new(TimeSpan.FromMinutes(1));
         while (Partitions(witness).Count(partition => partition.InSyncReplicas.Order().SequenceEqual(nodes)) < 3)
+        {
             await Task.Delay(200, deadline.Token);
+        }
     }
 
     // A new client each time: one that knows the cluster may send its request to the unresponsive node.

@@ -65,6 +65,24 @@ public sealed partial class StyleTests
             && (property.AccessorList?.Accessors.Any(SyntaxKind.SetAccessorDeclaration) ?? false)
         select $"{file.At(property)}: {property.Identifier}");
 
+    /// <summary>The rule for braces in .editorconfig covers bodies of several lines; it has no setting for the rest.</summary>
+    [Fact]
+    public void A_body_on_a_line_of_its_own_has_braces() => Assert.Empty(
+        from file in Repository.Sources
+        from body in file.Nodes<StatementSyntax>()
+        where body is not BlockSyntax
+            && body.Parent is IfStatementSyntax or ElseClauseSyntax or CommonForEachStatementSyntax or ForStatementSyntax
+                or WhileStatementSyntax or LockStatementSyntax
+        where body.GetFirstToken().GetPreviousToken().TrailingTrivia.Any(SyntaxKind.EndOfLineTrivia)
+        select file.At(body));
+
+    [Fact]
+    public void No_lambda_parameter_is_called_one() => Assert.Empty(
+        from file in Repository.Sources
+        from lambda in file.Nodes<SimpleLambdaExpressionSyntax>()
+        where lambda.Parameter.Identifier.Text == "one"
+        select file.At(lambda));
+
     [Fact]
     public void Regions_are_not_used() => Assert.Empty(
         Repository.Sources.Where(file => file.Syntax.DescendantTrivia().Any(trivia => trivia.IsKind(SyntaxKind.RegionDirectiveTrivia)))

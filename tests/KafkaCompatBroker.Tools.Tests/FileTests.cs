@@ -81,7 +81,10 @@ public sealed class FileTests(ToolCluster cluster) : IDisposable
         Assert.DoesNotContain("unmatched", await VerifyAsync());
         string log = Path.Combine(cluster.Nodes.Brokers[1].Directory, "data", $"{topic}-0", $"{0:D20}.log");
         using (var file = File.OpenHandle(log, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+        {
             RandomAccess.Write(file, "flaw"u8, ChecksumPosition);
+        }
+
         Assert.Contains($"partition {topic}-0 has unmatched checksum at offset 0", await VerifyAsync());
 
         async Task<string> VerifyAsync()

@@ -39,7 +39,10 @@ internal sealed class Browser(TestBroker broker, SocketsHttpHandler? handler = n
     {
         List<string> values = [];
         for (JsonNode? step = null; step is null || (long)step["left"]! > 0; values.AddRange(ValuesOf(step)))
+        {
             step = await CallAsync("records", new { topic, from, text, at, cursor = step?["cursor"] });
+        }
+
         return values;
     }
 

@@ -56,8 +56,7 @@ public sealed class ConsoleAccessTests
         await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(("console.mode", mode)));
         using Browser browser = new(broker);
         Assert.Equal(reading, await browser.StatusAsync("overview"));
-        foreach (string change in ApiCalls.Changes.Keys)
-            Assert.Equal(changing, await browser.StatusAsync(change));
+        foreach (string change in ApiCalls.Changes.Keys) Assert.Equal(changing, await browser.StatusAsync(change));
     }
 
     [Fact]
@@ -67,8 +66,7 @@ public sealed class ConsoleAccessTests
         using Browser ann = new(broker), root = new(broker);
         Assert.Equal(200, await root.LogInAsync("root"));
         Assert.Equal(401, await ann.LogInAsync("ann", "wrong"));
-        foreach (string call in ApiCalls.Queries.Keys.Concat(ApiCalls.Changes.Keys))
-            Assert.Equal(401, await ann.StatusAsync(call));
+        foreach (string call in ApiCalls.Queries.Keys.Concat(ApiCalls.Changes.Keys)) Assert.Equal(401, await ann.StatusAsync(call));
 
         foreach (string topic in (string[])["orders", "wages"])
         {
@@ -83,7 +81,10 @@ public sealed class ConsoleAccessTests
         Assert.Equal(["a"], await ann.ReadAsync("orders"));
         Assert.Equal(403, await ann.SendAsync("orders", "b"));
         foreach (string call in (string[])["records", "topic", "topics/delete", "acls", "acls/check", "users", "quotas", "clients"])
+        {
             Assert.Equal((call, 403), (call, await ann.StatusAsync(call, new { topic = "wages" })));
+        }
+
         Assert.Equal(403, await ann.StatusAsync("clients/metrics"));
         Assert.Null((await ann.CallAsync("overview"))["warnings"]);
         Assert.Contains("Failed authentication with", $"{(await root.CallAsync("overview"))["warnings"]}", StringComparison.Ordinal);
@@ -247,7 +248,9 @@ public sealed class ConsoleAccessTests
         Assert.Contains("orders", await http.GetStringAsync($"http://127.0.0.1:{sharing.Port}/metrics"), StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync($"http://127.0.0.1:{sharing.Port}/console/api/topics")).StatusCode);
         foreach (int port in (int[])[usual.Port, sharing.Server.Endpoints["CLIENTS"].Port, sharing.Server.Endpoints["CONTROLLER"].Port])
+        {
             await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync($"http://127.0.0.1:{port}/health/live"));
+        }
     }
 
     [Fact]

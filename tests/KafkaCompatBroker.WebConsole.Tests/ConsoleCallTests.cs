@@ -65,8 +65,7 @@ public sealed class ConsoleCallTests : IAsyncLifetime
     [InlineData("newest")]
     public async Task A_search_that_meets_its_quota_keeps_how_far_it_came(string from)
     {
-        for (int sent = 0; sent < 120; sent++)
-            await _visitor.SendAsync("orders", new string('x', 10_000));
+        for (int sent = 0; sent < 120; sent++) await _visitor.SendAsync("orders", new string('x', 10_000));
         // A rate is taken over ten seconds, so that some 1,000,000 bytes pass.
         await _visitor.CallAsync("quotas/set", new { entity = new[] { new { type = "user" } }, key = "consumer_byte_rate", value = 1e5 });
         Assert.InRange((int)(await _visitor.CallAsync("records", new { topic = "orders", from, text = "y" }))["left"]!, 1, 119);
@@ -121,7 +120,10 @@ public sealed class ConsoleCallTests : IAsyncLifetime
         Assert.InRange((long)row["lagMs"]!, 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - Batches.TimestampMs);
         (string, long, int)[] plans = [("start", 0, 100), ("end", 0, 0), ("offset", 1, 97), ("shift", -1, 43), ("shift", long.MaxValue, 0)];
         foreach ((string to, long at, int lag) in plans)
+        {
             Assert.Equal((to, lag), (to, (await PlanAsync(to, at)).AsArray().Sum(static node => (int)node!["lag"]!)));
+        }
+
         await _visitor.CallAsync("groups/delete", new { group });
         Assert.Empty(await _visitor.ListAsync("groups", "name"));
 
@@ -159,7 +161,9 @@ public sealed class ConsoleCallTests : IAsyncLifetime
             .OrderBy(name => name == "topics/delete"))
         {
             foreach (string body in bodies)
+            {
                 Assert.True((await _visitor.PostAsync(call, body)).Status < 500, $"{call} {body[..Math.Min(body.Length, 80)]}");
+            }
         }
     }
 

@@ -107,7 +107,10 @@ public sealed class BrokerWatch(
     {
         ProbeResult response = ProbeResult.Silent;
         for (int attempt = 0; attempt < FirstProbesMax && response == ProbeResult.Silent; attempt++)
+        {
             response = await TcpProbe.ProbeAsync(port).ConfigureAwait(false);
+        }
+
         return response == ProbeResult.Open;
     }
 
@@ -132,7 +135,9 @@ public sealed class BrokerWatch(
 
         // A new leader is active only when it has applied all of the log, however long that takes.
         while (!controller.IsActive && endpoints.LeaderId == nodeId && IsSuspect(watched))
+        {
             await Task.Delay(FirstPause, time).ConfigureAwait(false);
+        }
 
         RetryPause pause = new(FirstPause, LongestPause);
         for (int attempt = 0; attempt < ProbesMax && IsSuspect(watched); attempt++)
@@ -145,7 +150,9 @@ public sealed class BrokerWatch(
     private bool IsSuspect(Watched watched)
     {
         lock (_lock)
+        {
             return _isWatching && watched.Closed.IsCancellationRequested && _watched.GetValueOrDefault(watched.Broker.Id) == watched;
+        }
     }
 
     private async Task FenceAsync(Watched watched)

@@ -38,12 +38,14 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
         {
             TimeSpan left = timeout - time.GetElapsedTime(startedTicks);
             if (left <= TimeSpan.Zero)
+            {
                 throw new TimeoutException(last?.Message ?? $"{TRequest.ApiKey}: the active controller is not known", last);
+            }
+
             Task change = endpoints.LeaderChange;
             try
             {
-                if (here is not null && endpoints.LeaderId == nodeId)
-                    return await here().WaitAsync(token).ConfigureAwait(false);
+                if (here is not null && endpoints.LeaderId == nodeId) return await here().WaitAsync(token).ConfigureAwait(false);
                 if (Connection() is { } connection)
                 {
                     Task<TResponse> call = connection.CallAsync<TRequest, TResponse>(request(), left);

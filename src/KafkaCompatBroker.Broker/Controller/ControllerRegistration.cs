@@ -50,7 +50,9 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
         try
         {
             while (await TryAsync(request, token).ConfigureAwait(false) is { } pause)
+            {
                 await Task.Delay(pause, time, token).ConfigureAwait(false);
+            }
         }
         catch (OperationCanceledException)
         {

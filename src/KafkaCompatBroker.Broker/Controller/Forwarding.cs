@@ -37,7 +37,10 @@ public static class Forwarding
             client.Session.Closed).ConfigureAwait(false);
         if (localResponse is not null) return localResponse;
         if (answer.ErrorCode != ErrorCode.None || answer.ResponseData is not { } response)
+        {
             throw new CloseConnectionException($"the controller responded with {answer.ErrorCode}");
+        }
+
         return ForwardedRequest.Decode<TResponse>(response, client);
 
         async Task<EnvelopeResponse> HereAsync()

@@ -33,7 +33,10 @@ internal sealed class PeriodicControllerTasks
         }
 
         if (values.Boolean("auto.leader.rebalance.enable"))
+        {
             Add(values.Long("leader.imbalance.check.interval.seconds") * 1000, static (active, _) => active.BalanceLeaders(ElectionsMax));
+        }
+
         Add(values.Long("delegation.token.expiry.check.interval.ms"), static (active, nowMs) => active.RemoveExpiredTokens(nowMs));
         Add(values.Long("unclean.leader.election.interval.ms"), static (active, _) => active.ElectUncleanLeaders(ElectionsMax));
 

@@ -97,7 +97,9 @@ public sealed class TopicCreation(
         finally
         {
             lock (_gate)
+            {
                 foreach (CreateTopicsRequest.CreatableTopic topic in topics) _inFlight.Remove(topic.Name);
+            }
         }
     }
 

@@ -26,8 +26,7 @@ internal sealed class CommitQueue(Action<ShardStep> runEffects)
     /// <summary>Runs the effects of every committed step and sends its responses.</summary>
     public void Committed(long highWatermark)
     {
-        while (!IsEmpty && FirstEndOffset <= highWatermark)
-            Release((_overdue.Count > 0 ? _overdue : _entries).Dequeue().Step);
+        while (!IsEmpty && FirstEndOffset <= highWatermark) Release((_overdue.Count > 0 ? _overdue : _entries).Dequeue().Step);
     }
 
     /// <summary>Runs a step's effects and sends its responses. A request that already got an error gets no second response.</summary>
@@ -35,8 +34,7 @@ internal sealed class CommitQueue(Action<ShardStep> runEffects)
     {
         runEffects(step);
         // Indexed, to avoid allocating an enumerator for each heartbeat.
-        for (int index = 0; index < step.Replies.Count; index++)
-            ((IWaitingReply)step.Replies[index]).Send();
+        for (int index = 0; index < step.Replies.Count; index++) ((IWaitingReply)step.Replies[index]).Send();
     }
 
     /// <summary>Fails the requests that have timed out. Their records stay in the log and may still be committed.</summary>
@@ -45,8 +43,7 @@ internal sealed class CommitQueue(Action<ShardStep> runEffects)
         while (DeadlineMs <= nowMs)
         {
             Entry entry = _entries.Dequeue();
-            if (entry.Step.Effects.Count > 0)
-                _overdue.Enqueue(entry);
+            if (entry.Step.Effects.Count > 0) _overdue.Enqueue(entry);
             Fail(entry.Step, CoordinatorErrors.Of(ErrorCode.RequestTimedOut));
         }
     }
@@ -55,15 +52,13 @@ internal sealed class CommitQueue(Action<ShardStep> runEffects)
     public void FailAll(ErrorCode error)
     {
         _overdue.Clear();
-        while (_entries.TryDequeue(out Entry entry))
-            Fail(entry.Step, error);
+        while (_entries.TryDequeue(out Entry entry)) Fail(entry.Step, error);
     }
 
     /// <summary>Replaces every response of a step with an error.</summary>
     public static void Fail(ShardStep step, ErrorCode error)
     {
-        foreach (Reply reply in step.Replies)
-            ((IWaitingReply)reply).Fail(error);
+        foreach (Reply reply in step.Replies) ((IWaitingReply)reply).Fail(error);
     }
 
     private readonly record struct Entry(ShardStep Step, long EndOffset, long DeadlineMs);

@@ -30,8 +30,7 @@ internal sealed class CommittedReads<TShard>(ShardContext<TShard> context, Parti
     private TShard UpToDate(MetadataImage image)
     {
         long highWatermark = partition.HighWatermark;
-        if (_shard is not null && _highWatermark == highWatermark)
-            return _shard;
+        if (_shard is not null && _highWatermark == highWatermark) return _shard;
 
         TShard shard = context.Create(index, leaderEpoch);
         new ShardLoader(partition.Log, context.Options.Log, shard, context.Options.LoadBufferBytes).Load(static () => false, highWatermark);

@@ -99,8 +99,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
     {
         Assigned assigned = _assigned;
         _assigned = new(Uuid.Zero, []);
-        foreach (ShardHost<TShard> host in assigned.Hosts)
-            host.Stop();
+        foreach (ShardHost<TShard> host in assigned.Hosts) host.Stop();
     }
 
     public void Dispose() => _loads.Dispose();
@@ -108,17 +107,13 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
     private void Apply(MetadataImage before, MetadataImage after, MetadataChanges changes)
     {
         Uuid topicId = _assigned.TopicId;
-        if (changes.DeletedTopics.ContainsKey(topicId))
-            Stop();
-        if (after.Topic(_options.Topic) is { } topic && changes.ChangedTopics.Contains(topic.Id))
-            Assign(after);
-        if (!AffectsShards(changes))
-            return;
+        if (changes.DeletedTopics.ContainsKey(topicId)) Stop();
+        if (after.Topic(_options.Topic) is { } topic && changes.ChangedTopics.Contains(topic.Id)) Assign(after);
+        if (!AffectsShards(changes)) return;
 
         foreach (ShardHost<TShard> host in _assigned.Hosts)
         {
-            if (host.IsLed)
-                host.MetadataChanged(after, changes);
+            if (host.IsLed) host.MetadataChanged(after, changes);
         }
     }
 
@@ -131,8 +126,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
 
     private void Assign(MetadataImage image)
     {
-        if (image.Topic(_options.Topic) is not { } topic)
-            return;
+        if (image.Topic(_options.Topic) is not { } topic) return;
 
         ImmutableArray<ShardHost<TShard>> known = _assigned.TopicId == topic.Id ? _assigned.Hosts : [];
         ImmutableArray<ShardHost<TShard>> hosts =
@@ -143,9 +137,13 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
             PartitionImage partition = topic.Partitions[index];
             _partitions.Find(topic.Id, index, out Partition? replica);
             if (partition.Leader == _options.BrokerId && replica is not null)
+            {
                 hosts[index].Elect(replica, partition.LeaderEpoch, image);
+            }
             else
+            {
                 hosts[index].Resign(partition.LeaderEpoch);
+            }
         }
 
         _assigned = new(topic.Id, hosts);

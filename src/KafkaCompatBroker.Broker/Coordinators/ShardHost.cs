@@ -65,8 +65,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
         where TResponse : class
     {
         ValueTask<ShardResult<TResponse>> pending = ExecuteAsync(query);
-        if (pending.IsCompleted)
-            return await pending.ConfigureAwait(false);
+        if (pending.IsCompleted) return await pending.ConfigureAwait(false);
 
         Task<ShardResult<TResponse>> response = pending.AsTask();
         Task first = await Task.WhenAny(response, Task.Delay(ReadCommitTimeout, _context.Time)).ConfigureAwait(false);
@@ -83,9 +82,13 @@ internal sealed class ShardHost<TShard> : TimerEntry
         Post(() =>
         {
             if (_term is { } term)
+            {
                 term.WriteMarker(marker, reply);
+            }
             else
+            {
                 reply.Fail(_unavailableError);
+            }
         });
         return (await reply.Completion.ConfigureAwait(false)).Error;
     }
@@ -106,8 +109,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
         void Begin()
         {
             if (image.Offset >= _image.Offset) _image = image;
-            if (leaderEpoch <= _leaderEpoch)
-                return;
+            if (leaderEpoch <= _leaderEpoch) return;
 
             _leaderEpoch = leaderEpoch;
             // A broker that remains the leader still has the same log.
@@ -152,12 +154,15 @@ internal sealed class ShardHost<TShard> : TimerEntry
     private void Settle()
     {
         // If a step set a deadline that is already due, handle it before the next request.
-        if (_term is { IsAheadOfLog: false } term && term.DeadlineMs <= _context.Timers.NowMs)
-            term.Tick();
+        if (_term is { IsAheadOfLog: false } term && term.DeadlineMs <= _context.Timers.NowMs) term.Tick();
         if (_term is { IsAheadOfLog: true })
+        {
             Drop();
+        }
         else
+        {
             Arm();
+        }
     }
 
     private void Tick()
@@ -178,8 +183,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
     private void Arm()
     {
         long dueMs = Math.Min(_reloadAtMs, _term?.DeadlineMs ?? long.MaxValue);
-        if (dueMs >= _armedMs)
-            return;
+        if (dueMs >= _armedMs) return;
 
         _context.Timers.Cancel(this);
         _context.Timers.Add(this, Math.Max(dueMs - _context.Timers.NowMs, 1));
@@ -211,8 +215,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
             long startedMs = _context.Timers.NowMs;
             TShard shard = _context.Create(_index, leaderEpoch);
             ShardLoader loader = new(partition.Log, _context.Options.Log, shard, _context.Options.LoadBufferBytes);
-            if (!loader.Load(() => _loading != loading))
-                return null;
+            if (!loader.Load(() => _loading != loading)) return null;
 
             if (loader.SizeBytes > 0)
             {
@@ -231,8 +234,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
 
     private void Loaded(Task<TShard?> loaded, Partition partition, object loading)
     {
-        if (_loading != loading)
-            return;
+        if (_loading != loading) return;
 
         _loading = null;
         if (loaded.Exception?.InnerException is InvalidDataException)
@@ -310,9 +312,13 @@ internal sealed class ShardHost<TShard> : TimerEntry
         public void Run()
         {
             if (host._term is { } term)
+            {
                 term.Execute(command, this);
+            }
             else
+            {
                 Fail(host._unavailableError);
+            }
         }
     }
 }

@@ -31,22 +31,25 @@ internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordi
         long offset = log.LogStartOffset;
         while (offset < Math.Min(endOffset, log.LogEndOffset))
         {
-            if (isCancelled())
-                return false;
+            if (isCancelled()) return false;
 
             LogSlice slice = log.Read(offset, bufferBytes, endOffset, atLeastOneBatch: true);
             using (slice.Lease)
             {
-                if (slice.Status == ReadStatus.Corrupt)
-                    throw new InvalidDataException($"The log is damaged at offset {offset}.");
-                if (slice.Status == ReadStatus.Failed)
-                    throw new IOException($"The log cannot be read at offset {offset}.");
+                if (slice.Status == ReadStatus.Corrupt) throw new InvalidDataException($"The log is damaged at offset {offset}.");
+                if (slice.Status == ReadStatus.Failed) throw new IOException($"The log cannot be read at offset {offset}.");
                 if (slice.Status == ReadStatus.OutOfRange && log.LogStartOffset > offset)
+                {
                     offset = log.LogStartOffset;
+                }
                 else if (slice.Memory.IsEmpty)
+                {
                     return true;
+                }
                 else
+                {
                     offset = Apply(slice.Memory.Span, offset);
+                }
             }
         }
 
@@ -61,12 +64,19 @@ internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordi
         {
             RecordBatchStatus status = RecordBatchView.TryRead(bytes, out RecordBatchView batch);
             if (status != RecordBatchStatus.Ok || !batch.IsCrcValid())
+            {
                 throw new RecordFormatException($"The batch at offset {next} is damaged.");
+            }
 
             if (batch.IsControl)
+            {
                 ApplyControl(batch);
+            }
             else
+            {
                 ApplyRecords(batch, offset);
+            }
+
             next = batch.NextOffset;
             bytes = bytes[batch.SizeInBytes..];
         }
@@ -81,7 +91,9 @@ internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordi
         {
             ControlRecordType type = ControlRecords.ReadType(reader.Current);
             if (type is ControlRecordType.Commit or ControlRecordType.Abort)
+            {
                 shard.ApplyMarker(batch.ProducerId, batch.ProducerEpoch, type == ControlRecordType.Commit);
+            }
         }
     }
 
@@ -93,8 +105,7 @@ internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordi
         while (reader.MoveNext())
         {
             RecordView record = reader.Current;
-            if (record.Offset < firstOffset)
-                continue;
+            if (record.Offset < firstOffset) continue;
 
             if (TryDecode(record, out CoordinatorRecord decoded))
             {
@@ -111,16 +122,14 @@ internal sealed class ShardLoader(PartitionLog log, CoordinatorLog kind, ICoordi
     private bool TryDecode(RecordView record, out CoordinatorRecord decoded)
     {
         decoded = default;
-        if (!record.HasKey)
-            return false;
+        if (!record.HasKey) return false;
 
         // Decoded messages keep slices of these bytes, so every record needs its own copy.
         byte[] bytes = new byte[record.Key.Length + record.Value.Length];
         record.Key.CopyTo(bytes);
         record.Value.CopyTo(bytes.AsSpan(record.Key.Length));
         ReadOnlyMemory<byte> key = bytes.AsMemory(0, record.Key.Length);
-        if (CoordinatorRecords.ReadKey(kind, key) is not { } keyMessage)
-            return false;
+        if (CoordinatorRecords.ReadKey(kind, key) is not { } keyMessage) return false;
 
         IMessage? value = record.HasValue
             ? CoordinatorRecords.ReadValue(kind, CoordinatorRecords.ReadType(key), bytes.AsMemory(record.Key.Length))

@@ -34,19 +34,21 @@ internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<Di
         if (mayRunHere && SlowDisk is null && Interlocked.CompareExchange(ref _count, 1, 0) == 0)
         {
             Run(work);
-            if (Interlocked.Decrement(ref _count) != 0)
-                Execute();
+            if (Interlocked.Decrement(ref _count) != 0) Execute();
             return;
         }
 
         _items.Enqueue(work);
-        if (Interlocked.Increment(ref _count) != 1)
-            return;
+        if (Interlocked.Increment(ref _count) != 1) return;
 
         if (mayRunHere)
+        {
             Execute();
+        }
         else
+        {
             ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
     }
 
     public void Execute() => Drain(isDiskThread: false);
@@ -62,11 +64,12 @@ internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<Di
             }
 
             if (!_items.TryDequeue(out IShardWork? work))
+            {
                 throw new InvalidOperationException("The mailbox counts more work items than it holds.");
+            }
 
             Run(work);
-            if (Interlocked.Decrement(ref _count) == 0)
-                return;
+            if (Interlocked.Decrement(ref _count) == 0) return;
         }
 
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);

@@ -90,8 +90,7 @@ internal sealed class ShardTerm<TShard>
         ShardStep step = Start(reply);
         IsDeciding = true;
         command(_shard, step, reply);
-        if (reply.Response is null)
-            _deferredReplies.Add(reply);
+        if (reply.Response is null) _deferredReplies.Add(reply);
         WriteStep(step, maySplit: false);
     }
 
@@ -106,8 +105,7 @@ internal sealed class ShardTerm<TShard>
     public void MetadataChanged(MetadataImage image, MetadataChanges changes)
     {
         // Changes that arrived during loading are already in the image that the shard started with.
-        if (image.Offset <= _image.Offset)
-            return;
+        if (image.Offset <= _image.Offset) return;
 
         _image = image;
         ApplyMetadataChanges(changes);
@@ -121,9 +119,13 @@ internal sealed class ShardTerm<TShard>
         _writer.LeaderEpoch = _wait.LeaderEpoch = leaderEpoch;
         _isBetweenEpochs = false;
         if (_batch is null)
+        {
             Park();
+        }
         else
+        {
             Flush();
+        }
     }
 
     /// <summary>Abandons the command or tick that threw. Only the requests that it would have completed get an error.</summary>
@@ -135,27 +137,28 @@ internal sealed class ShardTerm<TShard>
         _deferredReplies.ExceptWith(broken.Replies.Cast<IWaitingReply>());
         CommitQueue.Fail(broken, ErrorCode.UnknownServerError);
         if (currentReply is null)
+        {
             BackOff(broken);
+        }
         else
+        {
             currentReply.Fail(ErrorCode.UnknownServerError);
+        }
     }
     /// <summary>Handles the deadlines that have expired.</summary>
     public void Tick()
     {
         long nowMs = _context.Timers.NowMs;
         _commits.Expire(nowMs);
-        if (!_isBetweenEpochs && _batch?.DueMs <= nowMs && Flush() != ErrorCode.None)
-            return;
+        if (!_isBetweenEpochs && _batch?.DueMs <= nowMs && Flush() != ErrorCode.None) return;
 
-        while (_backoffUntilMs <= nowMs && _refusedChanges.TryDequeue(out MetadataChanges? changes))
-            ApplyMetadataChanges(changes);
+        while (_backoffUntilMs <= nowMs && _refusedChanges.TryDequeue(out MetadataChanges? changes)) ApplyMetadataChanges(changes);
         for (int count = 0; count < TicksAtOnceMax && _backoffUntilMs <= nowMs && _shard.DeadlineMs <= nowMs; count++)
         {
             ShardStep step = Start(currentReply: null);
             IsDeciding = true;
             _shard.Tick(step);
-            if (WriteStep(step, maySplit: true) != ErrorCode.None)
-                BackOff(step);
+            if (WriteStep(step, maySplit: true) != ErrorCode.None) BackOff(step);
         }
     }
     /// <summary>Unloads the shard and completes all waiting requests.</summary>
@@ -165,8 +168,7 @@ internal sealed class ShardTerm<TShard>
         try
         {
             _shard.Unload(step);
-            foreach (Reply reply in step.Replies)
-                ((IWaitingReply)reply).Send();
+            foreach (Reply reply in step.Replies) ((IWaitingReply)reply).Send();
         }
         finally
         {
@@ -178,14 +180,12 @@ internal sealed class ShardTerm<TShard>
     public void Abandon()
     {
         _isClosed = true;
-        if (_current is { } broken)
-            CommitQueue.Fail(broken, ErrorCode.UnknownServerError);
+        if (_current is { } broken) CommitQueue.Fail(broken, ErrorCode.UnknownServerError);
         _currentReply?.Fail(ErrorCode.UnknownServerError);
         _partition.Unpark(_wait);
         FailBatch(ErrorCode.NotCoordinator);
         _commits.FailAll(ErrorCode.NotCoordinator);
-        foreach (IWaitingReply reply in _deferredReplies)
-            reply.Fail(ErrorCode.NotCoordinator);
+        foreach (IWaitingReply reply in _deferredReplies) reply.Fail(ErrorCode.NotCoordinator);
         _deferredReplies.Clear();
     }
 
@@ -193,8 +193,7 @@ internal sealed class ShardTerm<TShard>
     {
         ShardStep step = Start(currentReply: null);
         _shard.MetadataChanged(step, _image, changes);
-        if (WriteStep(step, maySplit: true) == ErrorCode.None)
-            return;
+        if (WriteStep(step, maySplit: true) == ErrorCode.None) return;
 
         _refusedChanges.Enqueue(changes);
         _backoffUntilMs = step.NowMs + BackoffMs;
@@ -217,12 +216,10 @@ internal sealed class ShardTerm<TShard>
     private ErrorCode WriteStep(ShardStep step, bool maySplit)
     {
         IsDeciding = false;
-        if (step.Records.Count == 0 || TryGather(step))
-            return End(step, ErrorCode.None);
+        if (step.Records.Count == 0 || TryGather(step)) return End(step, ErrorCode.None);
 
         ErrorCode error = Flush();
-        if (error == ErrorCode.None)
-            error = _writer.Write(step, maySplit);
+        if (error == ErrorCode.None) error = _writer.Write(step, maySplit);
         return End(step, error != ErrorCode.None && AwaitsNewEpoch(error) && TryHold(step) ? ErrorCode.None : error);
     }
 
@@ -240,16 +237,12 @@ internal sealed class ShardTerm<TShard>
     private bool TryGather(ShardStep step)
     {
         // Transactional records need their own batch, because its header carries the producer.
-        if (step.ProducerId >= 0 || !Lingers)
-            return false;
-        if (_batch is not null && _writer.TryGather(_batch, step))
-            return true;
-        if (Flush() != ErrorCode.None || _writer.Check() != ErrorCode.None)
-            return false;
+        if (step.ProducerId >= 0 || !Lingers) return false;
+        if (_batch is not null && _writer.TryGather(_batch, step)) return true;
+        if (Flush() != ErrorCode.None || _writer.Check() != ErrorCode.None) return false;
 
         OpenBatch batch = _writer.Open(step, BatchDueMs(step));
-        if (!_writer.TryGather(batch, step))
-            return false;
+        if (!_writer.TryGather(batch, step)) return false;
         _batch = batch;
         if (_context.Options.AppendLingerMs < 0 && !_isFlushPosted)
         {
@@ -276,12 +269,10 @@ internal sealed class ShardTerm<TShard>
     /// <summary>Appends the open batch. Its steps succeed or fail together.</summary>
     private ErrorCode Flush()
     {
-        if (_batch is not { } batch)
-            return IsAheadOfLog ? ErrorCode.NotLeaderOrFollower : ErrorCode.None;
+        if (_batch is not { } batch) return IsAheadOfLog ? ErrorCode.NotLeaderOrFollower : ErrorCode.None;
 
         ErrorCode error = _writer.Append(batch);
-        if (error != ErrorCode.None && AwaitsNewEpoch(error))
-            return error;
+        if (error != ErrorCode.None && AwaitsNewEpoch(error)) return error;
         if (error != ErrorCode.None)
         {
             IsAheadOfLog = true;
@@ -292,8 +283,7 @@ internal sealed class ShardTerm<TShard>
 
         _batch = null;
         int timeoutMs = _context.Options.CommitTimeoutMs();
-        foreach (ShardStep step in batch.Steps)
-            _commits.Add(step, _writer.EndOffset, step.NowMs + timeoutMs);
+        foreach (ShardStep step in batch.Steps) _commits.Add(step, _writer.EndOffset, step.NowMs + timeoutMs);
         _commits.Committed(_writer.HighWatermark);
         Park();
         return ErrorCode.None;
@@ -303,8 +293,7 @@ internal sealed class ShardTerm<TShard>
     {
         IReadOnlyList<ShardStep> steps = _batch?.Steps ?? [];
         _batch = null;
-        foreach (ShardStep step in steps)
-            CommitQueue.Fail(step, error);
+        foreach (ShardStep step in steps) CommitQueue.Fail(step, error);
     }
 
     private ErrorCode End(ShardStep step, ErrorCode error)
@@ -313,8 +302,7 @@ internal sealed class ShardTerm<TShard>
         _currentReply = null;
         if (_deferredReplies.Count > 0)
         {
-            foreach (Reply reply in step.Replies)
-                _deferredReplies.Remove((IWaitingReply)reply);
+            foreach (Reply reply in step.Replies) _deferredReplies.Remove((IWaitingReply)reply);
         }
 
         if (error != ErrorCode.None)
@@ -345,8 +333,7 @@ internal sealed class ShardTerm<TShard>
 
     private void LogAppendFailure(ErrorCode error)
     {
-        if (_context.Timers.NowMs < _silentUntilMs)
-            return;
+        if (_context.Timers.NowMs < _silentUntilMs) return;
         _silentUntilMs = _context.Timers.NowMs + LogPauseMs;
         BrokerLog.CoordinatorWriteRefused(_context.Logger, _partition.Name, error);
     }
@@ -354,8 +341,7 @@ internal sealed class ShardTerm<TShard>
     /// <summary>Called when the high watermark has moved or this broker is no longer the leader.</summary>
     private void CommitsMoved()
     {
-        if (_isClosed)
-            return;
+        if (_isClosed) return;
 
         _isParked = false;
         TakeCommits();
@@ -365,16 +351,22 @@ internal sealed class ShardTerm<TShard>
     private void TakeCommits()
     {
         if (_wait.Result is ErrorCode.None or ErrorCode.NotEnoughReplicasAfterAppend)
+        {
             _commits.Committed(_writer.RefreshHighWatermark());
+        }
         else if (!AwaitsNewEpoch(_wait.Result))
+        {
             _commits.FailAll(CoordinatorErrors.Of(_wait.Result));
+        }
     }
 
     private void RunEffects(ShardStep step)
     {
         // Indexed, to avoid allocating an enumerator for each heartbeat.
         for (int index = 0; index < step.Effects.Count; index++)
+        {
             _context.Options.Effects(_partition.Name.Partition, _writer.LeaderEpoch, step.Effects[index]);
+        }
     }
 
     private void Park()
@@ -383,8 +375,7 @@ internal sealed class ShardTerm<TShard>
         {
             _wait.RequiredOffset = _commits.FirstEndOffset;
             _isParked = _partition.TryPark(_wait);
-            if (!_isParked)
-                TakeCommits();
+            if (!_isParked) TakeCommits();
         }
     }
 

@@ -46,8 +46,7 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
         byte[] batch = ControlRecords.EndTransactionMarker(
             marker.IsCommit, marker.ProducerId, marker.ProducerEpoch, marker.CoordinatorEpoch, wallClockMs);
         ErrorCode error = Append(batch, wallClockMs, out _, marker.TransactionVersion);
-        if (error == ErrorCode.None)
-            shard.ApplyMarker(marker.ProducerId, marker.ProducerEpoch, marker.IsCommit);
+        if (error == ErrorCode.None) shard.ApplyMarker(marker.ProducerId, marker.ProducerEpoch, marker.IsCommit);
         return error;
     }
 
@@ -63,8 +62,7 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
         (byte[] Key, byte[]? Value)[] encoded = [.. step.Records.Select(Encode)];
         long sizeMax = batch.Records.SizeInBytes
             + encoded.Sum(record => (long)record.Key.Length + (record.Value?.Length ?? 0) + RecordOverheadMax);
-        if (sizeMax > Math.Min(partition.Log.Config.MessageBytesMax, partition.Log.Config.SegmentBytes))
-            return false;
+        if (sizeMax > Math.Min(partition.Log.Config.MessageBytesMax, partition.Log.Config.SegmentBytes)) return false;
 
         for (int i = 0; i < encoded.Length; i++)
         {
@@ -100,11 +98,13 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
             return error == ErrorCode.None ? Write(step, middle, to, maySplit) : error;
         }
 
-        if (error != ErrorCode.None)
-            return error;
+        if (error != ErrorCode.None) return error;
 
         for (int i = from; i < to; i++)
+        {
             shard.Apply(step.Records[i], new RecordOrigin(offset++, step.WallClockMs, step.ProducerId, step.ProducerEpoch));
+        }
+
         return ErrorCode.None;
     }
 
@@ -122,9 +122,14 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
             IsTransactional = step.ProducerId >= 0,
         };
         if (_builder is null)
+        {
             _builder = new RecordBatchBuilder(header);
+        }
         else
+        {
             _builder.Restart(header);
+        }
+
         return _builder;
     }
 
@@ -132,10 +137,8 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
     {
         AppendOutcome outcome = partition.AppendOfCoordinator(batch, LeaderEpoch, wallClockMs, out long highWatermark, markerVersion);
         baseOffset = outcome.BaseOffset;
-        if (outcome.Error == ErrorCode.None)
-            (EndOffset, HighWatermark) = (outcome.LastOffset + 1, highWatermark);
-        if (_builder?.Capacity > SmallBufferBytes && _builder.Capacity > options.KeptBufferBytesMax())
-            _builder = null;
+        if (outcome.Error == ErrorCode.None) (EndOffset, HighWatermark) = (outcome.LastOffset + 1, highWatermark);
+        if (_builder?.Capacity > SmallBufferBytes && _builder.Capacity > options.KeptBufferBytesMax()) _builder = null;
         return outcome.Error;
     }
 }

@@ -40,7 +40,6 @@ internal class WaitingReply<TResponse> : Reply<TResponse>, IWaitingReply, IValue
 
     private void Complete(ShardResult<TResponse> response)
     {
-        if (Interlocked.Exchange(ref _isSent, 1) == 0)
-            _completion.SetResult(response);
+        if (Interlocked.Exchange(ref _isSent, 1) == 0) _completion.SetResult(response);
     }
 }

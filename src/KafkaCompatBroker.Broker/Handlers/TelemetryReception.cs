@@ -24,7 +24,10 @@ public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiv
         {
             MetadataImage image = cluster.Image;
             if (_known is not { } known || !ReferenceEquals(known.Source, image.Configs))
+            {
                 _known = known = new(image.Configs, TelemetryTerms.AreAny(image));
+            }
+
             return known.AreAny;
         }
     }
@@ -34,8 +37,7 @@ public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiv
 
     public ErrorCode Subscribe(RequestContext context, Uuid instanceId, out TelemetryTerms terms)
     {
-        lock (_lock)
-            return _clients.Subscribe(cluster.Image, ClientOf(context, instanceId), context.NowMs, out terms);
+        lock (_lock) return _clients.Subscribe(cluster.Image, ClientOf(context, instanceId), context.NowMs, out terms);
     }
 
     public async ValueTask<ErrorCode> PushAsync(RequestContext context, PushTelemetryRequest push)
@@ -45,13 +47,15 @@ public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiv
         lock (_lock)
         {
             if (_clients.Push(cluster.Image, client, push, BytesMax, context.NowMs) is not ErrorCode.None and var error)
+            {
                 return error;
+            }
+
             terms = _clients.TermsOf(client.InstanceId);
         }
 
         // Decompressing and parsing up to a megabyte must not block the thread that serves other connections.
-        if (terms.Metrics.Count > 0 && !push.Metrics.IsEmpty)
-            await Task.Run(() => Take(client, terms, push)).ConfigureAwait(false);
+        if (terms.Metrics.Count > 0 && !push.Metrics.IsEmpty) await Task.Run(() => Take(client, terms, push)).ConfigureAwait(false);
         return ErrorCode.None;
     }
 

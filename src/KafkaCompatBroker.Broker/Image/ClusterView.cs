@@ -90,7 +90,9 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
     private async Task UntilFencedAsync(int brokerId, Task givenUp)
     {
         while (!givenUp.IsCompleted && Image is var image && image.IsActive(brokerId) && !LeadsOnlyAlone(image, brokerId))
+        {
             await Task.WhenAny(publisher.AppliedAsync(image.Offset + 1), givenUp).ConfigureAwait(false);
+        }
     }
 
     // Whether the broker only leads partitions in which it is the whole ISR. It is not fenced until its session expires, so the failover is

@@ -51,7 +51,10 @@ public sealed class MetadataPublisher
         {
             if (_image.Offset >= offset) return Task.CompletedTask;
             if (!_waiting.TryGetValue(offset, out TaskCompletionSource? waiter))
+            {
                 _waiting[offset] = waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            }
+
             return waiter.Task;
         }
     }

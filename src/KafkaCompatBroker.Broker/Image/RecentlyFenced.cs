@@ -22,7 +22,9 @@ public sealed class RecentlyFenced(TimeProvider time)
     private void Begin(MetadataImage image)
     {
         foreach (BrokerImage broker in image.Brokers.Values)
+        {
             if (broker.IsFenced) _fencedAt[broker.Id] = time.GetTimestamp();
+        }
     }
 
     private void Note(MetadataImage before, MetadataImage after, MetadataChanges changes)

@@ -58,9 +58,11 @@ public sealed class BrokerLifecycle(
             }
 
             if (time.GetElapsedTime(startedTicks) >= timeout)
+            {
                 throw new BrokerStartException($"The cluster does not register broker {cluster.NodeId}: {refusal}");
-            if (refusals.ShouldLog("registration", refusal))
-                BrokerLog.RegistrationDelayed(logger, cluster.NodeId, refusal);
+            }
+
+            if (refusals.ShouldLog("registration", refusal)) BrokerLog.RegistrationDelayed(logger, cluster.NodeId, refusal);
             await Task.Delay(RetryPause, time, token).ConfigureAwait(false);
         }
     }
@@ -105,7 +107,9 @@ public sealed class BrokerLifecycle(
                 BrokerHeartbeatResponse response = await SendHeartbeatAsync(wantsShutDown: false, token).ConfigureAwait(false);
                 if (response is { ErrorCode: ErrorCode.None, IsFenced: false }) return;
                 if (response.ErrorCode == ErrorCode.StaleBrokerEpoch)
+                {
                     throw new BrokerStartException($"Another incarnation of broker {cluster.NodeId} has replaced this registration.");
+                }
             }
             catch (TimeoutException cause)
             {

@@ -67,7 +67,10 @@ internal sealed record NodeDirectories(
     {
         LogDirectory metadata = logs.Directories.First(directory => directory.Path == config.MetadataDirectory);
         if (metadata.Failure is { } failure)
+        {
             throw new BrokerStartException($"metadata.log.dir={metadata.Path}: {failure.Message}", failure);
+        }
+
         if (metadata.Meta is not { } meta)
         {
             throw new BrokerStartException(
@@ -77,8 +80,7 @@ internal sealed record NodeDirectories(
 
         foreach (LogDirectory directory in logs.Directories)
         {
-            if (directory.IsOffline)
-                continue;
+            if (directory.IsOffline) continue;
 
             if (directory.Meta is not { } own)
             {

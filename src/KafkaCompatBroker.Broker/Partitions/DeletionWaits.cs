@@ -19,16 +19,13 @@ internal sealed class DeletionWaits
     public List<WaitingDeletionPart> Take(long lowWatermark)
     {
         List<WaitingDeletionPart> ready = _parts.FindAll(part => part.RequiredOffset <= lowWatermark);
-        if (ready.Count > 0)
-            _parts.RemoveAll(ready.Contains);
+        if (ready.Count > 0) _parts.RemoveAll(ready.Contains);
         return ready;
     }
 
     public static void Complete(List<WaitingDeletionPart>? parts, ErrorCode error, long lowWatermark)
     {
-        if (parts is null)
-            return;
-        foreach (WaitingDeletionPart part in parts)
-            part.Complete(error, lowWatermark);
+        if (parts is null) return;
+        foreach (WaitingDeletionPart part in parts) part.Complete(error, lowWatermark);
     }
 }

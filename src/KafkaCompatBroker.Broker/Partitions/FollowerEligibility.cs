@@ -24,8 +24,7 @@ internal static class FollowerEligibilities
     public static FollowerEligibility Of(MetadataImage image, int brokerId, long brokerEpoch)
     {
         BrokerImage? broker = image.Brokers.GetValueOrDefault(brokerId);
-        if (broker is not null && brokerEpoch != -1 && brokerEpoch < broker.Epoch)
-            return FollowerEligibility.Outdated;
+        if (broker is not null && brokerEpoch != -1 && brokerEpoch < broker.Epoch) return FollowerEligibility.Outdated;
         return broker is { IsActive: true } && (brokerEpoch == -1 || brokerEpoch == broker.Epoch)
             ? FollowerEligibility.Eligible : FollowerEligibility.Ineligible;
     }

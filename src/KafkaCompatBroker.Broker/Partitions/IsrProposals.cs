@@ -32,8 +32,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
         lock (_lock)
         {
             _unsent[new(partition.TopicId, partition.Name.Partition)] = (partition, proposal);
-            if (_isSending || _stopping.IsCancellationRequested)
-                return;
+            if (_isSending || _stopping.IsCancellationRequested) return;
             _isSending = true;
             _sending = Task.Run(SendAsync, CancellationToken.None);
         }
@@ -43,8 +42,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         Task sending;
-        lock (_lock)
-            sending = _sending;
+        lock (_lock) sending = _sending;
         await sending.ConfigureAwait(false);
     }
 
@@ -60,8 +58,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
                 AlterPartitionResponse response = await controller.AlterPartitionAsync(Request(batch), _stopping.Token)
                     .ConfigureAwait(false);
                 error = response.ErrorCode;
-                if (error == ErrorCode.None)
-                    error = Deliver(batch, response);
+                if (error == ErrorCode.None) error = Deliver(batch, response);
             }
             catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
             {
@@ -91,8 +88,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
         {
             foreach ((TopicIdPartition id, (Partition partition, IsrProposal proposal)) in _unsent.ToArray())
             {
-                if (!partition.IsProposed(proposal))
-                    _unsent.Remove(id);
+                if (!partition.IsProposed(proposal)) _unsent.Remove(id);
             }
 
             if (_unsent.Count == 0 || _stopping.IsCancellationRequested)
@@ -112,7 +108,9 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
         lock (_lock)
         {
             foreach ((TopicIdPartition id, (Partition Partition, IsrProposal Proposal) proposed) in batch)
+            {
                 _unsent.TryAdd(id, proposed);
+            }
         }
     }
 
@@ -162,8 +160,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             foreach (AlterPartitionResponse.PartitionData answer in topic.Partitions)
             {
                 TopicIdPartition id = new(topic.TopicId, answer.PartitionIndex);
-                if (!batch.TryGetValue(id, out (Partition Partition, IsrProposal Proposal) proposed))
-                    continue;
+                if (!batch.TryGetValue(id, out (Partition Partition, IsrProposal Proposal) proposed)) continue;
                 if (proposed.Partition.HandleProposalResponse(proposed.Proposal, answer, time.GetUtcNow().ToUnixTimeMilliseconds()))
                 {
                     again = answer.ErrorCode;
@@ -171,9 +168,14 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
                 }
 
                 if (answer.ErrorCode == ErrorCode.None)
+                {
                     RecordIsrChange(proposed.Partition, proposed.Proposal.Before, answer);
+                }
                 else
+                {
                     BrokerLog.ProposalRefused(logger, proposed.Partition.Name, answer.ErrorCode);
+                }
+
                 batch.Remove(id);
             }
         }

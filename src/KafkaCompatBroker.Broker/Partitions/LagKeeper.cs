@@ -12,7 +12,6 @@ internal sealed class LagKeeper(PartitionHost host, TimerQueue timers, TimeProvi
 
     protected override void Run(long nowMs)
     {
-        foreach (Partition partition in host.Partitions)
-            partition.MaybeShrinkIsr(nowMs);
+        foreach (Partition partition in host.Partitions) partition.MaybeShrinkIsr(nowMs);
     }
 }

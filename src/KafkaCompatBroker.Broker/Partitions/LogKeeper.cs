@@ -17,11 +17,14 @@ internal sealed class LogKeeper(
     protected override void Run(long nowMs)
     {
         logs.Tick(directory, nowMs);
-        if (--_backoffSeconds > 0)
-            return;
+        if (--_backoffSeconds > 0) return;
         if (host.OpenOffline())
+        {
             _pause.Reset();
+        }
         else
+        {
             _backoffSeconds = _pause.Next().TotalSeconds;
+        }
     }
 }

@@ -66,8 +66,7 @@ public sealed class Partition
     {
         get
         {
-            lock (_lock)
-                return _replica.HighWatermark;
+            lock (_lock) return _replica.HighWatermark;
         }
     }
 
@@ -75,8 +74,7 @@ public sealed class Partition
     {
         get
         {
-            lock (_lock)
-                return _replica.IsLeader;
+            lock (_lock) return _replica.IsLeader;
         }
     }
 
@@ -85,8 +83,7 @@ public sealed class Partition
     {
         get
         {
-            lock (_lock)
-                return _state.Deferred?.Task ?? Task.CompletedTask;
+            lock (_lock) return _state.Deferred?.Task ?? Task.CompletedTask;
         }
     }
 
@@ -101,8 +98,7 @@ public sealed class Partition
     {
         get
         {
-            lock (_lock)
-                return !_state.IsWithdrawn && _state.Deferred is null && !_replica.AwaitsSync;
+            lock (_lock) return !_state.IsWithdrawn && _state.Deferred is null && !_replica.AwaitsSync;
         }
     }
 
@@ -111,8 +107,7 @@ public sealed class Partition
     {
         get
         {
-            lock (_lock)
-                return _replica.IsLeader && _state.RequestError == ErrorCode.None;
+            lock (_lock) return _replica.IsLeader && _state.RequestError == ErrorCode.None;
         }
     }
 
@@ -228,12 +223,10 @@ public sealed class Partition
         lock (_lock)
         {
             // Retention advances the log start offset without notifying the replica.
-            if (Log.LogStartOffset > _replica.LogStartOffset)
-                _replica.MoveLogStart(Log.LogStartOffset);
+            if (Log.LogStartOffset > _replica.LogStartOffset) _replica.MoveLogStart(Log.LogStartOffset);
             ErrorCode error = _state.RequestError != ErrorCode.None ? _state.RequestError
                 : _replica.CheckEpoch(currentLeaderEpoch, mustLead);
-            if (error == ErrorCode.None && replicaId >= 0)
-                error = _replica.CheckReplica(replicaId, currentLeaderEpoch);
+            if (error == ErrorCode.None && replicaId >= 0) error = _replica.CheckReplica(replicaId, currentLeaderEpoch);
             return _state.View(error, limit, reader.Who, reader.Offset);
         }
     }
@@ -255,14 +248,12 @@ public sealed class Partition
             _state.PublishLeaderOffsets();
             highWatermark = _replica.HighWatermark;
             ready = _replica.TakeReady();
-            if (!_deletions.IsEmpty)
-                deletions = _deletions.Take(lowWatermark = _replica.LowWatermark(_context.IsAlive));
+            if (!_deletions.IsEmpty) deletions = _deletions.Take(lowWatermark = _replica.LowWatermark(_context.IsAlive));
         }
 
         ready.Complete();
         DeletionWaits.Complete(deletions, ErrorCode.None, lowWatermark);
-        if (proposal is not null)
-            _context.Propose(this, proposal);
+        if (proposal is not null) _context.Propose(this, proposal);
         return error;
     }
 
@@ -274,23 +265,20 @@ public sealed class Partition
         IsrProposal? proposal;
         lock (_lock)
         {
-            if (_state.Abandoned != ErrorCode.None)
-                return;
+            if (_state.Abandoned != ErrorCode.None) return;
             proposal = _replica.ProposeIsrShrink(nowMs);
             _state.PublishLeaderOffsets();
             ready = _replica.TakeReady();
         }
 
         ready.Complete();
-        if (proposal is not null)
-            _context.Propose(this, proposal);
+        if (proposal is not null) _context.Propose(this, proposal);
     }
 
     /// <summary>Whether a proposal is still pending.</summary>
     internal bool IsProposed(IsrProposal proposal)
     {
-        lock (_lock)
-            return _state.Abandoned == ErrorCode.None && _replica.IsProposed(proposal);
+        lock (_lock) return _state.Abandoned == ErrorCode.None && _replica.IsProposed(proposal);
     }
 
     /// <summary>Applies the controller's response to a proposal; true if the proposal must be retried.</summary>
@@ -345,8 +333,7 @@ public sealed class Partition
     /// <summary>Parks one partition of a fetch. False if bytes arrived since its last read, so that it should read again.</summary>
     public bool TryPark(FetchWait wait, long seenBytes)
     {
-        lock (_lock)
-            return _replica.TryPark(wait, seenBytes);
+        lock (_lock) return _replica.TryPark(wait, seenBytes);
     }
 
     /// <summary>
@@ -365,8 +352,7 @@ public sealed class Partition
     /// <summary>Parks a produce until its records are committed. False if its outcome is already known.</summary>
     public bool TryPark(ProduceWait wait)
     {
-        lock (_lock)
-            return _replica.TryPark(wait);
+        lock (_lock) return _replica.TryPark(wait);
     }
 
     /// <summary>Parks a DeleteRecords request until the followers have advanced their log start offsets.</summary>
@@ -391,21 +377,18 @@ public sealed class Partition
     /// <summary>False when the DeleteRecords was completed in the meantime.</summary>
     internal bool Unpark(WaitingDeletionPart wait)
     {
-        lock (_lock)
-            return _deletions.Remove(wait);
+        lock (_lock) return _deletions.Remove(wait);
     }
 
     public void Unpark(FetchWait wait)
     {
-        lock (_lock)
-            _replica.Unpark(wait);
+        lock (_lock) _replica.Unpark(wait);
     }
 
     /// <summary>False if the produce was committed or has failed in the meantime.</summary>
     public bool Unpark(ProduceWait wait)
     {
-        lock (_lock)
-            return _replica.Unpark(wait);
+        lock (_lock) return _replica.Unpark(wait);
     }
 
     /// <summary>Replaces the log with another that has the same records. Appends are blocked meanwhile.</summary>
@@ -464,8 +447,7 @@ public sealed class Partition
     {
         bool isNewEpoch = _replica.Assign(assignment, nowMs);
         _replica.RequireInSync(minInSyncReplicas);
-        if (isNewEpoch && _replica.IsLeader)
-            Log.BeginEpoch(assignment.LeaderEpoch);
+        if (isNewEpoch && _replica.IsLeader) Log.BeginEpoch(assignment.LeaderEpoch);
         _state.PublishLeaderOffsets();
         return new EndedWaits(
             isNewEpoch ? _replica.TakeAll(Log.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower)

@@ -100,8 +100,7 @@ public sealed class PartitionHost(
             {
                 foreach (Partition? partition in topic.Partitions)
                 {
-                    if (partition is not null)
-                        yield return partition;
+                    if (partition is not null) yield return partition;
                 }
             }
         }
@@ -120,8 +119,7 @@ public sealed class PartitionHost(
             {
                 TopicTraffic traffic = topic.Counts.Read();
                 sum += traffic;
-                if (topic.Partitions.Any(static partition => partition is not null))
-                    byTopic.Add((topic.Name, traffic));
+                if (topic.Partitions.Any(static partition => partition is not null)) byTopic.Add((topic.Name, traffic));
             }
 
             return (byTopic, sum);
@@ -157,8 +155,7 @@ public sealed class PartitionHost(
     public ErrorCode Find(Uuid topicId, int index, out Partition? partition)
     {
         partition = _byId.TryGetValue(topicId, out HostedTopic? hosted) ? hosted.Find(index) : null;
-        if (partition is not null)
-            return ErrorCode.None;
+        if (partition is not null) return ErrorCode.None;
 
         TopicImage? topic = _image.Topic(topicId);
         return topic is null ? ErrorCode.UnknownTopicId : LookupError(topic, hosted, index);
@@ -174,10 +171,8 @@ public sealed class PartitionHost(
     public void Stop()
     {
         Moves.Stop();
-        foreach (Partition partition in Partitions)
-            partition.Abandon(ErrorCode.NotLeaderOrFollower);
-        foreach (Partition partition in Partitions)
-            partition.WaitForWrite();
+        foreach (Partition partition in Partitions) partition.Abandon(ErrorCode.NotLeaderOrFollower);
+        foreach (Partition partition in Partitions) partition.WaitForWrite();
     }
 
     /// <summary>The endpoints of some brokers on a listener. Brokers without that listener are left out.</summary>
@@ -186,7 +181,9 @@ public sealed class PartitionHost(
         foreach (int id in brokers)
         {
             if (_image.Brokers.TryGetValue(id, out BrokerImage? broker) && broker.EndpointOf(listener) is { } endpoint)
+            {
                 yield return new(id, endpoint.Host, endpoint.Port, broker.Rack);
+            }
         }
     }
 
@@ -225,8 +222,7 @@ public sealed class PartitionHost(
             bool isAllDeleted = _replicaLogs.DeleteLeftovers();
             foreach (Uuid id in _topicsWithOfflineReplicas.ToArray())
             {
-                if (_image.Topic(id) is { } topic && ApplyTopic(_image, topic))
-                    _topicsWithOfflineReplicas.Remove(id);
+                if (_image.Topic(id) is { } topic && ApplyTopic(_image, topic)) _topicsWithOfflineReplicas.Remove(id);
             }
 
             ReportFaults();
@@ -236,23 +232,19 @@ public sealed class PartitionHost(
 
     private void Apply(MetadataImage image, MetadataChanges changes)
     {
-        lock (_applying)
-            ApplyLocked(image, changes);
+        lock (_applying) ApplyLocked(image, changes);
     }
 
     private void ApplyLocked(MetadataImage image, MetadataChanges changes)
     {
         Throttles.Configure(image.DynamicConfigsOf(_brokerId));
-        foreach (TopicImage topic in changes.DeletedTopics.Values)
-            Delete(topic);
+        foreach (TopicImage topic in changes.DeletedTopics.Values) Delete(topic);
         foreach (Uuid id in changes.ChangedTopics)
         {
-            if (image.Topic(id) is { } topic)
-                ApplyTopic(image, topic);
+            if (image.Topic(id) is { } topic) ApplyTopic(image, topic);
         }
 
-        if (changes.ChangedConfigs.Count > 0)
-            ApplyConfigs(image, changes.ChangedConfigs);
+        if (changes.ChangedConfigs.Count > 0) ApplyConfigs(image, changes.ChangedConfigs);
         _image = image;
         ReportFaults();
     }
@@ -286,8 +278,7 @@ public sealed class PartitionHost(
 
             if (!partition.Replicas.Contains(_brokerId))
             {
-                if (replica is not null)
-                    Drop(replica);
+                if (replica is not null) Drop(replica);
                 continue;
             }
 
@@ -295,8 +286,7 @@ public sealed class PartitionHost(
             replica ??= Open(image, topic, index, settings, counts);
             partitions[index] = replica;
             hasAllReplicas &= replica is not null;
-            if (replica is null)
-                continue;
+            if (replica is null) continue;
             replica.Throttled = settings.ThrottledRolesOf(index);
             replica.Assign(AssignmentOf(partition), settings.MinInSyncReplicas, nowMs);
             FollowLeader(replica, partition);
@@ -313,15 +303,16 @@ public sealed class PartitionHost(
         if (changed.Contains(ConfigResource.AllBrokers) || changed.Contains(ConfigResource.Broker(_brokerId)))
         {
             ResizeFetchers(image);
-            foreach ((_, HostedTopic topic) in _byId)
-                Configure(image, topic);
+            foreach ((_, HostedTopic topic) in _byId) Configure(image, topic);
             return;
         }
 
         foreach (ConfigResource resource in changed)
         {
             if (resource.Type == ConfigResourceType.Topic && _byName.TryGetValue(resource.Name, out HostedTopic? topic))
+            {
                 Configure(image, topic);
+            }
         }
     }
 
@@ -333,8 +324,7 @@ public sealed class PartitionHost(
         TopicSettings settings = _settings.Of(image, topic.Name);
         foreach (Partition? partition in topic.Partitions)
         {
-            if (partition is null)
-                continue;
+            if (partition is null) continue;
             partition.Throttled = settings.ThrottledRolesOf(partition.Name.Partition);
             partition.Configure(settings.Log, settings.MinInSyncReplicas);
         }
@@ -346,8 +336,7 @@ public sealed class PartitionHost(
         HostedTopic? hosted;
         lock (_counting)
         {
-            if (!_byId.TryRemove(topic.Id, out hosted))
-                return;
+            if (!_byId.TryRemove(topic.Id, out hosted)) return;
             _ofDeletedTopics += hosted.Counts.Read();
         }
 
@@ -355,17 +344,20 @@ public sealed class PartitionHost(
         _byName.TryRemove(new KeyValuePair<string, HostedTopic>(topic.Name, hosted));
         foreach (Partition? partition in hosted.Partitions)
         {
-            if (partition is not null)
-                Drop(partition);
+            if (partition is not null) Drop(partition);
         }
     }
 
     private void FollowLeader(Partition replica, PartitionImage partition)
     {
         if (partition.Leader >= 0 && partition.Leader != _brokerId && !replica.Log.IsOffline)
+        {
             Fetchers?.Follow(replica, partition.Leader, partition.LeaderEpoch, Throttles.Followers);
+        }
         else
+        {
             Fetchers?.Unfollow(replica);
+        }
     }
 
     private void Drop(Partition partition)
@@ -381,18 +373,17 @@ public sealed class PartitionHost(
         try
         {
             if (_replicaLogs.Open(image, topic, index, settings.Log, Directories) is { } log)
+            {
                 return new Partition(name, topic.Id, _brokerId, log, Context) { Counts = counts };
+            }
 
             _unreportedFaults.Add((new(topic.Id, index), ReplicaFaults.DiskStalled));
-            if (_topicsWithOfflineReplicas.Add(topic.Id))
-                WithdrawalLog.CreationDelayed(logger, name);
+            if (_topicsWithOfflineReplicas.Add(topic.Id)) WithdrawalLog.CreationDelayed(logger, name);
         }
         catch (Exception cause) when (cause is StorageException or DiskFullException)
         {
-            if (cause is DiskFullException)
-                _unreportedFaults.Add((new(topic.Id, index), ReplicaFaults.DiskFull));
-            if (_topicsWithOfflineReplicas.Add(topic.Id))
-                BrokerLog.PartitionOffline(logger, cause, name);
+            if (cause is DiskFullException) _unreportedFaults.Add((new(topic.Id, index), ReplicaFaults.DiskFull));
+            if (_topicsWithOfflineReplicas.Add(topic.Id)) BrokerLog.PartitionOffline(logger, cause, name);
         }
 
         return null;
@@ -403,8 +394,7 @@ public sealed class PartitionHost(
     // Replicas are added and removed shortly before the image is updated.
     private ErrorCode LookupError(TopicImage? topic, HostedTopic? hosted, int index)
     {
-        if (topic?.Partition(index) is not { } partition)
-            return ErrorCode.UnknownTopicOrPartition;
+        if (topic?.Partition(index) is not { } partition) return ErrorCode.UnknownTopicOrPartition;
         return hosted is { HasAllReplicas: false } && partition.Replicas.Contains(_brokerId)
             ? ErrorCode.KafkaStorageError
             : ErrorCode.NotLeaderOrFollower;

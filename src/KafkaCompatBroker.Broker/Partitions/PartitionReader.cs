@@ -120,8 +120,7 @@ internal static class PartitionReader
     private static ErrorCode NoteProgress(ref FetchRead read, Partition partition, in FetchParameters parameters)
     {
         // KIP-903: a fetch with a stale broker epoch says nothing about what the broker has now.
-        if (parameters.Follower == FollowerEligibility.Outdated)
-            return ErrorCode.NotLeaderOrFollower;
+        if (parameters.Follower == FollowerEligibility.Outdated) return ErrorCode.NotLeaderOrFollower;
 
         return partition.FollowerFetched(
             new IncomingFetch(
@@ -144,8 +143,7 @@ internal static class PartitionReader
             return false;
         }
 
-        if (end.Epoch >= read.Requested.LastFetchedEpoch && end.StartOffset >= read.Requested.FetchOffset)
-            return true;
+        if (end.Epoch >= read.Requested.LastFetchedEpoch && end.StartOffset >= read.Requested.FetchOffset) return true;
 
         read.DivergingEpoch = end.Epoch;
         read.DivergingEndOffset = end.StartOffset;

@@ -22,16 +22,14 @@ public sealed class ProducerIds(Func<Task<AllocateProducerIdsResponse>> allocate
             Task allocation;
             lock (_lock)
             {
-                if (_next < _end)
-                    return (ErrorCode.None, _next++);
+                if (_next < _end) return (ErrorCode.None, _next++);
                 allocation = _allocation ??= Task.Run(AllocateAsync, CancellationToken.None);
             }
 
             await allocation.WaitAsync(token);
             lock (_lock)
             {
-                if (_allocationError != ErrorCode.None)
-                    return (_allocationError, -1);
+                if (_allocationError != ErrorCode.None) return (_allocationError, -1);
             }
         }
     }

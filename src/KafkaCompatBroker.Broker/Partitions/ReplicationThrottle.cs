@@ -25,10 +25,8 @@ public sealed class ReplicationThrottle(ByteRate rate, TimeProvider time)
         get
         {
             long limit = BytesPerSecondMax;
-            if (limit == long.MaxValue)
-                return false;
-            lock (_lock)
-                return rate.PerSecond(NowMs) > limit;
+            if (limit == long.MaxValue) return false;
+            lock (_lock) return rate.PerSecond(NowMs) > limit;
         }
     }
 
@@ -37,9 +35,7 @@ public sealed class ReplicationThrottle(ByteRate rate, TimeProvider time)
     /// <summary>Records transferred bytes, whether or not they were delayed.</summary>
     public void Count(long bytes)
     {
-        if (bytes <= 0)
-            return;
-        lock (_lock)
-            rate.Add(bytes, NowMs);
+        if (bytes <= 0) return;
+        lock (_lock) rate.Add(bytes, NowMs);
     }
 }

@@ -24,16 +24,13 @@ public sealed class TopicCounts
     public void Produced(in AppendOutcome outcome, int bytes)
     {
         Interlocked.Increment(ref _produces);
-        if (outcome.Error == ErrorCode.MessageTooLarge)
-            Interlocked.Add(ref _bytesRejected, bytes);
-        if (outcome.Error != ErrorCode.None || outcome.IsDuplicate)
-            return;
+        if (outcome.Error == ErrorCode.MessageTooLarge) Interlocked.Add(ref _bytesRejected, bytes);
+        if (outcome.Error != ErrorCode.None || outcome.IsDuplicate) return;
 
         long records = outcome.LastOffset - outcome.BaseOffset + 1;
         Interlocked.Add(ref _recordsIn, records);
         Interlocked.Add(ref _bytesIn, outcome.RebuiltBytes > 0 ? outcome.RebuiltBytes : bytes);
-        if (outcome.RebuiltBytes > 0)
-            Interlocked.Add(ref _recordsConverted, records);
+        if (outcome.RebuiltBytes > 0) Interlocked.Add(ref _recordsConverted, records);
     }
 
     /// <summary>Counts bytes that a local follower fetched from its leader.</summary>
@@ -47,9 +44,13 @@ public sealed class TopicCounts
     {
         Interlocked.Increment(ref _fetches);
         if (bytes > 0)
+        {
             Interlocked.Add(ref isFollower ? ref _replicationBytesOut : ref _bytesOut, bytes);
+        }
         else if (error is ErrorCode.KafkaStorageError or ErrorCode.CorruptMessage or ErrorCode.UnknownServerError)
+        {
             Interlocked.Increment(ref _failedFetches);
+        }
     }
 
     /// <summary>Counts an ISR change that the controller accepted for a partition that this broker leads.</summary>

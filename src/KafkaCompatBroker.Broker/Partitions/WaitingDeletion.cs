@@ -24,8 +24,7 @@ internal sealed class WaitingDeletion(TimerQueue timers) : WaitingRequest(timers
     {
         foreach (WaitingDeletionPart part in _parts)
         {
-            if (part.Partition.Unpark(part))
-                part.Complete(ErrorCode.RequestTimedOut, part.LowWatermark);
+            if (part.Partition.Unpark(part)) part.Complete(ErrorCode.RequestTimedOut, part.LowWatermark);
         }
     }
 }

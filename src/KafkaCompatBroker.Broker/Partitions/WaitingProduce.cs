@@ -19,8 +19,7 @@ public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
         WaitingProducePart part = new(this, partition, response) { LeaderEpoch = leaderEpoch, RequiredOffset = requiredOffset };
         AddPending();
         Parts.Add(part);
-        if (!partition.TryPark(part))
-            part.Committed();
+        if (!partition.TryPark(part)) part.Committed();
     }
 
     /// <summary>Waits for the sync of one more partition; as in Apache Kafka, the deadline does not apply to the leader's disk.</summary>
@@ -42,8 +41,7 @@ public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
     {
         foreach (WaitingProducePart part in Parts)
         {
-            if (part.Partition.Unpark(part))
-                part.Expired();
+            if (part.Partition.Unpark(part)) part.Expired();
         }
     }
 }

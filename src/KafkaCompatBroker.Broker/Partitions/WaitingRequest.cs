@@ -18,8 +18,7 @@ public abstract class WaitingRequest(TimerQueue timers) : TimerEntry, IValueTask
     public ValueTask WaitAsync(int timeoutMs)
     {
         // No timer is needed if no partition is waiting.
-        if (Volatile.Read(ref _pendingCount) > 1)
-            timers.Add(this, timeoutMs);
+        if (Volatile.Read(ref _pendingCount) > 1) timers.Add(this, timeoutMs);
         CompletePending();
         return new ValueTask(this, _source.Version);
     }
@@ -36,8 +35,7 @@ public abstract class WaitingRequest(TimerQueue timers) : TimerEntry, IValueTask
 
     internal void CompletePending()
     {
-        if (Interlocked.Decrement(ref _pendingCount) != 0)
-            return;
+        if (Interlocked.Decrement(ref _pendingCount) != 0) return;
 
         timers.Cancel(this);
         _source.SetResult(true);

@@ -67,9 +67,14 @@ internal sealed class CommittedFeed(RaftLogAdapter log, IMetadataStateMachine ma
     {
         var contents = log.ReadContents(Applied, endOffset);
         if (contents.Count == 0)
+        {
             throw new InvalidOperationException($"The metadata log has nothing at {Applied}, below the high watermark {endOffset}.");
+        }
+
         foreach (var batch in contents)
+        {
             if (batch.NextOffset > Applied) Apply(batch.NextOffset, batch.Epoch, batch.TimestampMs, batch.SizeBytes, batch.Records);
+        }
     }
 
     private void Apply(long nextOffset, int epoch, long timestampMs, int sizeBytes, IReadOnlyList<IMessage> records)

@@ -71,9 +71,15 @@ internal static class FetchMessages
             Records = Join(response.Entries),
         };
         if (response.Diverging is { } diverging)
+        {
             partition.DivergingEpoch = new FetchResponse.EpochEndOffset { Epoch = diverging.Epoch, EndOffset = diverging.Offset };
+        }
+
         if (response.Snapshot is { } snapshot)
+        {
             partition.SnapshotId = new FetchResponse.SnapshotIdData { EndOffset = snapshot.Offset, Epoch = snapshot.Epoch };
+        }
+
         return new FetchResponse
         {
             Responses =

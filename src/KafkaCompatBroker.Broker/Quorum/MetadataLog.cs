@@ -77,7 +77,10 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfZero(records.Count, nameof(records));
         if (_driver is not { } driver || _isClosed)
+        {
             return Task.FromException<long>(new NotLeaderException("The metadata log is not running."));
+        }
+
         var append = new WaitingAppend(ProposedBatch.Encode(records, atomic, _time.GetUtcNow().ToUnixTimeMilliseconds()), epoch);
         driver.Append(append);
         return append.Task;

@@ -119,8 +119,7 @@ public sealed class QuorumEndpoints
             if (voters.Voters.Any(static voter => voter.Key.DirectoryId != DirectoryId.Zero)) _configured.Clear();
         }
 
-        foreach (var voter in voters.Voters)
-            Learn(voter.Key.Id, voter.Endpoints);
+        foreach (var voter in voters.Voters) Learn(voter.Key.Id, voter.Endpoints);
     }
 
     public void Learn(int id, IReadOnlyList<VoterEndpoint> endpoints)

@@ -31,8 +31,7 @@ internal sealed class QuorumMeasures(ReplicaKey local)
     {
         get
         {
-            lock (_gate)
-                return _standing;
+            lock (_gate) return _standing;
         }
     }
 
@@ -61,21 +60,21 @@ internal sealed class QuorumMeasures(ReplicaKey local)
         }
 
         while (_uncommitted.TryPeek(out (long EndOffset, long Ticks) write) && write.EndOffset <= node.HighWatermark)
+        {
             now = now with { Commits = now.Commits + 1, CommitMs = now.CommitMs + MsSince(_uncommitted.Dequeue().Ticks) };
+        }
+
         bool hasLeader = node.Role is RoleKind.Leader or RoleKind.Follower;
-        if (hasLeader && _leaderlessTicks is { } since)
-            now = now with { ElectionMs = MsSince(since) };
+        if (hasLeader && _leaderlessTicks is { } since) now = now with { ElectionMs = MsSince(since) };
         _leaderlessTicks = hasLeader ? null : _leaderlessTicks ?? Stopwatch.GetTimestamp();
-        lock (_gate)
-            _standing = now;
+        lock (_gate) _standing = now;
         return now.Role == before.Role ? null : now.Role;
     }
 
     /// <summary>Records the age of the last applied record.</summary>
     public void Applied(long ageMs)
     {
-        lock (_gate)
-            _standing = _standing.GetValueOrDefault() with { AppliedLagMs = Math.Max(0, ageMs) };
+        lock (_gate) _standing = _standing.GetValueOrDefault() with { AppliedLagMs = Math.Max(0, ageMs) };
     }
 
     private static double MsSince(long ticks) => Stopwatch.GetElapsedTime(ticks).TotalMilliseconds;

@@ -61,8 +61,13 @@ internal sealed class QuorumStateFile(IFileStore store, string directory)
             json.WriteNumber("leaderEpoch", state.LeaderEpoch);
             json.WriteNumber("votedId", state.Voted?.Id ?? NoVoteId);
             if (staticVoters is null)
+            {
                 json.WriteString("votedDirectoryId", VoterRecords.ToUuid(state.Voted?.DirectoryId ?? DirectoryId.Zero).ToString());
-            else WriteVoters(json, staticVoters);
+            }
+            else
+            {
+                WriteVoters(json, staticVoters);
+            }
             json.WriteNumber("data_version", staticVoters is null ? 1 : 0);
             json.WriteEndObject();
         }

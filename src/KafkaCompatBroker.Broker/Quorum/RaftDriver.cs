@@ -74,7 +74,9 @@ internal sealed class RaftDriver
         get
         {
             lock (_gate)
+            {
                 return _node is { } node ? new Leadership(node.Epoch, node.LeaderId) : new Leadership(0, QuorumStateRecord.NoLeader);
+            }
         }
     }
 
@@ -228,7 +230,10 @@ internal sealed class RaftDriver
     {
         var disk = _files.Log.Load();
         if (disk.StartOffset > (disk.LatestSnapshot?.Offset ?? 0))
+        {
             throw new QuorumException($"The metadata log begins at {disk.StartOffset}, and no good snapshot holds what was below.");
+        }
+
         var recorded = disk.RecordedVoters is [.., var last] ? last.Voters : null;
         var options = Transport is { } transport && _options.Raft.Endpoints.Count > 0
             ? _options.Raft with { Endpoints = transport.CompleteOwnEndpoints(recorded) } : _options.Raft;
@@ -324,7 +329,10 @@ internal sealed class RaftDriver
             _files.Log.Flush();
         }
         if (_files.Log.EndOffset != endOffset)
+        {
             throw new InvalidOperationException($"The metadata log ends at {_files.Log.EndOffset}, the core says {endOffset}.");
+        }
+
         if (Transport is { } transport && !ReferenceEquals(node.Voters, _known)) transport.Endpoints.Learn(_known = node.Voters);
         foreach (var message in ready.Messages) Send(message);
         if (ready.Leadership is { } leadership)
@@ -348,7 +356,10 @@ internal sealed class RaftDriver
         {
             case RaftResponse response:
                 if (_pendingRequests.Remove(response.CorrelationId, out var incoming))
+                {
                     incoming.Answer.TrySetResult(_files.WithBytes(response, incoming.BytesMax, _options));
+                }
+
                 break;
             case var request when Transport is { } transport:
                 transport.Send(request, received => Post(() => Receive(request, received)));
@@ -413,7 +424,10 @@ internal sealed class RaftDriver
     {
         var nowMs = _clock.NowMs;
         if (_feed.Applied == node.HighWatermark)
+        {
             _keeper.WriteIfDue(node, _feed, _machine, nowMs, (id, failure) => Post(() => SnapshotWritten(id, failure)));
+        }
+
         if (nowMs < _cleanMs) return;
         _cleanMs = nowMs + _options.CleanIntervalMs;
         lock (_gate) _keeper.Clean(node, nowMs);

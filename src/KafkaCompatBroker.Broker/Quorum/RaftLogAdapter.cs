@@ -32,7 +32,10 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
         var voters = new List<(long, VoterSet)>();
         if (newest?.Voters is { } inSnapshot) voters.Add((newest.Id.Offset - 1, inSnapshot));
         foreach (var batch in Scan(log.LogStartOffset))
+        {
             if (batch.Voters is { } change && (voters.Count == 0 || change.Offset > voters[^1].Item1)) voters.Add(change);
+        }
+
         var epochs = log.Epochs.Select(static start => new Raft.EpochStart(start.Epoch, start.StartOffset)).ToList();
         return new RaftLogState(log.LogStartOffset, log.LogEndOffset, epochs, snapshots.Oldest, newest?.Id, voters);
     }
@@ -117,7 +120,9 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
     private IEnumerable<BatchContents> Scan(long offset)
     {
         while (ControlBatches(ref offset) is { } found)
+        {
             foreach (var batch in found) yield return batch;
+        }
     }
 
     /// <summary>The control batches in the next chunk of the log; null at its end.</summary>
@@ -147,9 +152,15 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
     private static byte[] Encode(RaftEntry entry, long nowMs)
     {
         if (entry.Bytes.IsEmpty && entry.Control is LeaderChange change)
+        {
             return MetadataBatches.EpochStart(change, entry.BaseOffset, entry.Epoch, nowMs);
+        }
+
         if (entry.Bytes.IsEmpty && entry.Control is VotersChange voters)
+        {
             return MetadataBatches.Voters(voters, entry.BaseOffset, entry.Epoch, nowMs);
+        }
+
         // The batch was encoded before its offset was known. The checksum does not cover the offset and the epoch.
         var bytes = entry.Bytes.ToArray();
         RecordBatchEdit.SetBaseOffset(bytes, entry.BaseOffset);

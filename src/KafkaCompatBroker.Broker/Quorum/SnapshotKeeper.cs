@@ -88,7 +88,10 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
         if (options.RetentionBytes >= 0 && log.SizeBytes + snapshots.Ids.Sum(snapshots.SizeBytes) > options.RetentionBytes) return true;
         if (options.RetentionMs < 0) return false;
         if (!_timestamps.TryGetValue(oldest, out var timestampMs))
+        {
             _timestamps[oldest] = timestampMs = snapshots.LastContainedTimestampMs(oldest);
+        }
+
         return timestampMs is { } known && nowMs - known > options.RetentionMs;
     }
 }

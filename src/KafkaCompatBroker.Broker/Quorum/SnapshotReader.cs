@@ -43,7 +43,10 @@ internal static class SnapshotReader
         }
 
         if (bytes.Length == 0 || !First(bytes, path).IsControl || control[0].Header is not { } header)
+        {
             throw new WireFormatException($"{path} does not begin with a snapshot header.");
+        }
+
         if (!endsWithFooter) throw new WireFormatException($"{path} does not end with a snapshot footer.");
         return new Snapshot(
             id,

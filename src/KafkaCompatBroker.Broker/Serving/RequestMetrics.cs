@@ -29,7 +29,9 @@ public sealed class RequestMetrics
         meter.CreateObservableCounter("broker.requests", CountRequests);
         // Dashboards query these even before the first such request.
         foreach (int row in (int[])[(int)ApiKey.Produce, (int)ApiKey.Fetch, (int)ApiKey.Metadata, (int)ApiKey.OffsetCommit, FollowerRow])
+        {
             Row(row);
+        }
     }
 
     /// <summary>
@@ -42,8 +44,7 @@ public sealed class RequestMetrics
             ApiMeasures consumers = Row((int)ApiKey.Fetch);
             ApiMeasures followers = Row(FollowerRow);
             yield return ("Fetch", [consumers, followers]);
-            foreach (ApiMeasures row in _rows.OfType<ApiMeasures>())
-                yield return (row.Name, [row]);
+            foreach (ApiMeasures row in _rows.OfType<ApiMeasures>()) yield return (row.Name, [row]);
         }
     }
 
@@ -57,15 +58,12 @@ public sealed class RequestMetrics
     /// <param name="arrivedTicks">When its bytes arrived; 0 if unknown.</param>
     internal RequestTiming? Begin(ApiKey key, long arrivedTicks)
     {
-        if (Trace is { IsOn: true })
-            return new(arrivedTicks, 1, Trace);
+        if (Trace is { IsOn: true }) return new(arrivedTicks, 1, Trace);
 
         // Threads may race and get the same number; sampling need not be exact.
         int number = ++_timed[(int)key];
-        if (number <= TimedAlwaysInSpan)
-            return new(arrivedTicks, 1, null);
-        if (number < TimedAlwaysInSpan + RequestsPerTiming)
-            return null;
+        if (number <= TimedAlwaysInSpan) return new(arrivedTicks, 1, null);
+        if (number < TimedAlwaysInSpan + RequestsPerTiming) return null;
         _timed[(int)key] = TimedAlwaysInSpan;
         if (RecentDurations.CurrentSpan is var span && span != _span)
         {

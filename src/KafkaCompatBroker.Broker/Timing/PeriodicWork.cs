@@ -22,8 +22,7 @@ internal abstract class PeriodicWork(TimerQueue timers, TimeProvider time, ILogg
     public void Stop()
     {
         timers.Cancel(this);
-        lock (_lock)
-            _isStopped = true;
+        lock (_lock) _isStopped = true;
     }
 
     protected internal override void OnDue() =>
@@ -35,8 +34,7 @@ internal abstract class PeriodicWork(TimerQueue timers, TimeProvider time, ILogg
     {
         lock (_lock)
         {
-            if (_isStopped)
-                return;
+            if (_isStopped) return;
 
             timers.Add(this, Math.Max(IntervalMs, TryRun()));
         }

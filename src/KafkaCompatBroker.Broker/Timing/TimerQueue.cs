@@ -39,16 +39,14 @@ public sealed class TimerQueue : IDisposable
     {
         get
         {
-            lock (_lock)
-                return _count;
+            lock (_lock) return _count;
         }
     }
 
     /// <summary>Number of pending deadlines of one type. It scans the heap, so that adding and removing need no counters.</summary>
     internal int CountOf<TEntry>()
     {
-        lock (_lock)
-            return _heap.Take(_count).Count(static entry => entry is TEntry);
+        lock (_lock) return _heap.Take(_count).Count(static entry => entry is TEntry);
     }
 
     /// <summary>Queues a deadline <paramref name="delayMs"/> milliseconds from now.</summary>
@@ -58,25 +56,25 @@ public sealed class TimerQueue : IDisposable
         long dueMs = NowMs + Math.Max(delayMs, 0);
         lock (_lock)
         {
-            if (entry.Position != TimerEntry.NotQueued)
-                throw new InvalidOperationException("The entry has a deadline already.");
+            if (entry.Position != TimerEntry.NotQueued) throw new InvalidOperationException("The entry has a deadline already.");
 
             entry.DueMs = dueMs;
-            if (_count == _heap.Length)
-                Array.Resize(ref _heap, _count * 2);
+            if (_count == _heap.Length) Array.Resize(ref _heap, _count * 2);
             Place(entry, _count++);
             SiftUp(entry.Position);
             mustWake = dueMs < _wakeMs;
-            if (mustWake)
-                _wakeMs = dueMs;
+            if (mustWake) _wakeMs = dueMs;
         }
 
-        if (!mustWake)
-            return;
+        if (!mustWake) return;
         if (_wakeIn is null)
+        {
             _earlier.Release();
+        }
         else
+        {
             _wakeIn(delayMs);
+        }
     }
 
     /// <summary>Removes a deadline. Returns false if it was not queued: it has run, is running, or was never added.</summary>
@@ -84,8 +82,7 @@ public sealed class TimerQueue : IDisposable
     {
         lock (_lock)
         {
-            if (entry.Position == TimerEntry.NotQueued)
-                return false;
+            if (entry.Position == TimerEntry.NotQueued) return false;
 
             RemoveAt(entry.Position);
             return true;
@@ -95,13 +92,11 @@ public sealed class TimerQueue : IDisposable
     /// <summary>Stops the thread; pending deadlines never run.</summary>
     public void Dispose()
     {
-        if (_isStopped)
-            return;
+        if (_isStopped) return;
 
         _isStopped = true;
         _earlier.Release();
-        if (Thread.CurrentThread != _thread)
-            _thread?.Join();
+        if (Thread.CurrentThread != _thread) _thread?.Join();
         _earlier.Dispose();
     }
 
@@ -111,15 +106,13 @@ public sealed class TimerQueue : IDisposable
     internal int RunDue()
     {
         int waitMs = 0;
-        while (!_isStopped && TakeDue(out waitMs) is { } due)
-            due.OnDue();
+        while (!_isStopped && TakeDue(out waitMs) is { } due) due.OnDue();
         return waitMs;
     }
 
     private void Run()
     {
-        for (int waitMs = RunDue(); !_isStopped; waitMs = RunDue())
-            _earlier.Wait(waitMs);
+        for (int waitMs = RunDue(); !_isStopped; waitMs = RunDue()) _earlier.Wait(waitMs);
     }
 
     private TimerEntry? TakeDue(out int waitMs)
@@ -128,8 +121,7 @@ public sealed class TimerQueue : IDisposable
         {
             waitMs = Timeout.Infinite;
             _wakeMs = long.MaxValue;
-            if (_count == 0)
-                return null;
+            if (_count == 0) return null;
 
             TimerEntry first = _heap[0];
             long leftMs = first.DueMs - NowMs;
@@ -151,8 +143,7 @@ public sealed class TimerQueue : IDisposable
         TimerEntry last = _heap[--_count];
         _heap[_count] = null!;
         removed.Position = TimerEntry.NotQueued;
-        if (ReferenceEquals(removed, last))
-            return;
+        if (ReferenceEquals(removed, last)) return;
 
         Place(last, position);
         SiftDown(position);
@@ -165,8 +156,7 @@ public sealed class TimerQueue : IDisposable
         while (position > 0)
         {
             int parent = (position - 1) / 2;
-            if (_heap[parent].DueMs <= entry.DueMs)
-                break;
+            if (_heap[parent].DueMs <= entry.DueMs) break;
 
             Place(_heap[parent], position);
             position = parent;
@@ -181,12 +171,9 @@ public sealed class TimerQueue : IDisposable
         while (true)
         {
             int child = (position * 2) + 1;
-            if (child >= _count)
-                break;
-            if (child + 1 < _count && _heap[child + 1].DueMs < _heap[child].DueMs)
-                child++;
-            if (_heap[child].DueMs >= entry.DueMs)
-                break;
+            if (child >= _count) break;
+            if (child + 1 < _count && _heap[child + 1].DueMs < _heap[child].DueMs) child++;
+            if (_heap[child].DueMs >= entry.DueMs) break;
 
             Place(_heap[child], position);
             position = child;

@@ -261,7 +261,10 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
                 if (Link is not null) await Link.PassAsync().ConfigureAwait(false);
                 int size = BinaryPrimitives.ReadInt32BigEndian(start);
                 if (!ClientFrames.IsResponseSize(size))
+                {
                     throw new IOException($"{Address.Host}:{Address.Port} sent a frame of {size} bytes.");
+                }
+
                 int correlationId = BinaryPrimitives.ReadInt32BigEndian(start.AsSpan(ClientFrames.LengthBytes));
                 _ = _waiting.TryRemove(correlationId, out Waiter? waiter);
                 Memory<byte> frame = waiter?.Frame?.Room(size) ?? GC.AllocateUninitializedArray<byte>(size);
@@ -292,7 +295,9 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         Link?.Remove(this);
         _socket?.Dispose();
         foreach ((int id, Waiter waiter) in _waiting)
+        {
             if (_waiting.TryRemove(id, out _)) waiter.TrySetException(Ended(cause));
+        }
     }
 
     private IOException Ended(Exception cause) => new($"The connection to {Address.Host}:{Address.Port} ended: {cause.Message}", cause);

@@ -40,8 +40,7 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
     {
         lock (_lock)
         {
-            if (_connections.Remove(brokerId, out NodeConnection? connection))
-                connection.Dispose();
+            if (_connections.Remove(brokerId, out NodeConnection? connection)) connection.Dispose();
         }
     }
 
@@ -50,8 +49,7 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
         lock (_lock)
         {
             _isDisposed = true;
-            foreach (NodeConnection connection in _connections.Values)
-                connection.Dispose();
+            foreach (NodeConnection connection in _connections.Values) connection.Dispose();
             _connections.Clear();
         }
     }
@@ -66,8 +64,7 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (_connections.TryGetValue(brokerId, out NodeConnection? known))
             {
-                if (!known.IsBroken && known.Address.Equals(address))
-                    return known;
+                if (!known.IsBroken && known.Address.Equals(address)) return known;
                 known.Dispose();
             }
 

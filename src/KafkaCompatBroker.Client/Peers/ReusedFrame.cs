@@ -13,10 +13,8 @@ public sealed class ReusedFrame
     /// <summary>Returns memory for a response, overwriting the previous one.</summary>
     public Memory<byte> Room(int size)
     {
-        if (size > KeptBytesMax)
-            return GC.AllocateUninitializedArray<byte>(size);
-        if (_bytes.Length < size)
-            _bytes = GC.AllocateUninitializedArray<byte>(size);
+        if (size > KeptBytesMax) return GC.AllocateUninitializedArray<byte>(size);
+        if (_bytes.Length < size) _bytes = GC.AllocateUninitializedArray<byte>(size);
         return _bytes.AsMemory(0, size);
     }
 }

@@ -48,7 +48,10 @@ public static class BrokerConfigRules
         string[] names = [.. configs.Keys.Order(StringComparer.Ordinal)];
         string[] fixedNames = [.. names.Where(static name => IsKnown(name) && ModeOf(name) == ConfigUpdateMode.ReadOnly)];
         if (fixedNames.Length > 0)
+        {
             return ConfigProblem.Request($"Cannot update these configs dynamically: [{string.Join(", ", fixedNames)}]");
+        }
+
         string[] ofListeners = [.. names.Where(OnlyOfListeners.Contains)];
         if (ofListeners.Length > 0)
         {
@@ -68,7 +71,9 @@ public static class BrokerConfigRules
         foreach (string name in names)
         {
             if (IsKnown(name) && CheckValue(ConfigResolver.DefinitionOf(name), configs[name]) is { } reason)
+            {
                 return ConfigProblem.Request(reason);
+            }
         }
 
         if (SecurityPluginClasses.Find(configs) is { } missing) return ConfigProblem.Request(missing);
@@ -89,7 +94,10 @@ public static class BrokerConfigRules
 
         int cleaners = values.Int("log.cleaner.threads");
         if (cleaners > 0 && values.Long("log.cleaner.dedupe.buffer.size") / cleaners <= BytesPerCleanerLeast)
+        {
             return "log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.";
+        }
+
         if (values.LongOrNull("log.retention.ms") is 0 || values.IntOrNull("log.retention.minutes") is 0
             || values.Int("log.retention.hours") is 0)
         {
@@ -104,7 +112,10 @@ public static class BrokerConfigRules
         }
 
         if (!values.List("group.coordinator.rebalance.protocols").Contains("classic"))
+        {
             return "group.coordinator.rebalance.protocols: Disabling the 'classic' protocol is not supported.";
+        }
+
         if (values.Int("replica.fetch.wait.max.ms") > values.Long("replica.lag.time.max.ms"))
         {
             return "replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to prevent frequent changes "
@@ -132,9 +143,15 @@ public static class BrokerConfigRules
     private static string? CheckConnections(ConfigValues values)
     {
         if (values.Int("max.connections.per.ip") == 0 && string.IsNullOrEmpty(values.Text("max.connections.per.ip.overrides")))
+        {
             return "max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides property is set.";
+        }
+
         if (values.Long("queued.max.request.bytes") is > 0 and var queued && queued < values.Int("socket.request.max.bytes"))
+        {
             return "queued.max.request.bytes must be larger or equal to socket.request.max.bytes";
+        }
+
         int delayMs = values.Int("connection.failed.authentication.delay.ms");
         return values.Long("connections.max.idle.ms") is >= 0 and var idleMs && idleMs <= delayMs
             ? $"connection.failed.authentication.delay.ms={delayMs} should always be less than connections.max.idle.ms={idleMs} to prevent "
@@ -156,7 +173,10 @@ public static class BrokerConfigRules
 
         // With a limit of 0, no client could connect to undo the change.
         if (value is 0 && definition.Synonyms.Append(definition.Name).Any(ListenerLimits.Contains))
+        {
             return $"Invalid value 0 for configuration {definition.Name}: Value must be at least 1";
+        }
+
         return value is string[] list && definition.Validator is { DropsRepeats: true } && list.Length < ConfigText.SplitList(text).Length
             ? $"Configuration '{definition.Name}' values must not be duplicated." : null;
     }
@@ -179,7 +199,10 @@ public static class BrokerConfigRules
     {
         IReadOnlyList<string> cordoned = values.List("cordoned.log.dirs");
         if (cordoned.Contains("*"))
+        {
             return cordoned.Count == 1 ? null : "When cordoned.log.dirs is set to *, it must not contain other values";
+        }
+
         IReadOnlyList<string> own = values.List("log.dirs") is { Count: > 0 } several ? several : values.List("log.dir");
         string[] missing = [.. cordoned.ExceptBy(own.Select(DirectoryPath.Of), DirectoryPath.Of)];
         return missing.Length > 0
@@ -197,7 +220,9 @@ public static class BrokerConfigRules
                 : wanted < now / 2 ? $"value should be at least half the current value {now}"
                 : wanted > (long)now * 2 ? $"value should not be greater than double the current value {now}" : null;
             if (bound is not null)
+            {
                 return ConfigProblem.Request($"Dynamic thread count update validation failed for {name}={wanted}, {bound}");
+            }
         }
 
         return null;

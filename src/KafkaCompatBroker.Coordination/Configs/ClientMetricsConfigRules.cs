@@ -19,7 +19,10 @@ public static class ClientMetricsConfigRules
         foreach ((string name, string text) in configs.OrderBy(static pair => pair.Key, StringComparer.Ordinal))
         {
             if (ConfigDefinitions.ClientMetrics.Find(name) is not { } definition)
+            {
                 return ConfigProblem.Request($"Unknown client metrics configuration: {name}");
+            }
+
             if (definition.Parse(text, out object? value) is { } reason) return ConfigProblem.Config(reason);
             if (value is int intervalMs && (intervalMs < IntervalLeastMs || intervalMs > IntervalMostMs))
             {
@@ -28,7 +31,9 @@ public static class ClientMetricsConfigRules
             }
 
             if (name == "match" && (value as string[] ?? []).FirstOrDefault(static pattern => !IsPattern(pattern)) is { } bad)
+            {
                 return ConfigProblem.Config($"Illegal client matching pattern: {bad}");
+            }
         }
 
         return null;

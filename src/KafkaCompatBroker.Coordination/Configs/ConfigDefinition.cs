@@ -44,8 +44,7 @@ public sealed record ConfigDefinition(
     public string? Read(string? text, out object? value)
     {
         value = null;
-        if (text is not null && ConfigText.TryParse(Type, text, out value) is { } reason)
-            return Invalid(text, reason);
+        if (text is not null && ConfigText.TryParse(Type, text, out value) is { } reason) return Invalid(text, reason);
         if (value is string[] list && Validator is { DropsRepeats: true }) value = list.Distinct(StringComparer.Ordinal).ToArray();
         return null;
     }

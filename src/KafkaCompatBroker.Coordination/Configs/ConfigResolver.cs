@@ -22,7 +22,10 @@ public sealed class ConfigResolver
     {
         var names = new SortedSet<string>(StringComparer.Ordinal);
         foreach (ConfigDefinition definition in ConfigDefinitions.Broker.Definitions)
+        {
             if (!definition.IsInternal) names.Add(definition.Name);
+        }
+
         foreach (string name in _static.Keys.Concat(dynamic.OfCluster.Keys).Concat(dynamic.OfBroker.Keys)) names.Add(name);
         return [.. names.Select(name => DescribeBrokerProperty(name, dynamic, _ => true, BrokerValue(name, dynamic)))];
     }
@@ -45,8 +48,7 @@ public sealed class ConfigResolver
             string? value = Canonical(definition, isSet ? own : InheritedTopicValue(definition, dynamic));
             var synonyms = new List<ConfigSynonym>();
             if (isSet) synonyms.Add(new ConfigSynonym(definition.Name, value, ConfigSource.DynamicTopic));
-            if (definition.BrokerSynonyms.Count > 0)
-                synonyms.AddRange(BrokerSynonyms(definition.BrokerSynonyms[0].Name, dynamic));
+            if (definition.BrokerSynonyms.Count > 0) synonyms.AddRange(BrokerSynonyms(definition.BrokerSynonyms[0].Name, dynamic));
             described.Add(Entry(definition, value, synonyms, isReadOnly: false));
         }
 
@@ -65,9 +67,14 @@ public sealed class ConfigResolver
             var synonyms = new List<ConfigSynonym>();
             if (isSet) synonyms.Add(new ConfigSynonym(definition.Name, Canonical(definition, own), ConfigSource.Group));
             if (definition.BrokerSynonyms.Count > 0)
+            {
                 synonyms.AddRange(BrokerSynonyms(definition.BrokerSynonyms[0].Name, dynamic));
+            }
             else if (definition.Default is not null)
+            {
                 synonyms.Add(new ConfigSynonym(definition.Name, definition.Default, ConfigSource.Default));
+            }
+
             described.Add(Entry(definition, Canonical(definition, isSet ? own : inherited), synonyms, isReadOnly: false));
         }
 
@@ -152,7 +159,10 @@ public sealed class ConfigResolver
         foreach (ConfigDefinition definition in definitions)
         {
             if (definition.Parse(textOf(definition), out object? value) is not null)
+            {
                 definition.Parse(definition.Default, out value);
+            }
+
             values[definition.Name] = value;
         }
 
@@ -162,7 +172,10 @@ public sealed class ConfigResolver
     private string? InheritedTopicValue(ConfigDefinition definition, DynamicBrokerConfigs dynamic)
     {
         foreach (BrokerSynonym synonym in definition.BrokerSynonyms)
+        {
             if (BrokerValue(synonym.Name, dynamic) is { } value) return NegativeIsForever(definition, synonym.Convert(value));
+        }
+
         return definition.Default;
     }
 
@@ -175,7 +188,9 @@ public sealed class ConfigResolver
         foreach ((IReadOnlyDictionary<string, string> values, ConfigSource source) in Layers(dynamic))
         {
             foreach (BrokerSynonym synonym in definition.BrokerSynonyms)
+            {
                 if (values.TryGetValue(synonym.Name, out string? value)) return (synonym.Convert(value), source);
+            }
         }
 
         return (definition.Default, ConfigSource.Default);
@@ -227,14 +242,18 @@ public sealed class ConfigResolver
             foreach (string synonym in names)
             {
                 if (values.TryGetValue(synonym, out string? value))
+                {
                     synonyms.Add(new ConfigSynonym(synonym, definition.IsSensitive ? null : value, source));
+                }
             }
         }
 
         foreach (string synonym in names)
         {
             if (ConfigDefinitions.Broker.Find(synonym)?.Default is { } standard)
+            {
                 synonyms.Add(new ConfigSynonym(synonym, definition.IsSensitive ? null : standard, ConfigSource.Default));
+            }
         }
 
         // A lower-precedence synonym before the first entry of the property itself is not the source of its value.

@@ -37,7 +37,10 @@ public static class ConfigText
                 // Java accepts a type suffix after a number.
                 string digits = trimmed is [.., >= '0' and <= '9' or '.', 'd' or 'D' or 'f' or 'F'] ? trimmed[..^1] : trimmed;
                 if (!double.TryParse(digits, Floating, CultureInfo.InvariantCulture, out double asDouble))
+                {
                     return "Not a number of type DOUBLE";
+                }
+
                 value = asDouble;
                 return null;
             case ConfigType.List:

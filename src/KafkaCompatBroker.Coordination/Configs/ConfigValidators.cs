@@ -58,7 +58,9 @@ public static class ConfigValidators
             {
                 int colon = entry.LastIndexOf(':');
                 if (colon <= 0 || !int.TryParse(entry.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _))
+                {
                     return definition.Invalid(value as string, $"{entry} is not ADDRESS:COUNT");
+                }
             }
 
             return null;
@@ -152,7 +154,9 @@ public static class ConfigValidators
             {
                 if (item.Length == 0) return $"Configuration '{definition.Name}' values must not be empty.";
                 if (words is not null && !words.Contains(item))
+                {
                     return definition.Invalid(item, $"String must be one of: {string.Join(", ", words)}");
+                }
             }
 
             return null;

@@ -74,13 +74,17 @@ public static class GroupConfigRules
         foreach ((string shorter, string longer) in Ordered)
         {
             if ((configs.ContainsKey(shorter) || configs.ContainsKey(longer)) && group.Int(shorter) >= group.Int(longer))
+            {
                 return ConfigProblem.Config($"{longer} must be greater than {shorter}");
+            }
         }
 
         foreach ((string name, string most) in Most)
         {
             if (configs.ContainsKey(name) && group.Int(name) > broker.Int(most))
+            {
                 return ConfigProblem.Config($"{name} must be less than or equal to {broker.Int(most)}");
+            }
         }
 
         int taskOffsetMs = broker.Int("group.streams.min.task.offset.interval.ms");
@@ -93,7 +97,10 @@ public static class GroupConfigRules
     {
         const string DeadLetters = "errors.deadletterqueue.topic.name", Tags = "streams.rack.aware.assignment.tags";
         if (configs.GetValueOrDefault(DeadLetters, "").Trim().StartsWith("__", StringComparison.Ordinal))
+        {
             return ConfigProblem.Config($"{DeadLetters}: DLQ topic name must not start with '__'");
+        }
+
         string[] tags = configs.GetValueOrDefault(Tags, "").Split(',', StringSplitOptions.TrimEntries);
         if (tags.Distinct().Count() < tags.Length) return ConfigProblem.Config($"{Tags} must not contain duplicate tag keys.");
         IReadOnlyList<string> known = broker.List("group.streams.assignors");

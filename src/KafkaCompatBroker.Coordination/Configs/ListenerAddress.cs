@@ -26,12 +26,21 @@ public sealed record ListenerAddress(string Name, string Host, int Port)
             string address = text[(nameEnd + Separator.Length)..];
             int colon = address.LastIndexOf(':');
             if (colon < 0 || !ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port))
+            {
                 return ErrorMessage(texts, $"Unable to parse {text} to a broker endpoint");
+            }
+
             string host = address[..colon].Trim().Trim('[', ']');
             if (addresses.Exists(other => other.Name == name))
+            {
                 return ErrorMessage(texts, $"Each listener must have a different name, listeners: [{string.Join(", ", texts)}]");
+            }
+
             if (areBound && port != 0 && addresses.Exists(other => other.Port == port && other.Host == host))
+            {
                 return ErrorMessage(texts, $"Each listener must have a different port, listeners: [{string.Join(", ", texts)}]");
+            }
+
             addresses.Add(new ListenerAddress(name, host, port));
         }
 

@@ -77,7 +77,10 @@ internal static class AclCommand
     private static CommandError? Check(ControllerContext context, CreateAclsRequest.AclCreation creation)
     {
         if (creation.ResourceType == (sbyte)AclResourceType.Cluster && creation.ResourceName != AclNames.Cluster)
+        {
             return Invalid($"The only valid name for the CLUSTER resource is {AclNames.Cluster}");
+        }
+
         if (creation.ResourceName.Length == 0) return Invalid("Invalid empty resource name");
         var type = (AclResourceType)creation.ResourceType;
         if (type <= AclResourceType.Any || !Enum.IsDefined(type)) return Unusable("resourceType", type);
@@ -88,7 +91,10 @@ internal static class AclCommand
         var permission = (AclPermission)creation.PermissionType;
         if (permission is not (AclPermission.Allow or AclPermission.Deny)) return Unusable("permissionType", permission);
         if (!creation.Principal.Contains(':', StringComparison.Ordinal))
+        {
             return Invalid($"Could not parse principal from `{creation.Principal}`: no colon separates its type from its name");
+        }
+
         return CheckHost(context, creation.Host);
     }
 

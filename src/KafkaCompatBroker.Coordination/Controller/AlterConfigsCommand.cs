@@ -216,7 +216,10 @@ internal static class AlterConfigsCommand
         ConfigProblem? problem = CheckAll(context, resource, after) ?? CheckMinInSyncReplicas(context, resource, before, after)
             ?? (resource.Type == ConfigResourceType.Broker ? StaticSecurity.CheckChange(before, after) : null);
         if (problem is not null)
+        {
             return new CommandError(problem.IsInvalidRequest ? ErrorCode.InvalidRequest : ErrorCode.InvalidConfig, problem.Message);
+        }
+
         bool changesMinInSync = false;
         foreach (string name in touched)
         {

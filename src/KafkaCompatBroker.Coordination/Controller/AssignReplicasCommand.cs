@@ -82,7 +82,10 @@ internal static class AssignReplicasCommand
 
         // The replica moved into a directory that has failed in the meantime.
         if (!context.Image.HasDirectory(broker.Id, directory) && LeadershipChanges.Leave(context, topic, index, broker.Id) is { } leave)
+        {
             records.Add(leave);
+        }
+
         return ErrorCode.None;
     }
 }

@@ -19,7 +19,9 @@ public static class BootstrapRecords
         foreach ((string name, short level) in levels)
         {
             if (level > 0 && name is not (FeatureNames.MetadataVersion or FeatureNames.KRaftVersion))
+            {
                 records.Add(new FeatureLevelRecord { Name = name, FeatureLevel = level });
+            }
         }
 
         return records;

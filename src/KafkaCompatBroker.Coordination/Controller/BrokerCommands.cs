@@ -19,10 +19,16 @@ internal static class BrokerCommands
         BrokerImage? before = context.Image.Brokers.GetValueOrDefault(request.BrokerId);
         if (before is { IsActive: true } && before.IncarnationId != request.IncarnationId && hasLiveSession
             && !IsRestartOf(request, before))
+        {
             return Refuse(ErrorCode.DuplicateBrokerRegistration);
+        }
+
         if (before is not null && before.IncarnationId == request.IncarnationId) return Amend(context, before, request);
         foreach ((string feature, short level) in context.Image.Features)
+        {
             if (!Supports(request, feature, level)) return Refuse(ErrorCode.UnsupportedVersion);
+        }
+
         if (!HasOwnDirectories(context.Image, request)) return Refuse(ErrorCode.InvalidRegistration);
         // The cleanup after the previous incarnation comes first and the registration last. A partial write is then harmless, and the
         // broker retries.
@@ -98,7 +104,10 @@ internal static class BrokerCommands
         ControllerContext context, BrokerHeartbeatRequest request, bool mayStop)
     {
         if (!context.Image.Brokers.TryGetValue(request.BrokerId, out BrokerImage? broker) || broker.Epoch != request.BrokerEpoch)
+        {
             return Refuse(ErrorCode.StaleBrokerEpoch);
+        }
+
         bool isCaughtUp = request.CurrentMetadataOffset >= broker.Epoch;
         Uuid[] working = [.. broker.LogDirs.Where(directory => !request.OfflineLogDirs.Contains(directory))];
         bool hasFailures = working.Length < broker.LogDirs.Length;
@@ -226,11 +235,20 @@ internal static class BrokerCommands
         ControllerContext context, UnregisterControllerRequest request)
     {
         if (request.ControllerId == context.Settings.NodeId)
+        {
             return Refuse(ErrorCode.InvalidRequest, "Controller cannot unregister itself while it is active.");
+        }
+
         if (!RecordVersions.SupportsControllerUnregistration(context.Image.MetadataVersion))
+        {
             return Refuse(ErrorCode.UnsupportedVersion, "The current MetadataVersion is too old to support controller unregistration.");
+        }
+
         if (!context.Image.Controllers.ContainsKey(request.ControllerId))
+        {
             return Refuse(ErrorCode.ControllerIdNotRegistered, $"Controller ID {request.ControllerId} is not currently registered");
+        }
+
         return new Decision<UnregisterControllerResponse>(
             [new UnregisterControllerRecord { ControllerId = request.ControllerId }],
             new UnregisterControllerResponse { ErrorMessage = null });
@@ -244,8 +262,11 @@ internal static class BrokerCommands
     {
         const int BlockSize = 1000;
         if (!context.Image.Brokers.TryGetValue(request.BrokerId, out BrokerImage? broker) || broker.Epoch != request.BrokerEpoch)
+        {
             return Decision<AllocateProducerIdsResponse>.WithoutRecords(
                 new AllocateProducerIdsResponse { ErrorCode = ErrorCode.StaleBrokerEpoch });
+        }
+
         long first = context.Image.NextProducerId;
         if (first > long.MaxValue - BlockSize)
         {
@@ -264,7 +285,10 @@ internal static class BrokerCommands
     private static bool Supports(BrokerRegistrationRequest request, string feature, short level)
     {
         foreach (BrokerRegistrationRequest.Feature candidate in request.Features)
+        {
             if (candidate.Name == feature) return level >= candidate.MinSupportedVersion && level <= candidate.MaxSupportedVersion;
+        }
+
         return false;
     }
 }

@@ -60,7 +60,10 @@ internal sealed class BrokerSessions(int timeoutMs)
     public bool HaveAllReadShutdown(MetadataImage image, BrokerImage leaving)
     {
         if (!_leaving.TryGetValue(leaving.Id, out (long Epoch, long Offset) required) || required.Epoch != leaving.Epoch)
+        {
             _leaving[leaving.Id] = required = (leaving.Epoch, image.Offset);
+        }
+
         return image.Brokers.Values.All(
             other => !other.IsActive || other.Id == leaving.Id || RefusesConnections(other.Id)
                 || _readOffsets.GetValueOrDefault(other.Id, -1) >= required.Offset);

@@ -88,9 +88,14 @@ internal static class ClientQuotasCommand
             if (part.EntityType is not (User or ClientId or Address)) return $"Unhandled client quota entity type: {part.EntityType}";
             if (part.EntityName is { Length: 0 }) return $"Empty {part.EntityType} not supported";
             if (part.EntityType == Address && entity.Length > 1)
+            {
                 return "Invalid quota entity combination, IP entity should not be combined with User or ClientId";
+            }
+
             if (part is { EntityType: Address, EntityName: { } name } && unknownHosts.Contains(name))
+            {
                 return $"{name} is not a valid IP or resolvable host.";
+            }
         }
 
         return null;

@@ -24,9 +24,14 @@ internal sealed class CollidingNames
     public void Changed(MetadataImage before, MetadataImage after, MetadataChanges changes)
     {
         foreach (TopicImage deleted in changes.DeletedTopics.Values)
+        {
             if (before.Topic(deleted.Id) is not null) Remove(deleted.Name);
+        }
+
         foreach (Uuid id in changes.ChangedTopics)
+        {
             if (before.Topic(id) is null && after.Topic(id) is { } topic) Add(topic.Name);
+        }
     }
 
     private void Add(string name)

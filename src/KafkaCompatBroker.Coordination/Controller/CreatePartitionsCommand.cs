@@ -60,7 +60,10 @@ internal static class CreatePartitionsCommand
 
         if (quota?.TryTake(additional) == false) return CommandError.QuotaExceeded;
         if (additional > budget)
+        {
             return new CommandError(ErrorCode.PolicyViolation, "Excessively large number of partitions per request.");
+        }
+
         CommandError? error = Place(context, topic, request, additional, out int[][] replicas);
         var added = new List<IMessage>(additional);
         for (int index = 0; error is null && index < additional; index++)
@@ -87,7 +90,10 @@ internal static class CreatePartitionsCommand
 
         replicas = [.. request.Assignments.Select(static assignment => assignment.BrokerIds.ToArray())];
         foreach (int[] list in replicas)
+        {
             if (ReplicaPlacement.CheckManual(context.Image, list, replicationFactor) is { } problem) return problem;
+        }
+
         return null;
     }
 }

@@ -86,7 +86,10 @@ internal static class CreateTopicsCommand
     private static CommandError? CheckName(ControllerContext context, string name)
     {
         if (name == TopicName.ClusterMetadata)
+        {
             return new CommandError(ErrorCode.InvalidRequest, $"Creation of internal topic {name} is prohibited.");
+        }
+
         if (TopicName.FindProblem(name) is { } problem) return new CommandError(ErrorCode.InvalidTopicException, problem);
         if (context.Image.Topic(name) is not null) return new CommandError(ErrorCode.TopicAlreadyExists, $"Topic '{name}' already exists.");
         return context.Names.TryFind(name, out string? other)
@@ -100,7 +103,10 @@ internal static class CreateTopicsCommand
         foreach (CreatableTopicConfig config in topic.Configs)
         {
             if (config.Value is null)
+            {
                 return new CommandError(ErrorCode.InvalidConfig, $"Null value not supported for topic configs: {config.Name}");
+            }
+
             configs[config.Name] = config.Value;
         }
 
@@ -162,7 +168,10 @@ internal static class CreateTopicsCommand
         }
 
         if (topic.NumPartitions is 0 or < -1)
+        {
             return new CommandError(ErrorCode.InvalidPartitions, "Number of partitions was set to an invalid non-positive value.");
+        }
+
         int count = topic.NumPartitions == -1 ? context.Settings.DefaultPartitions : topic.NumPartitions;
         short replicationFactor = topic.ReplicationFactor == -1 ? context.Settings.DefaultReplicationFactor : topic.ReplicationFactor;
         CommandError? problem = ReplicaPlacement.Place(

@@ -73,7 +73,10 @@ internal static class DeleteTopicsCommand
         topic = null;
         bool hasId = id != default;
         if (name is not null && hasId)
+        {
             return new CommandError(ErrorCode.InvalidRequest, "You may not specify both topic name and topic id.");
+        }
+
         if (name is null && !hasId) return new CommandError(ErrorCode.InvalidRequest, "Neither topic name nor id were specified.");
         if (mentions > 1) return new CommandError(ErrorCode.InvalidRequest, hasId ? "Duplicate topic id." : "Duplicate topic name.");
         topic = hasId ? image.Topic(id) : image.Topic(name!);

@@ -36,7 +36,9 @@ internal static class EarlyFencing
         if (2 * removedAfter > brokers) return Decision<EarlyFencingOutcome>.WithoutRecords(EarlyFencingOutcome.None);
 
         if (!context.Image.TopicsById.Values.Any(topic => topic.Partitions.Any(IsLast)))
+        {
             return new([.. BrokerCommands.Fence(context, broker)], EarlyFencingOutcome.Fenced) { IsAtomic = false };
+        }
 
         List<IMessage> records = [];
         foreach (TopicImage topic in context.Image.TopicsByName.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal))
@@ -44,7 +46,9 @@ internal static class EarlyFencing
             for (int index = 0; index < topic.Partitions.Length; index++)
             {
                 if (!IsLast(topic.Partitions[index]) && LeadershipChanges.Leave(context, topic, index, broker.Id) is { } record)
+                {
                     records.Add(record);
+                }
             }
         }
 

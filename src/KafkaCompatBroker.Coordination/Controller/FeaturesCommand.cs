@@ -35,7 +35,9 @@ internal static class FeaturesCommand
             }
 
             if (update.Feature != FeatureNames.KRaftVersion && LevelOf(context, update.Feature) != update.MaxVersionLevel)
+            {
                 AddRecords(context, update, records);
+            }
         }
 
         return new Decision<UpdateFeaturesResponse>(request.ValidateOnly ? [] : records, new UpdateFeaturesResponse
@@ -100,13 +102,25 @@ internal static class FeaturesCommand
     {
         string start = $"Invalid update version {update.MaxVersionLevel} for feature {update.Feature}.";
         if (kind is not (Upgrade or SafeDowngrade or UnsafeDowngrade))
+        {
             return $"{start} The controller does not support the given upgrade type.";
+        }
+
         if (!context.Settings.SupportedFeatures.TryGetValue(update.Feature, out FeatureRange? range))
+        {
             return $"{start} Local controller {context.Settings.NodeId} does not support this feature.";
+        }
+
         if (update.MaxVersionLevel < range.Lowest || update.MaxVersionLevel > range.Highest)
+        {
             return $"{start} Local controller {context.Settings.NodeId} only supports versions {range.Lowest}-{range.Highest}";
+        }
+
         if (update.MaxVersionLevel > 0 && FindNodeWithoutSupport(context, update) is { } node)
+        {
             return $"{start} {node} does not support this feature at that version.";
+        }
+
         bool isOfQuorum = update.Feature == FeatureNames.KRaftVersion;
         short current = isOfQuorum ? kraftVersion : LevelOf(context, update.Feature);
         if (kind != Upgrade && update.MaxVersionLevel > current) return $"{start} Can't downgrade to a newer version.";
@@ -123,10 +137,16 @@ internal static class FeaturesCommand
     private static string? FindNodeWithoutSupport(ControllerContext context, FeatureUpdateKey update)
     {
         foreach (BrokerImage broker in context.Image.Brokers.Values)
+        {
             if (broker.Id != context.Settings.NodeId && !Supports(broker.Features, update)) return $"Broker {broker.Id}";
+        }
+
         if (!RecordVersions.KeepsControllers(context.Image.MetadataVersion)) return null;
         foreach (ControllerImage controller in context.Image.Controllers.Values)
+        {
             if (controller.Id != context.Settings.NodeId && !Supports(controller.Features, update)) return $"Controller {controller.Id}";
+        }
+
         return null;
     }
 
@@ -137,7 +157,10 @@ internal static class FeaturesCommand
     private static string? CheckDependencies(short metadataVersion, FeatureUpdateKey update, sbyte kind, short current, string start)
     {
         if (update.Feature == FeatureNames.EligibleLeaderReplicas && update.MaxVersionLevel > 0 && metadataVersion < 23)
+        {
             return $"{start} {update.Feature}={update.MaxVersionLevel} depends on metadata.version 23 or higher.";
+        }
+
         if (update.Feature != FeatureNames.MetadataVersion || update.MaxVersionLevel >= current) return null;
         if (FeatureCatalog.IsLosslessDowngrade(current, update.MaxVersionLevel)) return null;
         string why = kind == UnsafeDowngrade

@@ -57,9 +57,15 @@ internal static class LeaderElectionCommand
     private static CommandError? Elect(ControllerContext context, string name, int index, bool isUnclean, List<IMessage> records)
     {
         if (context.Image.Topic(name) is not { } topic)
+        {
             return new CommandError(ErrorCode.UnknownTopicOrPartition, $"No such topic as {name}");
+        }
+
         if (topic.Partition(index) is not { } partition)
+        {
             return new CommandError(ErrorCode.UnknownTopicOrPartition, $"No such partition as {name}-{index}");
+        }
+
         bool isNeeded = isUnclean ? partition.Leader == PartitionImage.NoLeader : partition.Leader != partition.Replicas[0];
         if (!isNeeded) return new CommandError(ErrorCode.ElectionNotNeeded, "Leader election not needed for topic partition.");
         PartitionChangeRecord? record = new PartitionTransition(

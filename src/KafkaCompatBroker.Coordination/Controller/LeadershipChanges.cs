@@ -46,7 +46,9 @@ internal static class LeadershipChanges
                 PartitionImage partition = topic.Partitions[index];
                 int at = Array.IndexOf(partition.Replicas, broker);
                 if (at >= 0 && directories.Contains(partition.Directories[at]) && Leave(context, topic, index, broker) is { } record)
+                {
                     yield return record;
+                }
             }
         }
     }

@@ -72,7 +72,10 @@ public sealed class MetadataController
     public IReadOnlyList<IMessage> Activate(IReadOnlyList<IMessage> bootstrap)
     {
         if (Image.MetadataVersion != 0)
+        {
             return Image.HasEligibleLeaderReplicas ? [.. FeaturesCommand.ForEligibleLeaderReplicas(Context)] : [];
+        }
+
         var delta = new MetadataDelta(Image);
         foreach (IMessage record in bootstrap) delta.Apply(record);
         MetadataImage after = delta.ToImage(Image.Offset, Image.Epoch);
@@ -132,7 +135,9 @@ public sealed class MetadataController
     public void RenewSession(int brokerId, long brokerEpoch, long nowMs)
     {
         if (Image.Brokers.TryGetValue(brokerId, out BrokerImage? broker) && broker.Epoch == brokerEpoch)
+        {
             _sessions.Renew(brokerId, nowMs);
+        }
     }
 
     /// <summary>Fences one broker whose session has expired, if there is one. Call it again until it returns no records.</summary>
@@ -152,7 +157,9 @@ public sealed class MetadataController
     public Decision<EarlyFencingOutcome> FenceEarly(int brokerId, long brokerEpoch, long nowMs)
     {
         if (Image.Brokers.GetValueOrDefault(brokerId) is not { IsFenced: false } broker || broker.Epoch != brokerEpoch)
+        {
             return Decision<EarlyFencingOutcome>.WithoutRecords(EarlyFencingOutcome.None);
+        }
 
         _sessions.StartIfAbsent(brokerId, nowMs);
         Decision<EarlyFencingOutcome> decision = EarlyFencing.Decide(Context, broker, _sessions.RemovedEarly(nowMs));

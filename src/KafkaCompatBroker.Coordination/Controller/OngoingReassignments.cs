@@ -31,7 +31,9 @@ public static class OngoingReassignments
                     }),
             ];
             if (ongoing.Length > 0)
+            {
                 topics.Add(new ListPartitionReassignmentsResponse.OngoingTopicReassignment { Name = topic.Name, Partitions = ongoing });
+            }
         }
 
         return new ListPartitionReassignmentsResponse { ErrorMessage = null, Topics = [.. topics] };

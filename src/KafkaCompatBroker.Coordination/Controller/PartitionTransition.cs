@@ -91,7 +91,10 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
         }
 
         if (record.Replicas is not null && RecordVersions.KeepsDirectories(image.MetadataVersion))
+        {
             record.Directories = DirectoriesFor(record.Replicas);
+        }
+
         return changes ? record : null;
     }
 
@@ -141,12 +144,20 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
         bool canStay = partition.Leader != PartitionImage.NoLeader && isr.Contains(partition.Leader) && IsUp(partition.Leader)
             && TargetReplicas.Contains(partition.Leader);
         if (Election == ElectionKind.Preferred && isr.Contains(TargetReplicas[0]) && IsUp(TargetReplicas[0]))
+        {
             return (TargetReplicas[0], isr, false);
+        }
+
         if (canStay) return (partition.Leader, isr, false);
         foreach (int broker in TargetReplicas)
+        {
             if (isr.Contains(broker) && IsUp(broker)) return (broker, isr, false);
+        }
+
         foreach (int broker in TargetReplicas)
+        {
             if (isr.Length == 0 && elr.Contains(broker) && IsUp(broker)) return (broker, [broker], false);
+        }
 
         // No replica is known to have all committed records; the last known leader has the most (KIP-966).
         if (image.HasEligibleLeaderReplicas && isr.Length == 0 && elr.Length == 0 && partition.LastKnownElr is [var last]
@@ -158,7 +169,9 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
         if (Election == ElectionKind.Unclean)
         {
             foreach (int broker in TargetReplicas)
+            {
                 if (IsUp(broker)) return (broker, [broker], true);
+            }
         }
 
         return (PartitionImage.NoLeader, isr, false);

@@ -47,9 +47,15 @@ internal static class ReassignmentCommand
         List<IMessage> records)
     {
         if (context.Image.Topic(topicName) is not { } topic)
+        {
             return new CommandError(ErrorCode.UnknownTopicOrPartition, $"Unable to find a topic named {topicName}.");
+        }
+
         if (topic.Partition(request.PartitionIndex) is not { } partition)
+        {
             return new CommandError(ErrorCode.UnknownTopicOrPartition, $"Unable to find partition {topicName}:{request.PartitionIndex}.");
+        }
+
         PartitionTransition transition = new(
             context.Image, topic.Id, request.PartitionIndex, partition, context.MinInSyncReplicas(topicName, partition.Replicas.Length));
         CommandError? error = request.Replicas is { } target

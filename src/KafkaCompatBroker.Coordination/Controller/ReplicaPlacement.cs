@@ -29,7 +29,10 @@ internal static class ReplicaPlacement
         }
 
         if (!usable.Any(static broker => broker.IsActive))
+        {
             return Refuse(replicationFactor, "All brokers are currently fenced or have all their log directories cordoned.");
+        }
+
         int[][] up = RacksOf(usable.Where(static broker => broker.IsActive));
         int[][] down = RacksOf(usable.Where(static broker => !broker.IsActive));
         replicas = new int[count][];
@@ -52,7 +55,10 @@ internal static class ReplicaPlacement
         for (int index = 0; index < sorted.Length; index++)
         {
             if (index > 0 && sorted[index] == sorted[index - 1])
+            {
                 return new CommandError(Invalid, $"The manual partition assignment includes the broker {sorted[index]} more than once.");
+            }
+
             if (!image.Brokers.TryGetValue(sorted[index], out BrokerImage? broker))
             {
                 return new CommandError(

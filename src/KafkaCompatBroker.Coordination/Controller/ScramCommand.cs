@@ -43,12 +43,17 @@ internal static class ScramCommand
         List<IMessage> records)
     {
         if (context.Image.MetadataVersion < FirstVersionWithScram)
+        {
             return new CommandError(ErrorCode.UnsupportedVersion, "The current metadata.version does not support SCRAM");
+        }
 
         // Kafka validates a user's first change, and then rejects a second one, even for another mechanism.
         if ((deletions is [var deletion, ..] ? Check(context, deletion) : Check(upsertions[0])) is { } problem) return problem;
         if (deletions.Length + upsertions.Length > 1)
+        {
             return new CommandError(ErrorCode.DuplicateResource, "A user credential cannot be altered twice in the same request");
+        }
+
         records.AddRange(
             deletions.Select(static credentialDeletion =>
                 new RemoveUserScramCredentialRecord { Name = credentialDeletion.Name, Mechanism = credentialDeletion.Mechanism }));

@@ -115,9 +115,15 @@ internal sealed class GroupCatalog
     private void DeleteWaiting(ShardStep step)
     {
         foreach (Deletion deletion in _deletions.DistinctBy(deletion => deletion.GroupId))
+        {
             step.Respond(deletion.Reply, Delete(step, deletion.GroupId));
+        }
+
         foreach (Deletion repeated in _deletions.Where(deletion => deletion.Reply.Response is null))
+        {
             step.Respond(repeated.Reply, Result(repeated.GroupId, ErrorCode.GroupIdNotFound));
+        }
+
         _deletions.Clear();
     }
 

@@ -67,7 +67,10 @@ public sealed class GroupShard : ICoordinatorShard
                 break;
             default:
                 if (!ConsumerGroupReplay.TryApply(_consumers, record) && !StreamsGroupReplay.TryApply(_streams, record))
+                {
                     ShareGroupReplay.Apply(_shares, record);
+                }
+
                 break;
         }
     }

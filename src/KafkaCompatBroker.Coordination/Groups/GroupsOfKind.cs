@@ -15,7 +15,10 @@ internal abstract class GroupsOfKind<TGroup>(GroupTable table)
         if (table.TryFind(groupId, out Group? found) && found is TGroup group) return group;
         TGroup made = Make(groupId);
         if (found is { IsEmpty: false })
+        {
             throw new InvalidOperationException($"The log has records of a {made.Kind} group for {groupId}, which is a {found.Kind} group");
+        }
+
         table.Put(made);
         return made;
     }

@@ -38,7 +38,10 @@ public sealed record BrokerImage
     public NodeEndpoint? EndpointOf(string listener)
     {
         foreach (NodeEndpoint endpoint in Endpoints)
+        {
             if (endpoint.Listener == listener) return endpoint;
+        }
+
         return null;
     }
 }

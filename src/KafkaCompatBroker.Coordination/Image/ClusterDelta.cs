@@ -81,7 +81,10 @@ internal sealed class ClusterDelta(MetadataImage image, MetadataChanges changes)
     private void Change(int brokerId, long epoch, Func<BrokerImage, BrokerImage> change)
     {
         if (!_brokers.TryGetValue(brokerId, out BrokerImage? broker) || broker.Epoch != epoch)
+        {
             throw new InvalidOperationException($"Broker {brokerId} is not registered with epoch {epoch}.");
+        }
+
         _brokers[brokerId] = change(broker);
         changes.ChangedBrokers.Add(brokerId);
     }

@@ -75,7 +75,10 @@ public static class FeatureCatalog
         foreach ((string release, short level) in Releases)
         {
             if (metadataVersion <= level && metadataVersion > from)
+            {
                 return release == "3.3" ? "3.3-IV3" : $"{release}-IV{metadataVersion - from - 1}";
+            }
+
             from = level;
         }
 
@@ -86,9 +89,15 @@ public static class FeatureCatalog
     public static short? LevelOf(string name)
     {
         foreach ((string release, short level) in Releases)
+        {
             if (name == release || name.StartsWith(release + ".", StringComparison.Ordinal)) return level;
+        }
+
         for (short level = LowestMetadataVersion; level <= UnstableMetadataVersion; level++)
+        {
             if (string.Equals(NameOf(level), name, StringComparison.Ordinal)) return level;
+        }
+
         return name == "4.5" ? UnstableMetadataVersion : null;
     }
 

@@ -14,9 +14,14 @@ public static class ImageRecords
     private static IEnumerable<IMessage> Features(MetadataImage image)
     {
         if (image.MetadataVersion != 0)
+        {
             yield return new FeatureLevelRecord { Name = FeatureNames.MetadataVersion, FeatureLevel = image.MetadataVersion };
+        }
+
         foreach ((string name, short level) in image.Features)
+        {
             if (name != FeatureNames.MetadataVersion) yield return new FeatureLevelRecord { Name = name, FeatureLevel = level };
+        }
     }
 
     private static IEnumerable<IMessage> Nodes(MetadataImage image)
@@ -74,7 +79,9 @@ public static class ImageRecords
         {
             yield return new TopicRecord { Name = topic.Name, TopicId = topic.Id };
             for (int index = 0; index < topic.Partitions.Length; index++)
+            {
                 yield return Partition(topic, index, RecordVersions.KeepsDirectories(image.MetadataVersion));
+            }
         }
     }
 
@@ -141,7 +148,10 @@ public static class ImageRecords
     private static IEnumerable<IMessage> Security(MetadataImage image)
     {
         foreach (AccessControlEntryRecord acl in image.Acls.Values.OrderBy(static acl => acl.Id.High).ThenBy(static acl => acl.Id.Low))
+        {
             yield return acl;
+        }
+
         foreach (UserScramCredentialRecord credential in image.ScramCredentials.Values.OrderBy(static credential =>
             credential.Name, StringComparer.Ordinal).ThenBy(static credential => credential.Mechanism))
         {

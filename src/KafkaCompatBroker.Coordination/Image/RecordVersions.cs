@@ -37,7 +37,9 @@ public static class RecordVersions
         foreach (IMessage record in records)
         {
             if (record is FeatureLevelRecord { Name: FeatureNames.MetadataVersion } feature)
+            {
                 metadataVersion = Math.Max(metadataVersion, feature.FeatureLevel);
+            }
         }
 
         return [.. records.Select(record => (record, Of(record, metadataVersion)))];

@@ -19,7 +19,10 @@ public static class SnapshotImage
         MetadataImage image = delta.ToImage(offset, epoch);
         MetadataChanges changes = delta.Changes;
         foreach ((Protocol.Types.Uuid id, TopicImage topic) in before.TopicsById)
+        {
             if (image.Topic(id) is null) changes.DeletedTopics[id] = topic;
+        }
+
         changes.ChangedConfigs.UnionWith(before.Configs.Keys);
         changes.ChangedBrokers.UnionWith(before.Brokers.Keys);
         changes.HasFeatureChanges = changes.HasQuotaChanges = changes.HasScramChanges = changes.HasAclChanges = true;

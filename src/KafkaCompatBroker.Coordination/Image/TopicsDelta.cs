@@ -53,7 +53,10 @@ internal sealed class TopicsDelta(MetadataImage image, MetadataChanges changes)
     {
         ImmutableArray<PartitionImage>.Builder partitions = Change(record.TopicId);
         if ((uint)record.PartitionId >= (uint)partitions.Count)
+        {
             throw new InvalidOperationException($"Topic {record.TopicId} has no partition {record.PartitionId} to change.");
+        }
+
         partitions[record.PartitionId] = PartitionChanges.Apply(partitions[record.PartitionId], record);
     }
 
@@ -66,7 +69,9 @@ internal sealed class TopicsDelta(MetadataImage image, MetadataChanges changes)
         }
 
         foreach (Uuid id in image.TopicsById.Keys.Concat(_changed.Keys).ToArray())
+        {
             if (!changes.DeletedTopics.ContainsKey(id)) ClearElr(id);
+        }
     }
 
     public TopicImage Remove(RemoveTopicRecord record)
@@ -129,7 +134,10 @@ internal sealed class TopicsDelta(MetadataImage image, MetadataChanges changes)
     private ImmutableArray<PartitionImage>.Builder Change(Uuid topicId)
     {
         if (_changed.TryGetValue(topicId, out (string Name, ImmutableArray<PartitionImage>.Builder Partitions) changed))
+        {
             return changed.Partitions;
+        }
+
         TopicImage topic = changes.DeletedTopics.ContainsKey(topicId) ? null! : image.Topic(topicId)!;
         if (topic is null) throw new InvalidOperationException($"There is no topic {topicId}.");
         ImmutableArray<PartitionImage>.Builder partitions = topic.Partitions.ToBuilder();

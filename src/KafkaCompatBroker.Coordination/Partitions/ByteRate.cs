@@ -15,8 +15,7 @@ public sealed class ByteRate(int windows, long windowMs)
     public void Add(long bytes, long nowMs)
     {
         Forget(nowMs);
-        if (_newest is null || nowMs - _newest.StartMs >= windowMs)
-            _windows.Enqueue(_newest = new Window(nowMs));
+        if (_newest is null || nowMs - _newest.StartMs >= windowMs) _windows.Enqueue(_newest = new Window(nowMs));
         _newest.Bytes += bytes;
         _bytes += bytes;
     }
@@ -37,8 +36,7 @@ public sealed class ByteRate(int windows, long windowMs)
             _windows.Dequeue();
         }
 
-        if (_windows.Count == 0)
-            _newest = null;
+        if (_windows.Count == 0) _newest = null;
     }
 
     private sealed class Window(long startMs)

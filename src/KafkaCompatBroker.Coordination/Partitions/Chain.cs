@@ -27,29 +27,47 @@ internal sealed class Chain<TLink>
         (link.Previous, link.Next, link.IsChained) = (previous, next, true);
         Count++;
         if (previous is null)
+        {
             First = link;
+        }
         else
+        {
             previous.Next = link;
+        }
+
         if (next is null)
+        {
             Last = link;
+        }
         else
+        {
             next.Previous = link;
+        }
     }
 
     /// <summary>Removes a link; false when it is in no list.</summary>
     public bool Remove(TLink link)
     {
-        if (!link.IsChained)
-            return false;
+        if (!link.IsChained) return false;
 
         if (link.Previous is null)
+        {
             First = link.Next;
+        }
         else
+        {
             link.Previous.Next = link.Next;
+        }
+
         if (link.Next is null)
+        {
             Last = link.Previous;
+        }
         else
+        {
             link.Next.Previous = link.Previous;
+        }
+
         (link.Previous, link.Next, link.IsChained) = (null, null, false);
         Count--;
         return true;

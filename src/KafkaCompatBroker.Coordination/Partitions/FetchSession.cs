@@ -136,8 +136,7 @@ public sealed class FetchSession
     /// </returns>
     public ErrorCode Check(int epoch, bool usesTopicIds)
     {
-        if (epoch != NextEpoch)
-            return ErrorCode.InvalidFetchSessionEpoch;
+        if (epoch != NextEpoch) return ErrorCode.InvalidFetchSessionEpoch;
         return usesTopicIds == UsesTopicIds ? ErrorCode.None : ErrorCode.FetchSessionTopicIdError;
     }
 
@@ -163,8 +162,7 @@ public sealed class FetchSession
     /// <param name="key">The partition as the fetcher names it.</param>
     public void Forget(FetchedPartitionKey key)
     {
-        if (_byKey.Remove(key, out FetchedPartition? partition))
-            _inOrder.Remove(partition);
+        if (_byKey.Remove(key, out FetchedPartition? partition)) _inOrder.Remove(partition);
     }
 
     /// <summary>Parks a partition: it is not read until it is unparked or a request names it.</summary>
@@ -184,7 +182,10 @@ public sealed class FetchSession
         FetchedPartition[] partitions = new FetchedPartition[_inOrder.Count];
         int index = 0;
         for (FetchedPartition? partition = _inOrder.First; partition is not null; partition = partition.Next)
+        {
             partitions[index++] = partition;
+        }
+
         return partitions;
     }
 
@@ -192,8 +193,7 @@ public sealed class FetchSession
     /// <param name="partition">A partition of this session.</param>
     public void ReadLater(FetchedPartition partition)
     {
-        if (ReferenceEquals(partition, _inOrder.Last) || !_byKey.ContainsKey(partition.Key))
-            return;
+        if (ReferenceEquals(partition, _inOrder.Last) || !_byKey.ContainsKey(partition.Key)) return;
 
         _inOrder.Remove(partition);
         _inOrder.Insert(partition, _inOrder.Last);

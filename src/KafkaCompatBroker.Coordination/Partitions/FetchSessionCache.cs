@@ -35,11 +35,9 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
     public FetchSession? TryOpen(int id, IReadOnlyList<FetchedPartition> partitions, bool isPrivileged, bool usesTopicIds, long nowMs)
     {
         FetchSession session = new(id, isPrivileged, usesTopicIds, nowMs);
-        if (_sessions.Count >= slots && !TryMakeRoom(isPrivileged, partitions.Count, nowMs))
-            return null;
+        if (_sessions.Count >= slots && !TryMakeRoom(isPrivileged, partitions.Count, nowMs)) return null;
 
-        foreach (FetchedPartition partition in partitions)
-            session.AddOrUpdate(partition);
+        foreach (FetchedPartition partition in partitions) session.AddOrUpdate(partition);
         session.CachedCount = session.Count;
         _sessions.Add(id, session);
         Index(session);
@@ -55,8 +53,7 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
     /// <param name="nowMs">The time in milliseconds.</param>
     public void Touch(FetchSession session, long nowMs)
     {
-        if (!_sessions.ContainsKey(session.Id))
-            return;
+        if (!_sessions.ContainsKey(session.Id)) return;
 
         Unindex(session);
         session.LastUsedMs = nowMs;
@@ -69,8 +66,7 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
     /// <returns>False when there is none of that id.</returns>
     public bool Close(int id)
     {
-        if (!_sessions.Remove(id, out FetchSession? session))
-            return false;
+        if (!_sessions.Remove(id, out FetchSession? session)) return false;
 
         Unindex(session);
         return true;
@@ -85,19 +81,16 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
     private static int CompareRank(FetchSession left, FetchSession right)
     {
         int order = left.IsPrivileged.CompareTo(right.IsPrivileged);
-        if (order == 0)
-            order = left.CachedCount.CompareTo(right.CachedCount);
+        if (order == 0) order = left.CachedCount.CompareTo(right.CachedCount);
         return order != 0 ? order : left.Id.CompareTo(right.Id);
     }
 
     private bool TryMakeRoom(bool isPrivileged, int partitionCount, long nowMs)
     {
         FetchSession? oldest = _byLastUse.Min;
-        if (oldest is null)
-            return false;
+        if (oldest is null) return false;
 
-        if (nowMs - oldest.LastUsedMs > evictionMs)
-            return Evict(oldest);
+        if (nowMs - oldest.LastUsedMs > evictionMs) return Evict(oldest);
 
         FetchSession lowest = _byRank.Min!;
         bool outranks = isPrivileged != lowest.IsPrivileged ? isPrivileged : partitionCount > lowest.CachedCount;

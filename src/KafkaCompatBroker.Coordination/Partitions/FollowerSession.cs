@@ -25,8 +25,7 @@ internal sealed class FollowerSession
     /// <summary>Handles a session error. The next request opens a new session, replacing the old one if the leader still has it.</summary>
     public void HandleError(ErrorCode error)
     {
-        if (error == ErrorCode.FetchSessionIdNotFound)
-            Id = None;
+        if (error == ErrorCode.FetchSessionIdNotFound) Id = None;
         Epoch = OpenEpoch;
     }
 

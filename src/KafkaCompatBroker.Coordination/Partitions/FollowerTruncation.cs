@@ -17,8 +17,7 @@ public static class FollowerTruncation
     /// <returns>The offset to truncate to.</returns>
     public static long Target(int leaderEpoch, long leaderEndOffset, int ownEpoch, long ownEndOffset, long logEndOffset)
     {
-        if (leaderEpoch < 0 || ownEpoch < 0)
-            return Math.Min(leaderEndOffset, logEndOffset);
+        if (leaderEpoch < 0 || ownEpoch < 0) return Math.Min(leaderEndOffset, logEndOffset);
         return ownEpoch == leaderEpoch
             ? Math.Min(Math.Min(ownEndOffset, leaderEndOffset), logEndOffset)
             : Math.Min(ownEndOffset, logEndOffset);
@@ -44,8 +43,7 @@ public static class FollowerTruncation
         ReadOnlySpan<byte> rest = batches.Span;
         while (RecordBatchView.TryRead(rest, out RecordBatchView batch) == RecordBatchStatus.Ok)
         {
-            if (batch.PartitionLeaderEpoch > leaderEpoch)
-                return batches[..^rest.Length];
+            if (batch.PartitionLeaderEpoch > leaderEpoch) return batches[..^rest.Length];
             rest = rest[batch.SizeInBytes..];
         }
 

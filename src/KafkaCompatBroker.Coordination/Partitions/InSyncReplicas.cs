@@ -19,10 +19,8 @@ internal sealed class InSyncReplicas(int localId)
         get
         {
             int count = _assignment.Isr.Count;
-            if (_proposal is null)
-                return count;
-            foreach (IsrMember member in _proposal.Members)
-                count += _assignment.Isr.Contains(member.BrokerId) ? 0 : 1;
+            if (_proposal is null) return count;
+            foreach (IsrMember member in _proposal.Members) count += _assignment.Isr.Contains(member.BrokerId) ? 0 : 1;
             return count;
         }
     }
@@ -32,13 +30,17 @@ internal sealed class InSyncReplicas(int localId)
     /// <summary>Applies a newer assignment. A pending proposal survives only if the controller has made no change since.</summary>
     public void Assign(in PartitionAssignment assignment, bool isNewEpoch, long nowMs)
     {
-        if (isNewEpoch || assignment.PartitionEpoch > _assignment.PartitionEpoch)
-            _proposal = null;
+        if (isNewEpoch || assignment.PartitionEpoch > _assignment.PartitionEpoch) _proposal = null;
         _assignment = assignment;
         if (assignment.Leader != localId)
+        {
             _followers.Clear();
+        }
         else
+        {
             FollowReplicas(isNewEpoch, nowMs);
+        }
+
         UpdateIsAlone();
     }
 
@@ -58,7 +60,9 @@ internal sealed class InSyncReplicas(int localId)
         foreach (ReplicaProgress follower in _followers.Values)
         {
             if (follower.LogEndOffset < lowest && (follower.IsJoining || IsMaximal(follower.ReplicaId)))
+            {
                 lowest = follower.LogEndOffset;
+            }
         }
 
         return lowest;
@@ -70,8 +74,7 @@ internal sealed class InSyncReplicas(int localId)
         long lowest = leaderLogStartOffset;
         foreach (ReplicaProgress follower in _followers.Values)
         {
-            if (follower.LogStartOffset < lowest && isAlive(follower.ReplicaId))
-                lowest = follower.LogStartOffset;
+            if (follower.LogStartOffset < lowest && isAlive(follower.ReplicaId)) lowest = follower.LogStartOffset;
         }
 
         return lowest;
@@ -85,7 +88,10 @@ internal sealed class InSyncReplicas(int localId)
         {
             bool holdsOffset = follower.LogEndOffset >= fetchOffset && follower.LogStartOffset <= fetchOffset;
             if (!holdsOffset || !_assignment.Isr.Contains(follower.ReplicaId) || reader.RackOf(follower.ReplicaId) != reader.Rack)
+            {
                 continue;
+            }
+
             if (best is null || (follower.LogEndOffset, follower.LastCaughtUpMs, follower.ReplicaId)
                 .CompareTo((best.LogEndOffset, best.LastCaughtUpMs, best.ReplicaId)) > 0)
             {
@@ -99,7 +105,9 @@ internal sealed class InSyncReplicas(int localId)
     public IsrProposal? Expand(int replica, long highWatermark, long epochStartOffset)
     {
         if (_proposal is not null || _assignment.Isr.Contains(replica) || !_followers.TryGetValue(replica, out ReplicaProgress? follower))
+        {
             return null;
+        }
 
         // A follower that has not reached the start of the epoch might lack records that the previous leader committed.
         return follower.IsEligible && follower.LogEndOffset >= highWatermark && follower.LogEndOffset >= epochStartOffset
@@ -116,8 +124,7 @@ internal sealed class InSyncReplicas(int localId)
         }
 
         UpdateIsAlone();
-        if (_proposal is not null)
-            return null;
+        if (_proposal is not null) return null;
 
         int[] members = [.. _assignment.Isr.Where(replica =>
             replica == localId
@@ -151,14 +158,11 @@ internal sealed class InSyncReplicas(int localId)
 
     private bool IsMaximal(int replica)
     {
-        if (_assignment.Isr.Contains(replica))
-            return true;
-        if (_proposal is null)
-            return false;
+        if (_assignment.Isr.Contains(replica)) return true;
+        if (_proposal is null) return false;
         foreach (IsrMember member in _proposal.Members)
         {
-            if (member.BrokerId == replica)
-                return true;
+            if (member.BrokerId == replica) return true;
         }
 
         return false;
@@ -166,12 +170,10 @@ internal sealed class InSyncReplicas(int localId)
 
     private void FollowReplicas(bool isNewEpoch, long nowMs)
     {
-        foreach (int gone in _followers.Keys.Except(_assignment.Replicas).ToArray())
-            _followers.Remove(gone);
+        foreach (int gone in _followers.Keys.Except(_assignment.Replicas).ToArray()) _followers.Remove(gone);
         foreach (int replica in _assignment.Replicas)
         {
-            if (replica == localId)
-                continue;
+            if (replica == localId) continue;
 
             bool isKnown = _followers.TryGetValue(replica, out ReplicaProgress? follower);
             if (isKnown && !isNewEpoch)
@@ -191,8 +193,7 @@ internal sealed class InSyncReplicas(int localId)
         bool isAlone = _assignment.Isr.Count <= 1 && _proposal is null;
         if (isAlone && _followers.Count > 0)
         {
-            foreach (ReplicaProgress follower in _followers.Values)
-                isAlone &= !follower.IsJoining;
+            foreach (ReplicaProgress follower in _followers.Values) isAlone &= !follower.IsJoining;
         }
 
         IsAlone = isAlone;

@@ -90,14 +90,15 @@ public sealed class LocalReplica(int localId)
     public bool Assign(in PartitionAssignment assignment, long nowMs)
     {
         if (assignment.PartitionEpoch < _assignment.PartitionEpoch || assignment.LeaderEpoch < _assignment.LeaderEpoch)
+        {
             return false;
+        }
 
         bool isNewEpoch = assignment.LeaderEpoch != _assignment.LeaderEpoch;
         if (!isNewEpoch && assignment.PartitionEpoch != _assignment.PartitionEpoch) _readable.WakeFollowers();
         _assignment = assignment;
         IsLeader = assignment.Leader == localId;
-        if (isNewEpoch)
-            EpochStartOffset = LogEndOffset;
+        if (isNewEpoch) EpochStartOffset = LogEndOffset;
         _inSync.Assign(assignment, isNewEpoch, nowMs);
         AdvanceHighWatermark();
         return isNewEpoch;
@@ -112,10 +113,8 @@ public sealed class LocalReplica(int localId)
     /// </returns>
     public ErrorCode CheckEpoch(int currentLeaderEpoch, bool mustLead)
     {
-        if (currentLeaderEpoch >= 0 && currentLeaderEpoch < LeaderEpoch)
-            return ErrorCode.FencedLeaderEpoch;
-        if (currentLeaderEpoch > LeaderEpoch)
-            return ErrorCode.UnknownLeaderEpoch;
+        if (currentLeaderEpoch >= 0 && currentLeaderEpoch < LeaderEpoch) return ErrorCode.FencedLeaderEpoch;
+        if (currentLeaderEpoch > LeaderEpoch) return ErrorCode.UnknownLeaderEpoch;
         return mustLead && !IsLeader ? ErrorCode.NotLeaderOrFollower : ErrorCode.None;
     }
 
@@ -127,8 +126,7 @@ public sealed class LocalReplica(int localId)
     /// </returns>
     public ErrorCode CheckProduce(short acks)
     {
-        if (!IsLeader)
-            return ErrorCode.NotLeaderOrFollower;
+        if (!IsLeader) return ErrorCode.NotLeaderOrFollower;
         return acks == -1 && !HasEnoughInSync ? ErrorCode.NotEnoughReplicas : ErrorCode.None;
     }
 
@@ -174,8 +172,7 @@ public sealed class LocalReplica(int localId)
     /// <param name="lastStableOffset">First offset of the earliest open transaction, or the high watermark.</param>
     public void MoveLastStableOffset(long lastStableOffset)
     {
-        if (lastStableOffset == LastStableOffset)
-            return;
+        if (lastStableOffset == LastStableOffset) return;
 
         LastStableOffset = lastStableOffset;
         _readable.LastStableOffsetMoved();
@@ -221,8 +218,7 @@ public sealed class LocalReplica(int localId)
     /// </returns>
     public ErrorCode CheckReplica(int replicaId, int currentLeaderEpoch)
     {
-        if (_inSync.Contains(replicaId))
-            return ErrorCode.None;
+        if (_inSync.Contains(replicaId)) return ErrorCode.None;
         return currentLeaderEpoch >= 0 ? ErrorCode.UnknownLeaderEpoch : ErrorCode.NotLeaderOrFollower;
     }
 
@@ -240,8 +236,7 @@ public sealed class LocalReplica(int localId)
     public ErrorCode FollowerFetched(in IncomingFetch fetch, out IsrProposal? proposal)
     {
         proposal = null;
-        if (!_inSync.Contains(fetch.ReplicaId))
-            return ErrorCode.NotLeaderOrFollower;
+        if (!_inSync.Contains(fetch.ReplicaId)) return ErrorCode.NotLeaderOrFollower;
 
         _inSync.Fetched(fetch, LogEndOffset, LagTimeMaxMs);
 
@@ -279,8 +274,7 @@ public sealed class LocalReplica(int localId)
     /// <returns>True when the same proposal must be sent again.</returns>
     public bool HandleProposalResponse(IsrProposal proposal, ErrorCode error, in PartitionAssignment decided, long nowMs)
     {
-        if (!_inSync.IsCurrent(proposal))
-            return false;
+        if (!_inSync.IsCurrent(proposal)) return false;
 
         switch (error)
         {
@@ -341,8 +335,7 @@ public sealed class LocalReplica(int localId)
         }
 
         wait.SeenBytes = seenBytes;
-        if (!wait.IsChained)
-            _waits.Add(wait);
+        if (!wait.IsChained) _waits.Add(wait);
         return true;
     }
 
@@ -359,8 +352,7 @@ public sealed class LocalReplica(int localId)
     /// <summary>Removes and returns the delayed produces and fetches that can be completed.</summary>
     public ReadyWaits TakeReady()
     {
-        if (_waits.IsEmpty)
-            return default;
+        if (_waits.IsEmpty) return default;
 
         return new(_waits.TakeProduces(HighWatermark, CommitResult), _waits.TakeFetches(_readable, HighWatermark));
     }
@@ -381,16 +373,14 @@ public sealed class LocalReplica(int localId)
     private void AdvanceHighWatermark()
     {
         // KIP-966: below min.insync.replicas nothing new counts as committed.
-        if (!IsLeader || !HasEnoughInSync)
-            return;
+        if (!IsLeader || !HasEnoughInSync) return;
 
         MoveHighWatermark(_inSync.LowestEnd(Math.Min(LogEndOffset, _syncedEndOffset)));
     }
 
     private void MoveHighWatermark(long highWatermark)
     {
-        if (highWatermark <= HighWatermark)
-            return;
+        if (highWatermark <= HighWatermark) return;
 
         HighWatermark = highWatermark;
         _readable.HighWatermarkMoved(highWatermark);

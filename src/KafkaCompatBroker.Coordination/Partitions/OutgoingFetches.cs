@@ -57,8 +57,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     /// <param name="nowMs">The time in milliseconds.</param>
     public void BackOff(FollowingReplica replica, long nowMs)
     {
-        if (IsFollowed(replica))
-            replica.RetryAtMs = nowMs + limits.BackoffMs;
+        if (IsFollowed(replica)) replica.RetryAtMs = nowMs + limits.BackoffMs;
     }
 
     /// <summary>Builds the next request.</summary>
@@ -67,8 +66,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     /// <returns>Null when there is nothing to fetch before <see cref="NextRetryMs"/>.</returns>
     public FetchRequest? Next(long brokerEpoch, long nowMs)
     {
-        if (_session.IsFull)
-            ForgetSession();
+        if (_session.IsFull) ForgetSession();
 
         Dictionary<Uuid, List<FollowingReplica>> requested = [];
         NextRetryMs = long.MaxValue;
@@ -85,13 +83,15 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             }
 
             FollowerPosition position = replica.Position;
-            if (replica.RequestedPosition == position)
-                continue;
+            if (replica.RequestedPosition == position) continue;
 
             replica.RequestedPosition = position;
             _forgotten.Remove(replica.Id);
             if (!requested.TryGetValue(replica.Id.TopicId, out List<FollowingReplica>? topic))
+            {
                 requested[replica.Id.TopicId] = topic = [];
+            }
+
             topic.Add(replica);
         }
 
@@ -174,8 +174,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
     private void LeaveOut(FollowingReplica replica)
     {
-        if (replica.RequestedPosition is null)
-            return;
+        if (replica.RequestedPosition is null) return;
 
         replica.RequestedPosition = null;
         _forgotten.Add(replica.Id);
@@ -184,8 +183,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     private void ForgetSession()
     {
         _forgotten.Clear();
-        foreach (FollowingReplica replica in _replicas.Values)
-            replica.RequestedPosition = null;
+        foreach (FollowingReplica replica in _replicas.Values) replica.RequestedPosition = null;
     }
 
     private FetchRequest Request(Dictionary<Uuid, List<FollowingReplica>> requested, long brokerEpoch, int waitMs)

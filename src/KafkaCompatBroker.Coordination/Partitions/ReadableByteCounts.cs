@@ -36,20 +36,25 @@ internal struct ReadableByteCounts
 
         // While no follower fetches, further appends are kept as one sum, which is counted together with the last queued entry.
         if (_aboveHighWatermark.Count < EntriesMax && _aboveEntries == 0)
+        {
             _aboveHighWatermark.Enqueue((endOffset, bytes));
+        }
         else
+        {
             _aboveEntries += bytes;
+        }
     }
 
     public void HighWatermarkMoved(long highWatermark)
     {
         long before = _highWatermark;
         while (_aboveHighWatermark is { Count: > 0 } above && above.Peek().EndOffset <= highWatermark)
+        {
             _highWatermark += above.Dequeue().Bytes;
-        if (_aboveHighWatermark is { Count: 0 })
-            (_highWatermark, _aboveEntries) = (_highWatermark + _aboveEntries, 0);
-        if (_highWatermark == before)
-            _highWatermark++;
+        }
+
+        if (_aboveHighWatermark is { Count: 0 }) (_highWatermark, _aboveEntries) = (_highWatermark + _aboveEntries, 0);
+        if (_highWatermark == before) _highWatermark++;
     }
 
     /// <summary>Counts everything under the high watermark as stable, which is too much while a transaction is open.</summary>

@@ -53,9 +53,13 @@ public sealed class ReplicaProgress(int replicaId)
     {
         // A follower that always lags by the newest batch has still caught up with what was there at its previous fetch.
         if (fetch.Offset >= leaderLogEndOffset)
+        {
             LastCaughtUpMs = Math.Max(LastCaughtUpMs, fetch.NowMs);
+        }
         else if (_leaderEndAtLastFetch >= 0 && fetch.Offset >= _leaderEndAtLastFetch)
+        {
             LastCaughtUpMs = Math.Max(LastCaughtUpMs, _lastFetchMs);
+        }
 
         LogEndOffset = fetch.Offset;
         LogStartOffset = fetch.LogStartOffset;

@@ -22,10 +22,8 @@ public sealed class ThrottledReplicas
     /// <param name="brokerId">The broker whose replicas count.</param>
     public static ThrottledReplicas Of(IReadOnlyList<string> listed, int brokerId)
     {
-        if (listed.Count == 0)
-            return None;
-        if (listed is [Everything])
-            return new(null);
+        if (listed.Count == 0) return None;
+        if (listed is [Everything]) return new(null);
 
         HashSet<int> partitions = [];
         foreach (string replica in listed)

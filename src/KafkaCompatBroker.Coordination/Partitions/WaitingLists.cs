@@ -14,8 +14,7 @@ internal sealed class WaitingLists
     public void Add(ProduceWait wait)
     {
         ProduceWait? previous = _produces.Last;
-        while (previous is not null && previous.RequiredOffset > wait.RequiredOffset)
-            previous = previous.Previous;
+        while (previous is not null && previous.RequiredOffset > wait.RequiredOffset) previous = previous.Previous;
 
         _produces.Insert(wait, previous);
     }
@@ -37,9 +36,14 @@ internal sealed class WaitingLists
             wait.Result = result;
             wait.NextReady = null;
             if (last is null)
+            {
                 first = wait;
+            }
             else
+            {
                 last.NextReady = wait;
+            }
+
             last = wait;
         }
 
@@ -54,8 +58,7 @@ internal sealed class WaitingLists
         for (FetchWait? wait = _fetches.First; wait is not null; wait = next)
         {
             next = wait.Next;
-            if (readable.Of(wait.Limit) == wait.SeenBytes && wait.KnownHighWatermark >= highWatermark)
-                continue;
+            if (readable.Of(wait.Limit) == wait.SeenBytes && wait.KnownHighWatermark >= highWatermark) continue;
 
             Remove(wait);
             wait.NextReady = ready;

@@ -35,7 +35,9 @@ public sealed class QuotaTable
             if (entity.Parts.Any(static part => part.Type is not (UserType or ClientIdType))) continue;
             (Name, Name) key = (NameIn(entity, UserType), NameIn(entity, ClientIdType));
             for (int kind = 0; kind < _keys.Length; kind++)
+            {
                 if (values.TryGetValue(_keys[kind], out double limit)) table._limits[kind][key] = limit;
+            }
         }
 
         return table;
@@ -55,7 +57,10 @@ public sealed class QuotaTable
         bool hasClientId = !string.IsNullOrEmpty(clientId);
         double limit;
         if (hasClientId && (limits.TryGetValue((name, id), out limit) || limits.TryGetValue((name, Name.Default), out limit)))
+        {
             return new QuotaLimit(new QuotaShare(user, clientId), limit);
+        }
+
         if (limits.TryGetValue((name, Name.Absent), out limit)) return new QuotaLimit(new QuotaShare(user, null), limit);
         if (hasClientId
             && (limits.TryGetValue((Name.Default, id), out limit) || limits.TryGetValue((Name.Default, Name.Default), out limit)))
@@ -73,7 +78,10 @@ public sealed class QuotaTable
     private static Name NameIn(QuotaEntity entity, string type)
     {
         foreach ((string partType, string? name) in entity.Parts)
+        {
             if (partType == type) return name is null ? Name.Default : Name.Of(name);
+        }
+
         return Name.Absent;
     }
 

@@ -26,7 +26,10 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
         AclNode node = acls.Of(type);
         ReadOnlySpan<char> star = AclNames.Wildcard;
         if (name != AclNames.Wildcard && node.Next(ref star) is { } wildcard && star.IsEmpty && search.Look(wildcard.Literal))
+        {
             return search.Verdict(allowsUnprotected);
+        }
+
         ReadOnlySpan<char> rest = name;
         for (AclNode? next = node; next is not null; next = next.Next(ref rest))
         {
@@ -53,16 +56,25 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
             if (Has(at.Prefixed, isDeny: false)) return true;
             if (Has(at.Literal, isDeny: false) && !Has(at.Literal, isDeny: true)) return true;
             foreach (AclNode child in at.Children)
+            {
                 if (HasPermission(child)) return true;
+            }
+
             return false;
         }
 
         bool Has(AclSet set, bool isDeny)
         {
             foreach (AclEntry entry in set.Of(principal))
+            {
                 if (entry.IsDeny == isDeny && entry.Names(operation, host)) return true;
+            }
+
             foreach (AclEntry entry in set.Of(AclNames.AnyUser))
+            {
                 if (entry.IsDeny == isDeny && entry.Names(operation, host)) return true;
+            }
+
             return false;
         }
     }

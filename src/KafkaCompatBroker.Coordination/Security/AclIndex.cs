@@ -32,7 +32,9 @@ public sealed class AclIndex
         {
             AccessControlEntryRecord acl = entry.Record;
             if (acl.Host == creation.Host && acl.Operation == creation.Operation && acl.PermissionType == creation.PermissionType)
+            {
                 return true;
+            }
         }
 
         return false;

@@ -41,7 +41,10 @@ internal sealed class AclNode
     public AclNode With(ReadOnlySpan<char> rest, bool isPrefixed, Func<AclSet, AclSet> change)
     {
         if (rest.IsEmpty)
+        {
             return new AclNode(_label, isPrefixed ? Literal : change(Literal), isPrefixed ? change(Prefixed) : Prefixed, _children);
+        }
+
         int index = Find(rest[0]);
         if (index < 0)
         {

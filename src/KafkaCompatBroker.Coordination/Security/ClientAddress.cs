@@ -30,7 +30,10 @@ public sealed class ClientAddress
         if (address.IsIPv4MappedToIPv6) address = address.MapToIPv4();
         byte[] bytes = address.GetAddressBytes();
         if (address.AddressFamily == AddressFamily.InterNetwork)
+        {
             return new ClientAddress(address.ToString(), BinaryPrimitives.ReadUInt32BigEndian(bytes), 32);
+        }
+
         IEnumerable<string> groups = Enumerable.Range(0, 8).Select(
             group => BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(group * 2)).ToString("x", CultureInfo.InvariantCulture));
         string zone = address.ScopeId == 0 ? "" : $"%{address.ScopeId}";

@@ -33,7 +33,10 @@ internal readonly struct HostPattern
         width = 0;
         int slash = text.IndexOf('/', StringComparison.Ordinal);
         if (slash <= 0 || !int.TryParse(text.AsSpan(slash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out int prefixLength))
+        {
             return false;
+        }
+
         string host = text[..slash];
         // .NET reads 10.1 as 10.0.0.1; a range is written with all four numbers.
         if (!IPAddress.TryParse(host, out IPAddress? address)) return false;

@@ -22,7 +22,9 @@ public readonly record struct ShareStateBatch(long FirstOffset, long LastOffset,
         foreach (ShareStateBatch batch in batches)
         {
             if (batch.IsValid && batch.LastOffset >= startOffset)
+            {
                 sorted.Add(batch with { FirstOffset = Math.Max(batch.FirstOffset, startOffset) });
+            }
         }
 
         if (sorted.Count == 0) return [];
@@ -50,9 +52,15 @@ public readonly record struct ShareStateBatch(long FirstOffset, long LastOffset,
         {
             // The strongest open batch covers the offsets from the previous boundary to this one.
             if (open.TryPeek(out ShareStateBatch strongest, out _))
+            {
                 Append(merged, strongest with { FirstOffset = Math.Max(strongest.FirstOffset, NextOffset(merged)), LastOffset = end - 1 });
+            }
+
             for (; next < sorted.Count && sorted[next].FirstOffset == end; next++)
+            {
                 open.Enqueue(sorted[next], (-sorted[next].DeliveryCount, -sorted[next].DeliveryState));
+            }
+
             while (open.TryPeek(out strongest, out _) && strongest.LastOffset < end) open.Dequeue();
         }
 

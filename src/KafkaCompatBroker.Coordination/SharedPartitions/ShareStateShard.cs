@@ -72,7 +72,9 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
         _image = image;
         if (changes.DeletedTopics.Count == 0) return;
         foreach (SharePartitionKey key in _states.Keys.Where(key => changes.DeletedTopics.ContainsKey(key.TopicId)))
+        {
             step.Write(ShareStateRecords.Tombstone(key));
+        }
     }
 
     /// <inheritdoc/>
@@ -130,7 +132,10 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
     {
         ShareStateResult? refusal = CheckLeader(key, leaderEpoch, 0, "Read");
         if (refusal is null && _states[key] is var kept && leaderEpoch > kept.State.LeaderEpoch)
+        {
             step.Write(ShareStateRecords.Update(key, kept.Snapshot.Epoch, kept.State with { LeaderEpoch = leaderEpoch, Batches = [] }));
+        }
+
         step.Respond(reply, refusal ?? new ShareStateResult(ErrorCode.None, _states[key].State));
     }
 
@@ -172,7 +177,10 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
     private static ShareStateResult? CheckNumbers(params ReadOnlySpan<(string Name, int Value)> numbers)
     {
         foreach ((string name, int value) in numbers)
+        {
             if (value < 0) return ShareStateResult.Refused(ErrorCode.InvalidRequest, $"The {name} cannot be a negative number.");
+        }
+
         return null;
     }
 

@@ -55,7 +55,9 @@ public static class PushedMetrics
             for (ProtobufFields scopes = new(resources.Bytes); scopes.Next(ResourcesScopes);)
             {
                 for (ProtobufFields metrics = new(scopes.Bytes); metrics.Next(ScopeMetrics);)
+                {
                     ReadMetric(metrics.Bytes, ofClient, values);
+                }
             }
         }
 
@@ -76,7 +78,9 @@ public static class PushedMetrics
                 ? BitConverter.UInt64BitsToDouble(real.Bits) : (long)First(points.Bytes, PointInteger).Bits;
             // Java clients send NaN for the mean of no samples.
             if (double.IsFinite(value))
+            {
                 values.Add(new(name, [.. LabelsOf(points.Bytes, PointAttributes), .. ofClient], value, isCounter, isDelta));
+            }
         }
     }
 

@@ -20,10 +20,17 @@ internal sealed class IdExpiry(Func<TransactionSettings> settings)
         TransactionState[] expired =
             [.. states.Where(state => state.IsIdle && state.UpdatedMs <= newestMs).Take(TombstonesPerStep)];
         foreach (TransactionState state in expired)
+        {
             step.Write(CoordinatorRecord.Tombstone(new TransactionLogKey { TransactionalId = state.TransactionalId }));
+        }
+
         if (expired.Length < TombstonesPerStep)
+        {
             Start(step);
+        }
         else
+        {
             DueMs = step.NowMs;
+        }
     }
 }

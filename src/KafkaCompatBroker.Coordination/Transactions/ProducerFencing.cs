@@ -59,10 +59,8 @@ public static class ProducerFencing
     /// <returns>INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, or None.</returns>
     public static ErrorCode Check(TransactionState? state, in ProducerClaim claim)
     {
-        if (claim.TransactionalId.Length == 0)
-            return ErrorCode.InvalidRequest;
-        if (state is null || state.ProducerId != claim.ProducerId)
-            return ErrorCode.InvalidProducerIdMapping;
+        if (claim.TransactionalId.Length == 0) return ErrorCode.InvalidRequest;
+        if (state is null || state.ProducerId != claim.ProducerId) return ErrorCode.InvalidProducerIdMapping;
         return state.ProducerEpoch == claim.ProducerEpoch ? ErrorCode.None : ErrorCode.ProducerFenced;
     }
 
@@ -74,21 +72,19 @@ public static class ProducerFencing
     {
         // Checked first: after an exhausted epoch, the producer may already have a new id that becomes valid only when the markers are
         // written.
-        if (state.IsPrepared)
-            return InitVerdict.Wait;
+        if (state.IsPrepared) return InitVerdict.Wait;
 
         bool expects = expectedId != TransactionState.NoProducerId;
         bool ownsFormerId = expectedId == state.PreviousProducerId && IsExhausted(expectedEpoch);
-        if (expects && expectedId != state.ProducerId && !ownsFormerId)
-            return InitVerdict.Fenced;
-        if (state.Status == TransactionStatus.Ongoing)
-            return InitVerdict.AbortFirst;
+        if (expects && expectedId != state.ProducerId && !ownsFormerId) return InitVerdict.Fenced;
+        if (state.Status == TransactionStatus.Ongoing) return InitVerdict.AbortFirst;
         if (IsExhausted(state.ProducerEpoch) && (!expects || expectedEpoch == state.ProducerEpoch))
+        {
             return InitVerdict.NewProducerId;
-        if (!expects || (expectedId == state.ProducerId && expectedEpoch == state.ProducerEpoch))
-            return InitVerdict.Bump;
-        if (expectedEpoch != state.LastProducerEpoch)
-            return InitVerdict.Fenced;
+        }
+
+        if (!expects || (expectedId == state.ProducerId && expectedEpoch == state.ProducerEpoch)) return InitVerdict.Bump;
+        if (expectedEpoch != state.LastProducerEpoch) return InitVerdict.Fenced;
         return state.ProducerEpoch == short.MaxValue ? InitVerdict.NewProducerId : InitVerdict.Repeat;
     }
 
@@ -98,10 +94,8 @@ public static class ProducerFencing
     /// </summary>
     public static EndVerdict EndWithoutBump(TransactionState state, in ProducerClaim claim, bool isCommit)
     {
-        if (claim.ProducerId != state.ProducerId)
-            return EndVerdict.ForeignProducerId;
-        if (claim.ProducerEpoch != state.ProducerEpoch)
-            return EndVerdict.Fenced;
+        if (claim.ProducerId != state.ProducerId) return EndVerdict.ForeignProducerId;
+        if (claim.ProducerEpoch != state.ProducerEpoch) return EndVerdict.Fenced;
         return state.Status switch
         {
             TransactionStatus.Ongoing => EndVerdict.End,
@@ -119,22 +113,17 @@ public static class ProducerFencing
     /// </summary>
     public static EndVerdict EndWithBump(TransactionState state, in ProducerClaim claim, bool isCommit)
     {
-        if (state.IsPrepared)
-            return EndVerdict.Wait;
+        if (state.IsPrepared) return EndVerdict.Wait;
 
         bool isEnded = state.Status is TransactionStatus.CompleteCommit or TransactionStatus.CompleteAbort;
         bool bumpsEpochs = state.ClientVersion >= TransactionState.EpochBumpVersion;
         bool isRetryOverNewId = isEnded && claim.ProducerId == state.PreviousProducerId && claim.ProducerId != state.ProducerId
             && claim.ProducerEpoch == LastUsableEpoch && state.ProducerEpoch == 0;
         bool isRetry = isRetryOverNewId || (isEnded && bumpsEpochs && claim.ProducerEpoch + 1 == state.ProducerEpoch);
-        if (claim.ProducerId != state.ProducerId && !isRetryOverNewId)
-            return EndVerdict.ForeignProducerId;
-        if (claim.ProducerEpoch != state.ProducerEpoch && !isRetry)
-            return EndVerdict.Fenced;
-        if (state.Status == TransactionStatus.Ongoing)
-            return EndVerdict.End;
-        if (!isRetry)
-            return isCommit ? EndVerdict.WrongState : EndVerdict.End;
+        if (claim.ProducerId != state.ProducerId && !isRetryOverNewId) return EndVerdict.ForeignProducerId;
+        if (claim.ProducerEpoch != state.ProducerEpoch && !isRetry) return EndVerdict.Fenced;
+        if (state.Status == TransactionStatus.Ongoing) return EndVerdict.End;
+        if (!isRetry) return isCommit ? EndVerdict.WrongState : EndVerdict.End;
         return state.Status == TransactionStatus.CompleteCommit == isCommit ? EndVerdict.Repeat : EndVerdict.WrongState;
     }
 

@@ -19,15 +19,13 @@ internal sealed class TransactionDeadlines
 
     public void Remove(string transactionalId)
     {
-        if (_byId.Remove(transactionalId, out long dueMs))
-            _byTime.Remove((dueMs, transactionalId));
+        if (_byId.Remove(transactionalId, out long dueMs)) _byTime.Remove((dueMs, transactionalId));
     }
 
     public string[] TakeDue(long nowMs)
     {
         string[] due = [.. _byTime.TakeWhile(entry => entry.DueMs <= nowMs).Select(static entry => entry.TransactionalId)];
-        foreach (string transactionalId in due)
-            Remove(transactionalId);
+        foreach (string transactionalId in due) Remove(transactionalId);
         return due;
     }
 }

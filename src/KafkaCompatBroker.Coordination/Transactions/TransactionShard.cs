@@ -35,8 +35,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// <inheritdoc/>
     public void Apply(in CoordinatorRecord record, in RecordOrigin origin)
     {
-        if (record.Key is not TransactionLogKey key)
-            return;
+        if (record.Key is not TransactionLogKey key) return;
 
         TransactionState? before = _states.GetValueOrDefault(key.TransactionalId);
         _initialized.Remove(key.TransactionalId, out TransactionState? initialized);
@@ -50,14 +49,17 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         TransactionState state = TransactionState.Read(key, value);
         // The append of the InitProducerId record may have failed, in which case this is a different record.
         if (initialized is not null && initialized.Producer == state.Producer && initialized.Status == state.Status)
+        {
             state = state with { LastProducerEpoch = initialized.LastProducerEpoch };
+        }
         else if (before is not null && before.ProducerId == state.ProducerId && before.ProducerEpoch == state.ProducerEpoch)
+        {
             state = state with { LastProducerEpoch = before.LastProducerEpoch };
+        }
+
         _states[key.TransactionalId] = state;
-        if (state.Status != TransactionStatus.Ongoing)
-            _deadlines.Remove(key.TransactionalId);
-        if (state.IsPrepared)
-            return;
+        if (state.Status != TransactionStatus.Ongoing) _deadlines.Remove(key.TransactionalId);
+        if (state.IsPrepared) return;
 
         _resends.Remove(key.TransactionalId);
         _parked.Free(key.TransactionalId);
@@ -103,19 +105,21 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         foreach (string transactionalId in _deadlines.TakeDue(step.NowMs))
         {
             if (!touched.Add(transactionalId))
+            {
                 _deadlines.Set(transactionalId, step.NowMs);
+            }
             else if (_states.TryGetValue(transactionalId, out TransactionState? state) && state.Status == TransactionStatus.Ongoing)
+            {
                 AbortOverdue(step, state);
+            }
         }
 
         foreach (string transactionalId in _resends.TakeDue(step.NowMs))
         {
-            if (_states.TryGetValue(transactionalId, out TransactionState? state) && state.IsPrepared)
-                RequestMarkers(step, state);
+            if (_states.TryGetValue(transactionalId, out TransactionState? state) && state.IsPrepared) RequestMarkers(step, state);
         }
 
-        if (_expiry.DueMs <= step.NowMs)
-            _expiry.Run(step, _states.Values.Where(state => !touched.Contains(state.TransactionalId)));
+        if (_expiry.DueMs <= step.NowMs) _expiry.Run(step, _states.Values.Where(state => !touched.Contains(state.TransactionalId)));
     }
 
     /// <summary>Nothing to do: every deadline here reschedules itself before it runs.</summary>
@@ -139,15 +143,25 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     {
         TransactionSettings now = settings();
         if (string.IsNullOrEmpty(request.TransactionalId))
+        {
             Respond(step, reply, ErrorCode.InvalidRequest);
+        }
         else if (request.Enable2Pc && !now.AllowsTwoPhaseCommit)
+        {
             Respond(step, reply, ErrorCode.TransactionalIdAuthorizationFailed);
+        }
         else if (request.KeepPreparedTxn)
+        {
             Respond(step, reply, ErrorCode.UnsupportedVersion);
+        }
         else if (request.TransactionTimeoutMs <= 0 || (request.TransactionTimeoutMs > now.MaxTimeoutMs && !request.Enable2Pc))
+        {
             Respond(step, reply, ErrorCode.InvalidTransactionTimeout);
+        }
         else
+        {
             InitProducerId(step, request, spareProducerId, reply, step.NowMs + now.ConcurrentWaitMs);
+        }
     }
 
     /// <summary>
@@ -240,8 +254,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
             return;
         }
 
-        if (verdict == InitVerdict.AbortFirst)
-            AbortAndFence(step, state!, spareProducerId);
+        if (verdict == InitVerdict.AbortFirst) AbortAndFence(step, state!, spareProducerId);
         if (verdict is InitVerdict.AbortFirst or InitVerdict.Wait)
         {
             // The abort may have reserved the spare id for the next producer, so it must not be used again.
@@ -279,8 +292,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         bool isOpen = state?.Status == TransactionStatus.Ongoing;
         if (error == ErrorCode.None && !(isOpen && partitions.All(state!.Contains)))
         {
-            if (!isOpen && state!.TimesOut)
-                _deadlines.Set(claim.TransactionalId, step.NowMs + state.TimeoutMs);
+            if (!isOpen && state!.TimesOut) _deadlines.Set(claim.TransactionalId, step.NowMs + state.TimeoutMs);
             Write(step, TransactionChanges.Extended(state!, partitions, clientVersion, step.WallClockMs));
         }
 
@@ -373,9 +385,13 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     {
         Write(step, prepared);
         if (prepared.Partitions.Count == 0)
+        {
             Write(step, TransactionChanges.Completed(prepared, step.WallClockMs));
+        }
         else
+        {
             RequestMarkers(step, prepared);
+        }
     }
 
     // The effect is repeated, because the coordinator runtime drops effects whose records are not committed in time.
@@ -392,8 +408,12 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     private void Park(ShardStep step, string transactionalId, long untilMs, Action<ShardStep> run, Action<ShardStep, ErrorCode> refuse)
     {
         if (step.NowMs >= untilMs)
+        {
             refuse(step, ErrorCode.ConcurrentTransactions);
+        }
         else
+        {
             _parked.Add(new WaitingCommand(transactionalId, untilMs, run, refuse));
+        }
     }
 }

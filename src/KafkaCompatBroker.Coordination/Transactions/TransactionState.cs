@@ -136,7 +136,10 @@ public sealed record TransactionState
     private static short BumpedFrom(TransactionLogValue value, TransactionStatus status)
     {
         if (value.ClientTransactionVersion < EpochBumpVersion || status is TransactionStatus.Empty or TransactionStatus.Ongoing)
+        {
             return NoProducerEpoch;
+        }
+
         return value.ProducerEpoch > 0 ? (short)(value.ProducerEpoch - 1) : ProducerFencing.LastUsableEpoch;
     }
 }

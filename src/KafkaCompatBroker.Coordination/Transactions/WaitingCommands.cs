@@ -19,7 +19,10 @@ internal sealed class WaitingCommands
     public void Add(WaitingCommand command)
     {
         if (!_byId.TryGetValue(command.TransactionalId, out LinkedList<WaitingCommand>? waiting))
+        {
             _byId.Add(command.TransactionalId, waiting = []);
+        }
+
         waiting.AddLast(command);
         _byTime.Enqueue(command, command.UntilMs);
     }
@@ -27,8 +30,7 @@ internal sealed class WaitingCommands
     /// <summary>The markers of an id are written.</summary>
     public void Free(string transactionalId)
     {
-        if (_byId.ContainsKey(transactionalId))
-            _free.Add(transactionalId);
+        if (_byId.ContainsKey(transactionalId)) _free.Add(transactionalId);
     }
 
     /// <summary>Runs the first command of every free id, and fails the commands that have timed out.</summary>
@@ -37,14 +39,15 @@ internal sealed class WaitingCommands
         foreach (string transactionalId in _free.ToArray())
         {
             if (_byId.TryGetValue(transactionalId, out LinkedList<WaitingCommand>? waiting) && touched.Add(transactionalId))
+            {
                 Take(waiting.First!.Value).Run(step);
+            }
         }
 
         while (_byTime.TryPeek(out WaitingCommand? command, out long untilMs) && (command.IsTaken || untilMs <= step.NowMs))
         {
             _byTime.Dequeue();
-            if (!command.IsTaken)
-                Take(command).Refuse(step, ErrorCode.ConcurrentTransactions);
+            if (!command.IsTaken) Take(command).Refuse(step, ErrorCode.ConcurrentTransactions);
         }
 
         _free.RemoveWhere(id => !_byId.ContainsKey(id));
@@ -52,8 +55,7 @@ internal sealed class WaitingCommands
 
     public void RefuseAll(ShardStep step, ErrorCode error)
     {
-        foreach (WaitingCommand command in _byId.Values.SelectMany(static waiting => waiting))
-            command.Refuse(step, error);
+        foreach (WaitingCommand command in _byId.Values.SelectMany(static waiting => waiting)) command.Refuse(step, error);
         _byId.Clear();
         _byTime.Clear();
         _free.Clear();
@@ -63,8 +65,7 @@ internal sealed class WaitingCommands
     {
         LinkedList<WaitingCommand> waiting = _byId[command.TransactionalId];
         waiting.Remove(command);
-        if (waiting.Count == 0)
-            _byId.Remove(command.TransactionalId);
+        if (waiting.Count == 0) _byId.Remove(command.TransactionalId);
         command.IsTaken = true;
         return command;
     }

@@ -26,8 +26,7 @@ internal sealed class OtlpExport : IDisposable
     public OtlpExport(OtlpSettings settings, BrokerConfig config, ConsoleLog log)
     {
         // The packages read all other settings from the environment themselves.
-        foreach (var (name, value) in settings.OfProperties)
-            Environment.SetEnvironmentVariable(name, value);
+        foreach (var (name, value) in settings.OfProperties) Environment.SetEnvironmentVariable(name, value);
         var resource = Describe(config);
         if (settings.Metrics is { } metrics)
         {
@@ -38,8 +37,7 @@ internal sealed class OtlpExport : IDisposable
         if (settings.Traces is { } traces)
         {
             var tracing = Sdk.CreateTracerProviderBuilder().SetResourceBuilder(resource).AddSource(ObservationConfig.SourceName);
-            if (settings["OTEL_TRACES_SAMPLER"] is null)
-                tracing.SetSampler(new TraceIdRatioBasedSampler(TraceSampleRatio));
+            if (settings["OTEL_TRACES_SAMPLER"] is null) tracing.SetSampler(new TraceIdRatioBasedSampler(TraceSampleRatio));
             _providers.Add(tracing.AddOtlpExporter(options => Configure(options, traces)).Build());
         }
 
@@ -68,8 +66,7 @@ internal sealed class OtlpExport : IDisposable
             ["process.pid"] = Environment.ProcessId,
             ["kafka.node.id"] = config.NodeId,
         };
-        if (clusterId is not null)
-            attributes["kafka.cluster.id"] = clusterId;
+        if (clusterId is not null) attributes["kafka.cluster.id"] = clusterId;
         var version = typeof(OtlpExport).Assembly.GetName().Version?.ToString(3);
         return ResourceBuilder.CreateEmpty()
             .AddService("kafka", serviceVersion: version, serviceInstanceId: $"{clusterId}/{config.NodeId}")

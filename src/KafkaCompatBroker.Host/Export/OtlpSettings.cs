@@ -25,11 +25,15 @@ internal sealed class OtlpSettings
         foreach (var (name, value) in properties)
         {
             if (name.StartsWith("otel.", StringComparison.Ordinal))
+            {
                 OfProperties[name.ToUpperInvariant().Replace('.', '_').Replace('-', '_')] = value;
+            }
         }
 
         if (!string.Equals(this["OTEL_SDK_DISABLED"], "true", StringComparison.OrdinalIgnoreCase))
+        {
             (Metrics, Logs, Traces) = (TargetOf("METRICS"), TargetOf("LOGS"), TargetOf("TRACES"));
+        }
     }
 
     /// <summary>The properties, under the names of the variables.</summary>
@@ -62,12 +66,17 @@ internal sealed class OtlpSettings
     private OtlpTarget? TargetOf(string signal)
     {
         if (Of("ENDPOINT") is not { } address || this[$"OTEL_{signal}_EXPORTER"]?.Contains("otlp", StringComparison.Ordinal) == false)
+        {
             return null;
+        }
+
         if (!Uri.TryCreate(address, UriKind.Absolute, out var endpoint) || endpoint.Scheme is not ("http" or "https"))
+        {
             return Refuse($"{address} is no address like http://collector:4318");
+        }
+
         var protocol = Of("PROTOCOL");
-        if (protocol is not (null or "grpc" or "http/protobuf"))
-            return Refuse($"{protocol} is neither grpc nor http/protobuf");
+        if (protocol is not (null or "grpc" or "http/protobuf")) return Refuse($"{protocol} is neither grpc nor http/protobuf");
 
         var isGrpc = protocol is null ? endpoint.Port == GrpcPort : protocol == "grpc";
         var isWhole = isGrpc || this[$"OTEL_EXPORTER_OTLP_{signal}_ENDPOINT"] is not null;

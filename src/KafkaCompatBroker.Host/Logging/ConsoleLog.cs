@@ -62,8 +62,7 @@ internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowe
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if (IsEnabled(logLevel))
-                Log(new LogLine(logLevel, name, eventId, formatter(state, exception), exception), state);
+            if (IsEnabled(logLevel)) Log(new LogLine(logLevel, name, eventId, formatter(state, exception), exception), state);
         }
 
         private void Log(LogLine line, object? state)

@@ -21,9 +21,13 @@ internal sealed record LogLine(LogLevel Level, string Logger, EventId Event, str
         {
             // A terminal would interpret these characters, or reverse the text direction.
             if (char.GetUnicodeCategory(letter) is UnicodeCategory.Control or UnicodeCategory.Format)
+            {
                 line.Append(CultureInfo.InvariantCulture, $"\\u{(int)letter:x4}");
+            }
             else
+            {
                 line.Append(letter);
+            }
         }
 
         return Encoding.UTF8.GetBytes(line.Append(" (").Append(Logger).Append(")\n").ToString());
@@ -45,11 +49,13 @@ internal sealed record LogLine(LogLevel Level, string Logger, EventId Event, str
             json.WriteString("message", Message);
             json.WriteString("event.code", $"{Event.Id}");
             json.WriteString("event.action", Event.Name);
-            if (Cause is not null)
-                json.WriteString("error.stack_trace", Cause.ToString());
+            if (Cause is not null) json.WriteString("error.stack_trace", Cause.ToString());
             json.WriteStartObject("labels");
             foreach (var (name, value) in Labels(nodeId, fields))
+            {
                 json.WriteString(name, Convert.ToString(value, CultureInfo.InvariantCulture));
+            }
+
             json.WriteEndObject();
             json.WriteEndObject();
         }
@@ -65,9 +71,13 @@ internal sealed record LogLine(LogLevel Level, string Logger, EventId Event, str
         foreach (var (name, value) in fields)
         {
             if (value is TopicPartition partition)
+            {
                 (labels["topic"], labels["partition"]) = (partition.Topic, partition.Partition);
+            }
             else if (value is not null && name != "{OriginalFormat}")
+            {
                 labels.TryAdd(LabelOf(name), value);
+            }
         }
 
         return labels;

@@ -42,7 +42,6 @@ public readonly struct BatchValidation
     {
         RecordBatchEdit.SetBaseOffset(head, baseOffset);
         RecordBatchEdit.SetPartitionLeaderEpoch(head, leaderEpoch);
-        if (_needsTimestamp)
-            RecordBatchEdit.SetMaxTimestamp(head, _timestampType, MaxTimestampMs, rest);
+        if (_needsTimestamp) RecordBatchEdit.SetMaxTimestamp(head, _timestampType, MaxTimestampMs, rest);
     }
 }

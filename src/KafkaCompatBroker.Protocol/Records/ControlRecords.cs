@@ -23,8 +23,7 @@ public static class ControlRecords
     /// <exception cref="RecordFormatException">The key is missing or too short.</exception>
     public static ControlRecordType ReadType(RecordView record)
     {
-        if (record.Key.Length < KeySize)
-            throw new RecordFormatException("A control record has no type.");
+        if (record.Key.Length < KeySize) throw new RecordFormatException("A control record has no type.");
         return (ControlRecordType)BinaryPrimitives.ReadInt16BigEndian(record.Key[2..]);
     }
 
@@ -33,7 +32,10 @@ public static class ControlRecords
     public static int ReadCoordinatorEpoch(RecordView record)
     {
         if (record.Value.Length < EndTransactionValueSize)
+        {
             throw new RecordFormatException("A transaction marker has no coordinator epoch.");
+        }
+
         return BinaryPrimitives.ReadInt32BigEndian(record.Value[2..]);
     }
 

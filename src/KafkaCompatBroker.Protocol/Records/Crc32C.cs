@@ -19,9 +19,11 @@ public static class Crc32C
     public static uint Append(uint crc, ReadOnlySpan<byte> bytes)
     {
         if (Crc32CVector512.IsSupported && bytes.Length >= Crc32CVector512.ShortestInput)
+        {
             return ~Crc32CVector512.Update(~crc, bytes);
-        if (Crc32CThreeWay.IsSupported && bytes.Length >= Crc32CThreeWay.ShortestInput)
-            return ~Crc32CThreeWay.Update(~crc, bytes);
+        }
+
+        if (Crc32CThreeWay.IsSupported && bytes.Length >= Crc32CThreeWay.ShortestInput) return ~Crc32CThreeWay.Update(~crc, bytes);
         return ~UpdatePortable(~crc, bytes);
     }
 
@@ -32,9 +34,11 @@ public static class Crc32C
         ref byte start = ref MemoryMarshal.GetReference(bytes);
         int position = 0;
         for (; position <= bytes.Length - 8; position += 8)
+        {
             register = BitOperations.Crc32C(register, ReadUInt64(ref start, position));
-        for (; position < bytes.Length; position++)
-            register = BitOperations.Crc32C(register, Unsafe.Add(ref start, position));
+        }
+
+        for (; position < bytes.Length; position++) register = BitOperations.Crc32C(register, Unsafe.Add(ref start, position));
         return register;
     }
 

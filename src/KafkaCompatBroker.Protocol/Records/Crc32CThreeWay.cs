@@ -29,9 +29,15 @@ internal static class Crc32CThreeWay
     {
         int done = 0;
         for (; bytes.Length - done >= 3 * LongStream; done += 3 * LongStream)
+        {
             register = Block(register, bytes.Slice(done, 3 * LongStream), LongStream, OneLongStream, TwoLongStreams);
+        }
+
         for (; bytes.Length - done >= 3 * ShortStream; done += 3 * ShortStream)
+        {
             register = Block(register, bytes.Slice(done, 3 * ShortStream), ShortStream, OneShortStream, TwoShortStreams);
+        }
+
         return Crc32C.UpdatePortable(register, bytes[done..]);
     }
 

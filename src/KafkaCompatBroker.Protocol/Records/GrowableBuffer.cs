@@ -39,8 +39,7 @@ internal sealed class GrowableBuffer(int capacity) : IBufferWriter<byte>
     private void Reserve(int count)
     {
         count = Math.Max(count, 1);
-        if (_bytes.Length - Length >= count)
-            return;
+        if (_bytes.Length - Length >= count) return;
         long wanted = Math.Max((long)Length + count, Math.Min(2L * _bytes.Length, Array.MaxLength));
         Array.Resize(ref _bytes, checked((int)wanted));
     }

@@ -25,21 +25,17 @@ internal ref struct LegacyRecordReader
         }
 
         var message = Parse(wrapper.Bytes, isInner: false);
-        if (!message.HasValue)
-            throw new RecordFormatException("A compressed message has no content.");
-        if (wrapper.Magic == 1)
-            _offsetShift = wrapper.BaseOffset - FindLastOffset(message.Value, expandedBytesMax);
+        if (!message.HasValue) throw new RecordFormatException("A compressed message has no content.");
+        if (wrapper.Magic == 1) _offsetShift = wrapper.BaseOffset - FindLastOffset(message.Value, expandedBytesMax);
         _stream = new RecordStream(message.Value, wrapper.Codec, wrapper.Magic, expandedBytesMax);
-        if (_stream.IsAtEnd())
-            throw new RecordFormatException("A compressed message has nothing inside.");
+        if (_stream.IsAtEnd()) throw new RecordFormatException("A compressed message has nothing inside.");
     }
 
     internal RecordView Current { get; private set; }
 
     internal bool MoveNext()
     {
-        if (_stream.IsAtEnd())
-            return false;
+        if (_stream.IsAtEnd()) return false;
         var message = Next(ref _stream);
         Current = Parse(message, isInner: _wrapper.Codec != CompressionType.None);
         return true;
@@ -49,11 +45,13 @@ internal ref struct LegacyRecordReader
 
     private static ReadOnlySpan<byte> Next(scoped ref RecordStream stream)
     {
-        if (!stream.TryHave(OuterOverhead))
-            throw new RecordFormatException("The messages end early.");
+        if (!stream.TryHave(OuterOverhead)) throw new RecordFormatException("The messages end early.");
         int length = BinaryPrimitives.ReadInt32BigEndian(stream.Available[RecordBatchLayout.Length..]);
         if (length < RecordBatchLayout.SmallestLengthV0 || length > Array.MaxLength - OuterOverhead)
+        {
             throw new RecordFormatException($"A message cannot have {length} bytes.");
+        }
+
         return stream.Take(OuterOverhead + length);
     }
 
@@ -63,8 +61,7 @@ internal ref struct LegacyRecordReader
         try
         {
             long last = 0;
-            while (!stream.IsAtEnd())
-                last = BinaryPrimitives.ReadInt64BigEndian(Next(ref stream));
+            while (!stream.IsAtEnd()) last = BinaryPrimitives.ReadInt64BigEndian(Next(ref stream));
             return last;
         }
         finally
@@ -77,17 +74,25 @@ internal ref struct LegacyRecordReader
     {
         byte magic = _wrapper.Magic;
         if (message[RecordBatchLayout.Magic] != magic)
+        {
             throw new RecordFormatException("A message has another magic than the one around it.");
+        }
+
         int attributes = message[RecordBatchLayout.LegacyAttributes];
         if (isInner && (attributes & RecordBatchLayout.CodecMask) != 0)
+        {
             throw new RecordFormatException("A compressed message is inside another.");
+        }
 
         int position = RecordBatchLayout.LegacyAttributes + 1;
         long timestamp = -1;
         if (magic == 1)
         {
             if (message.Length < position + sizeof(long))
+            {
                 throw new RecordFormatException("A message has no room for its timestamp.");
+            }
+
             timestamp = _wrapper.TimestampType == TimestampType.LogAppendTime
                 ? _wrapper.MaxTimestamp
                 : BinaryPrimitives.ReadInt64BigEndian(message[position..]);
@@ -102,13 +107,15 @@ internal ref struct LegacyRecordReader
 
     private static ReadOnlySpan<byte> ReadBytes(ReadOnlySpan<byte> message, scoped ref int position, out bool present)
     {
-        if (message.Length - position < sizeof(int))
-            throw new RecordFormatException("A message has no room for a length.");
+        if (message.Length - position < sizeof(int)) throw new RecordFormatException("A message has no room for a length.");
         int length = BinaryPrimitives.ReadInt32BigEndian(message[position..]);
         position += sizeof(int);
         present = length >= 0;
         if (length > message.Length - position)
+        {
             throw new RecordFormatException("A length inside a message is larger than the message.");
+        }
+
         var bytes = message.Slice(position, Math.Max(length, 0));
         position += bytes.Length;
         return bytes;

@@ -83,8 +83,7 @@ public sealed class RecordBatchBuilder
         int offsetDelta = Begin(offset, timestampMs);
         int bodySize = 1 + ZigZagVarint.SizeOf(timestampMs - _baseTimestamp) + ZigZagVarint.SizeOf(offsetDelta)
             + SizeOf(key) + SizeOf(value) + ZigZagVarint.SizeOf(headers.Length);
-        foreach (var header in headers)
-            bodySize += SizeOf(header.Key) + SizeOf(header.Value);
+        foreach (var header in headers) bodySize += SizeOf(header.Key) + SizeOf(header.Value);
 
         var span = _records.GetSpan(bodySize + ZigZagVarint.LongestInt32);
         int position = WriteStart(span, bodySize, timestampMs, offsetDelta);
@@ -170,8 +169,7 @@ public sealed class RecordBatchBuilder
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(offset, _nextOffset);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(offset - _options.BaseOffset, int.MaxValue);
-        if (RecordCount == 0 && _options.DeleteHorizonMs is null)
-            _baseTimestamp = timestampMs;
+        if (RecordCount == 0 && _options.DeleteHorizonMs is null) _baseTimestamp = timestampMs;
         _maxTimestamp = Math.Max(_maxTimestamp, timestampMs);
         _nextOffset = offset + 1;
         RecordCount++;
@@ -189,8 +187,7 @@ public sealed class RecordBatchBuilder
     private void End(int size)
     {
         _records.Advance(size);
-        if (_compressor is not null && _records.Length >= CompressionStep)
-            Compress();
+        if (_compressor is not null && _records.Length >= CompressionStep) Compress();
     }
 
     private void Compress()
@@ -204,7 +201,9 @@ public sealed class RecordBatchBuilder
     {
         long lastOffset = _options.LastOffset ?? _nextOffset - 1;
         if (lastOffset < _options.BaseOffset || lastOffset < _nextOffset - 1)
+        {
             throw new InvalidOperationException("A batch must span the offsets of its records and at least one.");
+        }
 
         int attributes = (int)_options.Codec;
         attributes |= _options.TimestampType == TimestampType.LogAppendTime ? RecordBatchLayout.LogAppendTimeFlag : 0;
@@ -240,8 +239,7 @@ public sealed class RecordBatchBuilder
 
     private static int Write(Span<byte> destination, bool present, ReadOnlySpan<byte> bytes)
     {
-        if (!present)
-            return ZigZagVarint.Write(destination, -1);
+        if (!present) return ZigZagVarint.Write(destination, -1);
         int position = ZigZagVarint.Write(destination, bytes.Length);
         bytes.CopyTo(destination[position..]);
         return position + bytes.Length;

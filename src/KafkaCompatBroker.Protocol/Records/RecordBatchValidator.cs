@@ -43,10 +43,12 @@ public static class RecordBatchValidator
                 return DescribeCorrupt(bytes);
         }
 
-        if (batch.Magic != 2)
-            return Invalid($"Batches of magic {batch.Magic} cannot be produced.");
+        if (batch.Magic != 2) return Invalid($"Batches of magic {batch.Magic} cannot be produced.");
         if (batch.Codec == CompressionType.Zstd && !allowsZstd)
+        {
             return new BatchRejection(ErrorCode.UnsupportedCompressionType, "Produce requests below version 7 cannot carry zstd.");
+        }
+
         return RecordBatchView.TryRead(bytes[batch.SizeInBytes..], out _) switch
         {
             RecordBatchStatus.NeedMoreBytes => null,
@@ -59,30 +61,40 @@ public static class RecordBatchValidator
     {
         int length = BinaryPrimitives.ReadInt32BigEndian(bytes[RecordBatchLayout.Length..]);
         if (length < RecordBatchLayout.SmallestLengthV0)
+        {
             return Corrupt($"A batch cannot have {length} bytes: its header alone is longer.", sendsMessage: true);
+        }
+
         if (bytes.Length > RecordBatchLayout.Magic && bytes[RecordBatchLayout.Magic] > 2)
+        {
             return Corrupt($"Batches of magic {(sbyte)bytes[RecordBatchLayout.Magic]} are not known.", sendsMessage: true);
+        }
+
         return Corrupt($"A batch cannot have {length} bytes.", sendsMessage: false);
     }
 
     private static BatchRejection? CheckHeader(RecordBatchView batch, ValidationRules rules, bool isFromClient)
     {
         if (isFromClient && batch.BaseOffset != 0)
+        {
             return Invalid($"The base offset of a produced batch must be 0 but is {batch.BaseOffset}.");
-        if (batch.SizeInBytes > rules.BatchBytesMax)
-            return TooLarge(batch.SizeInBytes, rules);
-        if (!batch.IsCrcValid())
-            return Corrupt($"The checksum of the batch is wrong: it says {batch.Crc}.", sendsMessage: false);
+        }
+
+        if (batch.SizeInBytes > rules.BatchBytesMax) return TooLarge(batch.SizeInBytes, rules);
+        if (!batch.IsCrcValid()) return Corrupt($"The checksum of the batch is wrong: it says {batch.Crc}.", sendsMessage: false);
         if (batch.RecordCount <= 0 || (long)batch.LastOffsetDelta + 1 != batch.RecordCount)
+        {
             return Invalid($"A batch of {batch.RecordCount} records cannot end at relative offset {batch.LastOffsetDelta}.");
-        if (!isFromClient)
-            return null;
-        if (batch.IsControl)
-            return Invalid("Clients cannot write control records.");
+        }
+
+        if (!isFromClient) return null;
+        if (batch.IsControl) return Invalid("Clients cannot write control records.");
         if (batch.HasProducerId && batch.BaseSequence < 0)
+        {
             return Invalid($"Producer {batch.ProducerId} sent the sequence number {batch.BaseSequence}.");
-        if (batch.IsTransactional && !batch.HasProducerId)
-            return Invalid("A transactional batch has no producer id.");
+        }
+
+        if (batch.IsTransactional && !batch.HasProducerId) return Invalid("A transactional batch has no producer id.");
         return null;
     }
 
@@ -90,12 +102,10 @@ public static class RecordBatchValidator
         ReadOnlyMemory<byte> bytes, RecordBatchView batch, ValidationRules rules, long nowMs)
     {
         var scan = new RecordScan(batch, rules, nowMs);
-        if (scan.Run() is { } rejection)
-            return new BatchValidation(rejection);
+        if (scan.Run() is { } rejection) return new BatchValidation(rejection);
 
         var codec = rules.TargetCodec ?? batch.Codec;
-        if (codec != batch.Codec && !batch.IsControl)
-            return Rebuild(batch, codec, rules, nowMs);
+        if (codec != batch.Codec && !batch.IsControl) return Rebuild(batch, codec, rules, nowMs);
 
         long maxTimestamp = rules.TimestampType == TimestampType.LogAppendTime ? nowMs : scan.MaxTimestampMs;
         bool needsTimestamp = batch.TimestampType != rules.TimestampType || batch.MaxTimestamp != maxTimestamp;
@@ -105,7 +115,9 @@ public static class RecordBatchValidator
     private static BatchValidation Rebuild(RecordBatchView batch, CompressionType codec, ValidationRules rules, long nowMs)
     {
         if (batch.ProducerId != -1 && (batch.ProducerId < 0 || batch.ProducerEpoch < 0))
+        {
             return new BatchValidation(Invalid($"Producer {batch.ProducerId} of epoch {batch.ProducerEpoch} cannot be."));
+        }
 
         var builder = new RecordBatchBuilder(
             new RecordBatchOptions
@@ -121,12 +133,10 @@ public static class RecordBatchValidator
             },
             batch.SizeInBytes);
         using var reader = new RecordReader(batch, rules.ExpandedBytesMax);
-        for (int delta = 0; reader.MoveNext(); delta++)
-            builder.AppendCopy(delta, reader.Current);
+        for (int delta = 0; reader.MoveNext(); delta++) builder.AppendCopy(delta, reader.Current);
 
         byte[] built = builder.Build();
-        if (built.Length > rules.BatchBytesMax)
-            return new BatchValidation(TooLarge(built.Length, rules));
+        if (built.Length > rules.BatchBytesMax) return new BatchValidation(TooLarge(built.Length, rules));
         RecordBatchView.TryRead(built, out var view);
         return new BatchValidation(built, view.RecordCount, view.TimestampType, view.MaxTimestamp, needsTimestamp: false);
     }

@@ -129,14 +129,15 @@ public readonly ref struct RecordBatchView
     public static RecordBatchStatus TryRead(ReadOnlySpan<byte> bytes, out RecordBatchView batch)
     {
         batch = default;
-        if (bytes.Length < RecordBatchLayout.Overhead)
-            return RecordBatchStatus.NeedMoreBytes;
+        if (bytes.Length < RecordBatchLayout.Overhead) return RecordBatchStatus.NeedMoreBytes;
 
         int length = BinaryPrimitives.ReadInt32BigEndian(bytes[RecordBatchLayout.Length..]);
         if (length < RecordBatchLayout.SmallestLengthV0 || length > Array.MaxLength - RecordBatchLayout.Overhead)
+        {
             return RecordBatchStatus.Corrupt;
-        if (bytes.Length < RecordBatchLayout.SizeUpToMagic)
-            return RecordBatchStatus.NeedMoreBytes;
+        }
+
+        if (bytes.Length < RecordBatchLayout.SizeUpToMagic) return RecordBatchStatus.NeedMoreBytes;
 
         int smallest = bytes[RecordBatchLayout.Magic] switch
         {
@@ -145,12 +146,10 @@ public readonly ref struct RecordBatchView
             2 => RecordBatchLayout.SmallestLengthV2,
             _ => int.MaxValue,
         };
-        if (length < smallest)
-            return RecordBatchStatus.Corrupt;
+        if (length < smallest) return RecordBatchStatus.Corrupt;
 
         int size = length + RecordBatchLayout.Overhead;
-        if (bytes.Length < size)
-            return RecordBatchStatus.NeedMoreBytes;
+        if (bytes.Length < size) return RecordBatchStatus.NeedMoreBytes;
 
         batch = new RecordBatchView(bytes[..size]);
         return RecordBatchStatus.Ok;

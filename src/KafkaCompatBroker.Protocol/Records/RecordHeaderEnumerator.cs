@@ -21,8 +21,7 @@ public ref struct RecordHeaderEnumerator
     /// <summary>Goes to the next header; false after the last.</summary>
     public bool MoveNext()
     {
-        if (_left == 0)
-            return false;
+        if (_left == 0) return false;
         _left--;
         var key = _stream.Take(_stream.ReadVarint32());
         int valueLength = _stream.ReadVarint32();

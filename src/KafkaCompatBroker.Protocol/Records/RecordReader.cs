@@ -28,10 +28,8 @@ public ref struct RecordReader
 
         _count = batch.RecordCount;
         _hasAppendTime = batch.TimestampType == TimestampType.LogAppendTime;
-        if (_count < 0)
-            throw new RecordFormatException($"A batch cannot have {_count} records.");
-        if (_count > 0)
-            _stream = new RecordStream(batch.RecordBytes, batch.Codec, batch.Magic, expandedBytesMax);
+        if (_count < 0) throw new RecordFormatException($"A batch cannot have {_count} records.");
+        if (_count > 0) _stream = new RecordStream(batch.RecordBytes, batch.Codec, batch.Magic, expandedBytesMax);
     }
 
     /// <summary>The record at the current position of <see cref="MoveNext"/>; valid until the next call.</summary>
@@ -52,7 +50,10 @@ public ref struct RecordReader
         {
             Current = default;
             if (_count > 0 && !_stream.IsAtEnd())
+            {
                 throw new RecordFormatException($"Bytes follow the {_count} records that the batch says it has.");
+            }
+
             return false;
         }
 
@@ -72,8 +73,7 @@ public ref struct RecordReader
     {
         long start = _stream.Position;
         int size = RecordShape.ReadSize(ref _stream);
-        if (!_stream.TryHave(size))
-            throw new RecordFormatException($"A record of {size} bytes does not fit into its batch.");
+        if (!_stream.TryHave(size)) throw new RecordFormatException($"A record of {size} bytes does not fit into its batch.");
 
         var body = _stream.Available[..size];
         RecordShape.Read(ref _stream, size, out var shape);

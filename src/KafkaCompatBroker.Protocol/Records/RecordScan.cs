@@ -28,10 +28,8 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
         try
         {
             int count = _batch.RecordCount;
-            for (int index = 0; index < count; index++)
-                Check(ref stream, index);
-            if (!stream.IsAtEnd())
-                throw new RecordFormatException($"Bytes follow the {count} records that the batch says it has.");
+            for (int index = 0; index < count; index++) Check(ref stream, index);
+            if (!stream.IsAtEnd()) throw new RecordFormatException($"Bytes follow the {count} records that the batch says it has.");
         }
         finally
         {
@@ -48,27 +46,43 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
     {
         int size = RecordShape.ReadSize(ref stream);
         if (size > _recordBytesMax)
+        {
             throw new RecordFormatException($"Record {index} has {size} bytes, above the {_recordBytesMax} that the topic takes.");
+        }
+
         RecordShape.Read(ref stream, size, out var shape);
         if (shape.OffsetDelta != index)
+        {
             throw new RecordFormatException($"Record {index} has the relative offset {shape.OffsetDelta}.");
+        }
+
         if (shape.KeyLength < -1 || shape.ValueLength < -1)
+        {
             throw new RecordFormatException($"Record {index} has a key or value of negative length.");
+        }
 
         long timestamp = _hasAppendTime ? _appendTime : _baseTimestamp + shape.TimestampDelta;
         MaxTimestampMs = Math.Max(MaxTimestampMs, timestamp);
         if (_isCompacted && shape.KeyLength < 0)
+        {
             Add(index, "A compacted topic takes no record without a key.");
+        }
         else if (_checksTimestamps && timestamp != -1)
+        {
             CheckTimestamp(index, timestamp);
+        }
         else if (_hasAppendTime)
+        {
             AddTimestamp(index, "The leader sets the append time, a producer cannot.");
+        }
     }
 
     private void CheckTimestamp(int index, long timestamp)
     {
         if (timestamp < _earliestMs || timestamp > _latestMs)
+        {
             AddTimestamp(index, $"The timestamp {timestamp} is not between {_earliestMs} and {_latestMs}, which the topic takes.");
+        }
     }
 
     private void AddTimestamp(int index, string message)
@@ -80,8 +94,7 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
     private void Add(int index, string message)
     {
         _errors ??= [];
-        if (_errors.Count < RecordLimits.RecordErrorsMax)
-            _errors.Add(new RecordError(index, message));
+        if (_errors.Count < RecordLimits.RecordErrorsMax) _errors.Add(new RecordError(index, message));
     }
 
     private readonly BatchRejection Reject(List<RecordError> errors)

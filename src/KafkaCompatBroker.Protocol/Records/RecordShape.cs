@@ -26,9 +26,13 @@ internal struct RecordShape
     {
         var available = stream.Available;
         if (available.Length >= size && TryReadWhole(available[..size], out shape))
+        {
             stream.Skip(size);
+        }
         else
+        {
             ReadStepwise(ref stream, size, out shape);
+        }
     }
 
     /// <summary>The fast path, for a record that is contiguous and valid. If it fails, the stepwise reader reports the error.</summary>
@@ -45,20 +49,24 @@ internal struct RecordShape
 
         shape.OffsetDelta = (int)offsetDelta;
         shape.TailStart = at;
-        if (!TryReadVarint(body, ref at, ZigZagVarint.LongestInt32, out long keyLength))
-            return false;
+        if (!TryReadVarint(body, ref at, ZigZagVarint.LongestInt32, out long keyLength)) return false;
         shape.KeyLength = (int)keyLength;
         shape.KeyStart = at;
         if (!TrySkip(body, ref at, keyLength) || !TryReadVarint(body, ref at, ZigZagVarint.LongestInt32, out long valueLength))
+        {
             return false;
+        }
+
         shape.ValueLength = (int)valueLength;
         shape.ValueStart = at;
         if (!TrySkip(body, ref at, valueLength) || !TryReadVarint(body, ref at, ZigZagVarint.LongestInt32, out long headerCount))
+        {
             return false;
+        }
+
         shape.HeaderCount = (int)headerCount;
         shape.HeadersStart = at;
-        if (headerCount < 0)
-            return false;
+        if (headerCount < 0) return false;
         for (; headerCount > 0; headerCount--)
         {
             if (!TryReadVarint(body, ref at, ZigZagVarint.LongestInt32, out keyLength) || keyLength < 0
@@ -95,8 +103,7 @@ internal struct RecordShape
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool TrySkip(ReadOnlySpan<byte> body, ref int at, long length)
     {
-        if (length > body.Length - at)
-            return false;
+        if (length > body.Length - at) return false;
         at += (int)Math.Max(length, 0);
         return true;
     }
@@ -118,18 +125,22 @@ internal struct RecordShape
         shape.HeaderCount = stream.ReadVarint32();
         shape.HeadersStart = (int)(stream.Position - start);
         if (shape.HeaderCount < 0 || shape.HeaderCount > end - stream.Position)
+        {
             throw new RecordFormatException($"A record cannot have {shape.HeaderCount} headers in the bytes it has.");
+        }
+
         for (int index = 0; index < shape.HeaderCount; index++)
         {
             int keyLength = stream.ReadVarint32();
-            if (keyLength < 0)
-                throw new RecordFormatException("A record header has no key.");
+            if (keyLength < 0) throw new RecordFormatException("A record header has no key.");
             SkipBytes(ref stream, keyLength, end);
             SkipBytes(ref stream, stream.ReadVarint32(), end);
         }
 
         if (stream.Position != end)
+        {
             throw new RecordFormatException($"A record says {size} bytes but its parts have another length.");
+        }
     }
 
     /// <summary>The size of the body that follows.</summary>
@@ -143,9 +154,7 @@ internal struct RecordShape
 
     private static void SkipBytes(ref RecordStream stream, int length, long end)
     {
-        if (length > end - stream.Position)
-            throw new RecordFormatException("A length inside a record is larger than the record.");
-        if (length > 0)
-            stream.Skip(length);
+        if (length > end - stream.Position) throw new RecordFormatException("A length inside a record is larger than the record.");
+        if (length > 0) stream.Skip(length);
     }
 }

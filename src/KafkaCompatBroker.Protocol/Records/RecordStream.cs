@@ -53,24 +53,21 @@ internal ref struct RecordStream
 
     internal byte ReadByte()
     {
-        if (!TryHave(1))
-            throw EndsEarly();
+        if (!TryHave(1)) throw EndsEarly();
         return _window[_next++];
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal int ReadVarint32()
     {
-        if ((uint)_next < (uint)_window.Length && _window[_next] < 0x80)
-            return (int)ZigZagVarint.Decode(_window[_next++]);
+        if ((uint)_next < (uint)_window.Length && _window[_next] < 0x80) return (int)ZigZagVarint.Decode(_window[_next++]);
         return (int)ZigZagVarint.Decode((uint)ReadLongVarint(ZigZagVarint.LongestInt32));
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal long ReadVarint64()
     {
-        if ((uint)_next < (uint)_window.Length && _window[_next] < 0x80)
-            return ZigZagVarint.Decode(_window[_next++]);
+        if ((uint)_next < (uint)_window.Length && _window[_next] < 0x80) return ZigZagVarint.Decode(_window[_next++]);
         return ZigZagVarint.Decode(ReadLongVarint(ZigZagVarint.LongestInt64));
     }
 
@@ -81,8 +78,7 @@ internal ref struct RecordStream
         {
             count -= _window.Length - _next;
             _next = _window.Length;
-            if (!TryHave(1))
-                throw EndsEarly();
+            if (!TryHave(1)) throw EndsEarly();
         }
 
         _next += count;
@@ -91,8 +87,7 @@ internal ref struct RecordStream
     /// <summary>Takes contiguous bytes, valid until the stream is read further.</summary>
     internal ReadOnlySpan<byte> Take(int count)
     {
-        if (!TryHave(count))
-            throw EndsEarly();
+        if (!TryHave(count)) throw EndsEarly();
         var taken = _window.Slice(_next, count);
         _next += count;
         return taken;
@@ -102,8 +97,7 @@ internal ref struct RecordStream
     {
         _decompressor?.Dispose();
         _decompressor = null;
-        if (_buffer is { } buffer)
-            ArrayPool<byte>.Shared.Return(buffer);
+        if (_buffer is { } buffer) ArrayPool<byte>.Shared.Return(buffer);
         _buffer = null;
         _window = default;
         _next = 0;
@@ -116,8 +110,7 @@ internal ref struct RecordStream
         {
             byte value = (uint)_next < (uint)_window.Length ? _window[_next++] : ReadByte();
             raw |= (ulong)(value & 0x7F) << shift;
-            if (value < 0x80)
-                return raw;
+            if (value < 0x80) return raw;
         }
 
         throw new RecordFormatException($"A variable-length number has more than {bytesMax} bytes.");
@@ -130,14 +123,11 @@ internal ref struct RecordStream
         int filled = MoveRestToFront();
         while (filled < count)
         {
-            if (filled == _buffer!.Length)
-                Grow(filled);
+            if (filled == _buffer!.Length) Grow(filled);
             int added = _decompressor!.Read(_compressed, _buffer.AsSpan(filled));
             filled += added;
-            if (_before + filled > _bytesMax)
-                throw new RecordFormatException($"The batch expands to more than {_bytesMax} bytes.");
-            if (added == 0)
-                break;
+            if (_before + filled > _bytesMax) throw new RecordFormatException($"The batch expands to more than {_bytesMax} bytes.");
+            if (added == 0) break;
         }
 
         _window = _buffer.AsSpan(0, filled);

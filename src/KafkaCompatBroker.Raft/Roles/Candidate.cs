@@ -30,7 +30,9 @@ internal sealed class Candidate(RaftState state, long nowMs) : Role(state)
         }
         if (_isLost) return;
         foreach (var voter in _ballot.Undecided)
+        {
             if (State.Requests.CanSend(voter, nowMs)) State.Send(ElectionRules.CreateVoteRequest(State, voter, preVote: false, nowMs));
+        }
     }
 
     /// <summary>A candidate has voted for itself, but a pre-vote is not binding.</summary>

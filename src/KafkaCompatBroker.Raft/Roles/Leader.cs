@@ -95,7 +95,10 @@ internal sealed class Leader : Role
         Changes.Tick(nowMs);
         if (nowMs < _announceMs) return;
         foreach (var (id, key) in Unaware())
+        {
             State.Send(new RaftBeginQuorumEpochRequest(State.Requests.Sent(id, nowMs), State.Options.Local.Id, id, State.Epoch, key));
+        }
+
         _announceMs = nowMs + State.Options.FetchTimeoutMs / 2;
     }
 
@@ -157,11 +160,22 @@ internal sealed class Leader : Role
     public void OnFetchSnapshot(RaftFetchSnapshotRequest request, long nowMs)
     {
         var error = RaftError.None;
-        if (request.Source == State.Options.Local.Id) error = RaftError.InvalidRequest;
+        if (request.Source == State.Options.Local.Id)
+        {
+            error = RaftError.InvalidRequest;
+        }
         else if (request.Snapshot.Offset <= 0 || State.Log.LatestSnapshot is not { } latest || request.Snapshot.Offset > latest.Offset)
+        {
             error = RaftError.SnapshotNotFound;
-        else if (request.Position < 0) error = RaftError.PositionOutOfRange;
-        else NoteQuorum(request.Replica, nowMs);
+        }
+        else if (request.Position < 0)
+        {
+            error = RaftError.PositionOutOfRange;
+        }
+        else
+        {
+            NoteQuorum(request.Replica, nowMs);
+        }
         State.Send(Responses.FetchSnapshot(State, request, error) with { IsToBeRead = error == RaftError.None });
     }
 

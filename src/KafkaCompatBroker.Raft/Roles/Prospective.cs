@@ -28,7 +28,9 @@ internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
             return;
         }
         foreach (var voter in _ballot.Undecided)
+        {
             if (State.Requests.CanSend(voter, nowMs)) State.Send(ElectionRules.CreateVoteRequest(State, voter, preVote: true, nowMs));
+        }
     }
 
     public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => ElectionRules.CanGrant(State, request, isLogUpToDate);
@@ -62,7 +64,12 @@ internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
     {
         // Voters that still reach the leader reject pre-votes, so this node tries to follow that leader again.
         if (State.LeaderId != QuorumStateRecord.NoLeader && State.LeaderId != State.Options.Local.Id)
+        {
             State.BecomeFollower(State.Epoch, State.LeaderId, nowMs);
-        else State.BecomeUnattached(State.Epoch, nowMs);
+        }
+        else
+        {
+            State.BecomeUnattached(State.Epoch, nowMs);
+        }
     }
 }

@@ -86,7 +86,10 @@ internal sealed class ReplicaTable
     public IReadOnlyList<ReplicaProgress> CopyObservers(long nowMs)
     {
         foreach (var silent in _observers.Values.Where(observer => observer.LastFetchMs + ObserverSessionMs < nowMs).ToList())
+        {
             _observers.Remove(silent.Key);
+        }
+
         return [.. _observers.Values.OrderBy(observer => observer.Key.Id).Select(observer => observer.Copy(isLeader: false, nowMs))];
     }
 }

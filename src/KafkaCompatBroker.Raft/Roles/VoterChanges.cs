@@ -20,7 +20,9 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
     public void Tick(long nowMs)
     {
         if (_pending is { } pending && nowMs >= pending.DeadlineMs)
+        {
             End(pending, RaftError.RequestTimedOut, "The change was not committed in time.");
+        }
     }
 
     public void Handle(AddVoterRequest request, long nowMs)
@@ -96,12 +98,26 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
     {
         var isRecorded = state.Log.VoterHistory.LatestOffset is not null;
         var error = RaftError.None;
-        if (IsBusy(nowMs) || leader.HighWatermark < 0 || (isRecorded && IsUncommitted)) error = RaftError.RequestTimedOut;
-        else if (!request.Voter.Supports(isRecorded ? VersionWithRecordedVoters : (short)0)) error = RaftError.InvalidRequest;
-        else if (!isRecorded && _reported.WithChanged(request.Voter) is { } reported) _reported = reported;
+        if (IsBusy(nowMs) || leader.HighWatermark < 0 || (isRecorded && IsUncommitted))
+        {
+            error = RaftError.RequestTimedOut;
+        }
+        else if (!request.Voter.Supports(isRecorded ? VersionWithRecordedVoters : (short)0))
+        {
+            error = RaftError.InvalidRequest;
+        }
+        else if (!isRecorded && _reported.WithChanged(request.Voter) is { } reported)
+        {
+            _reported = reported;
+        }
         else if (isRecorded && state.Log.Voters.Contains(request.Voter.Key))
+        {
             leader.AppendVoters(state.Log.Voters.WithChanged(request.Voter)!, kraftVersion: null, nowMs);
-        else error = RaftError.VoterNotFound;
+        }
+        else
+        {
+            error = RaftError.VoterNotFound;
+        }
         state.Send(Responses.UpdateVoter(state, request, error));
     }
 
@@ -134,7 +150,9 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         if (state.Options.Endpoints.Count == 0 || state.Log.VoterHistory.LatestOffset is null || IsUncommitted) return;
         var own = state.Options.AsVoter;
         if (state.Log.Voters.TryGet(own.Key.Id, out var recorded) && recorded.Key == own.Key && !recorded.IsEquivalentTo(own))
+        {
             leader.AppendVoters(state.Log.Voters.WithChanged(own)!, kraftVersion: null, nowMs);
+        }
     }
 
     /// <summary>Fails the pending change when this node loses leadership.</summary>
@@ -155,9 +173,15 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
     {
         if (IsBusy(nowMs)) return (RaftError.RequestTimedOut, "Another change of the voters is under way.");
         if (leader.HighWatermark < 0)
+        {
             return (RaftError.RequestTimedOut, "The leader has not committed anything yet, so an earlier change may be under way.");
+        }
+
         if (state.Log.VoterHistory.LatestOffset is not { } offset)
+        {
             return (RaftError.UnsupportedVersion, "kraft.version is 0: the voters are configuration.");
+        }
+
         return IsUncommitted ? (RaftError.RequestTimedOut, $"The change of the voters at offset {offset} is not committed yet.") : null;
     }
 

@@ -12,8 +12,13 @@ internal sealed class WaitingFetches(RaftState state)
         // A new fetch from a replica means that it has abandoned the earlier one.
         if (_parked.Remove(request.Replica, out var earlier)) Respond(earlier.Request, highWatermark);
         if (request.Position.Offset < state.Log.EndOffset || request.HighWatermark < highWatermark || request.WaitMs <= 0)
+        {
             Respond(request, highWatermark);
-        else _parked[request.Replica] = (request, nowMs + Math.Min(request.WaitMs, state.Options.FetchWaitMs));
+        }
+        else
+        {
+            _parked[request.Replica] = (request, nowMs + Math.Min(request.WaitMs, state.Options.FetchWaitMs));
+        }
     }
 
     public void CompleteAll(long highWatermark) => CompleteWhere(_ => true, highWatermark);

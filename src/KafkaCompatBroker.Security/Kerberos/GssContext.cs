@@ -63,7 +63,9 @@ internal sealed unsafe class GssContext() : SafeHandleZeroOrMinusOneIsInvalid(ow
         {
             uint status = NativeGss.Unwrap(out uint minor, this, new(message.Length, (nint)start), out NativeGss.Bytes output, 0, 0);
             if (Result(status, minor, output) is not { Length: >= LayerMessageBytes } layers || (layers[0] & NoLayer) == 0)
+            {
                 throw new IOException("Kerberos: the other side insists on a security layer");
+            }
         }
     }
 

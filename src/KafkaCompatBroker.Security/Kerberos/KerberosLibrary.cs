@@ -18,7 +18,9 @@ public static partial class KerberosLibrary
     internal static void Require()
     {
         if (!NativeLibrary.TryLoad(NativeGss.Library, out _))
+        {
             throw new BrokerConfigException($"GSSAPI needs {NativeGss.Library}: install the package libgssapi-krb5-2 or krb5-libs.");
+        }
     }
 
     [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]

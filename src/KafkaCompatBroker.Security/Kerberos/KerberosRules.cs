@@ -45,7 +45,10 @@ public sealed partial class KerberosRules
         int count = Number(rule["parts"]);
         (string form, bool replacesAll, char letters) = (rule["form"].Value, rule["all"].Success, rule["case"].Value.FirstOrDefault());
         if (Part().Matches(form).Any(part => Number(part.Groups[1]) > count))
+        {
             throw new FormatException($"{text} uses more parts than it has");
+        }
+
         JavaPattern? filter = rule["filter"].Success ? new JavaPattern(rule["filter"].Value) : null;
         JavaPattern? old = rule["old"].Success ? new JavaPattern(rule["old"].Value) : null;
         string replacement = rule["new"].Value;

@@ -26,7 +26,10 @@ internal sealed class KerberosUser
         _service = module.Option("serviceName") ?? properties.Text(ServiceProperty, SaslMechanisms.Kerberos)
             ?? throw new BrokerConfigException($"GSSAPI needs {ServiceProperty}: the first part of the brokers' principals.");
         if (!module.IsOn("useTicketCache") && !module.IsOn("useKeyTab"))
+        {
             throw new BrokerConfigException("The login module of GSSAPI needs useKeyTab=true or useTicketCache=true.");
+        }
+
         if (!module.IsOn("useKeyTab")) _renewal = new TicketRenewal(properties, module, time, failed);
     }
 

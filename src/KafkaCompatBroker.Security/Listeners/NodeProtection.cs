@@ -147,12 +147,20 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         if (own?.Certificate is not { } certificate) yield break;
         DateTime now = time.GetUtcNow().UtcDateTime;
         if (certificate.NotAfter.ToUniversalTime() < now)
+        {
             yield return $"{listener.Name}: the certificate of {certificate.Subject} has expired on {certificate.NotAfter:yyyy-MM-dd}.";
+        }
+
         if (certificate.NotBefore.ToUniversalTime() > now)
+        {
             yield return $"{listener.Name}: {certificate.Subject} has a certificate that begins on {certificate.NotBefore:yyyy-MM-dd}.";
+        }
+
         string host = listener.Advertise(listener.Port).Host;
         if (!certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: true))
+        {
             yield return $"{listener.Name}: clients are told {host}, which is no name in the certificate of {certificate.Subject}.";
+        }
     }
 
     private NodeSecurity ForConnectionsTo(string listener, string mechanismProperty, bool mayBeAlone) =>

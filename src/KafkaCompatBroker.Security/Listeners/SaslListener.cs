@@ -98,7 +98,10 @@ public sealed class SaslListener
     private Func<ISaslExchange>? ExchangesOf(string mechanism)
     {
         if (ScramHash.Of(mechanism) is { } hash)
+        {
             return () => new ScramExchange(hash, (name, isTokenId) => Find(hash, name, isTokenId), NodeSecurity.NewNonce());
+        }
+
         return (mechanism, _properties.JaasModule(mechanism)) switch
         {
             (SaslMechanisms.OAuth, _) when _issuer.Current is { } issuer => issuer.Begin,

@@ -13,7 +13,10 @@ public static class JsonText
         {
             // The parser reports invalid characters only when the string that contains them is read.
             for (Utf8JsonReader reader = new(json); reader.Read();)
+            {
                 if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName) _ = reader.GetString();
+            }
+
             JsonElement read = JsonElement.Parse(json, new JsonDocumentOptions { AllowDuplicateProperties = allowsRepeatedNames });
             return read.ValueKind == JsonValueKind.Object ? read : throw new JsonException();
         }

@@ -27,7 +27,10 @@ public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, string?> findSi
         if (JwtToken.Parse(text) is not { } token) return RejectToken(InvalidToken, "is no JWT");
         if ((findSignatureProblem(token) ?? rules.FindProblem(token, nowMs())) is { } problem) return RejectToken(InvalidToken, problem);
         if (rules.Scopes.Except(token.Texts(rules.ScopeClaim).SelectMany(static name => name.Split(' '))).Any())
+        {
             return RejectToken($$"""{"status":"insufficient_scope", "scope":"[{{string.Join(", ", rules.Scopes)}}]"}""", "lacks a scope");
+        }
+
         SaslIdentity identity = new(rules.SubjectOf(token), EndsAtMs: token.EndsAtMs);
         return authorizationId.Length == 0 || authorizationId == identity.Name ? SaslStep.Done([], identity) : SaslStep.Fail(
             "Authentication failed: Client requested an authorization id that is different from the token's principal name");

@@ -38,9 +38,15 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
             IsForSigned = true,
         };
         if (rules.Issuer is null && !properties.IsOn(AnyIssuer, Mechanism))
+        {
             failed($"Listener {properties.Listener} does not check who issued a token: set {IssuerProperty}, or {AnyIssuer}=true.");
+        }
+
         if (rules is { Audiences.Count: 0, TakesAnyAudience: false })
+        {
             failed($"Listener {properties.Listener} refuses tokens that name an audience: set {AudienceProperty}, or {AnyAudience}=true.");
+        }
+
         return new TokenIssuer(rules, new IssuerKeys(properties, module, time, failed), time);
     }
 
@@ -59,7 +65,10 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     {
         const string Skew = "unsecuredValidatorAllowableClockSkewMs";
         if (!int.TryParse(module.Option(Skew) ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out int skewMs))
+        {
             throw new BrokerConfigException($"{Skew}: expected a number of milliseconds.");
+        }
+
         return new JwtRules(null, [], skewMs, module.Option("unsecuredValidatorPrincipalClaimName") ?? "sub")
         {
             TakesAnyAudience = true,

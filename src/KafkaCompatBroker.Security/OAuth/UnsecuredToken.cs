@@ -15,7 +15,10 @@ public static class UnsecuredToken
         foreach ((string name, string text) in module.OptionsUnder("unsecuredLoginNumberClaim_")) claims[name] = Number(text);
         // A list begins with the character that separates its items.
         foreach ((string name, string text) in module.OptionsUnder("unsecuredLoginListClaim_"))
+        {
             claims[name] = new JsonArray(text.Length < 2 ? [] : [.. text[1..].Split(text[0]).Select(static item => (JsonNode)item)]);
+        }
+
         string subject = module.Option("unsecuredLoginPrincipalClaimName") ?? "sub";
         if (!claims.ContainsKey(subject)) throw new FormatException($"the option unsecuredLoginStringClaim_{subject} is missing");
         claims["iat"] = nowMs / 1000;

@@ -11,7 +11,10 @@ public sealed class PlainExchange(PlainUsers users) : ISaslExchange
     {
         string[] parts = Encoding.UTF8.GetString(message).Split('\0');
         if (parts.Length != PartCount)
+        {
             return SaslStep.Fail($"Invalid SASL/PLAIN response: expected {PartCount} tokens, got {parts.Length}");
+        }
+
         (string authorizationId, string user, string password) = (parts[0], parts[1], parts[2]);
         if (user.Length == 0) return SaslStep.Fail("Authentication failed: username not specified");
         if (password.Length == 0) return SaslStep.Fail("Authentication failed: password not specified");

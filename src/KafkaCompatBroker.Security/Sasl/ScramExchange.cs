@@ -30,7 +30,10 @@ public sealed class ScramExchange(ScramHash hash, ScramLookup find, string nonce
         if (!ScramFirstMessage.TryParse(text, out _first)) return Refusal;
         if (find(_first.User, _first.IsTokenId) is not { } credential) return Refusal;
         if (_first.AuthorizationId.Length > 0 && _first.AuthorizationId != _first.User)
+        {
             return SaslStep.Fail("Authentication failed: Client requested an authorization id that is different from username");
+        }
+
         _credential = credential;
         _challenge = $"r={_first.Nonce}{nonce},s={Convert.ToBase64String(credential.Salt)},i={credential.Iterations}";
         return SaslStep.Continue(Encoding.UTF8.GetBytes(_challenge));

@@ -13,7 +13,10 @@ internal sealed record ScramFirstMessage(string Bare, string AuthorizationId, st
         string[] header = text.Split(',', 3);
         // Any other first letter asks for channel binding, which is not supported.
         if (header.Length != 3 || header[0] != "n" || (header[1].Length > 0 && !header[1].StartsWith("a=", StringComparison.Ordinal)))
+        {
             return false;
+        }
+
         string[] parts = header[2].Split(',');
         int at = parts[0].StartsWith("m=", StringComparison.Ordinal) ? 1 : 0;
         if (parts.Length < at + 2 || !parts[at].StartsWith("n=", StringComparison.Ordinal)

@@ -24,7 +24,10 @@ internal static class JceKeyProtection
     {
         byte[] salt = parameters.ReadOctetString();
         if (salt.Length != 2 * HalfSaltBytes || !parameters.TryReadInt32(out int rounds) || rounds is < 1 or > RoundsMax)
+        {
             throw new FormatException("the key is damaged");
+        }
+
         byte[] secret = Encoding.ASCII.GetBytes(password);
         byte[] derived = [.. Chain(salt[..HalfSaltBytes], secret, rounds), .. Chain(salt[HalfSaltBytes..], secret, rounds)];
         try

@@ -73,7 +73,9 @@ public sealed class JksStore
         hash.AppendData(Encoding.UTF8.GetBytes(IntegritySalt));
         hash.AppendData(_bytes.AsSpan(0, _bytes.Length - HashBytes));
         if (!CryptographicOperations.FixedTimeEquals(hash.GetHashAndReset(), _bytes.AsSpan(_bytes.Length - HashBytes)))
+        {
             throw new FormatException("the password of the key store is wrong, or the store is damaged");
+        }
     }
 
     private void ReadEntries(string? keyPassword)
@@ -135,7 +137,10 @@ public sealed class JksStore
         AsnReader protection = info.ReadSequence();
         string algorithm = protection.ReadObjectIdentifier();
         if (algorithm == JceKeyProtection.Algorithm)
+        {
             return JceKeyProtection.Open(protection.ReadSequence(), info.ReadOctetString(), password);
+        }
+
         if (algorithm != KeyProtection) throw new FormatException($"the key is protected by an unknown algorithm {algorithm}");
         byte[] data = info.ReadOctetString();
         if (data.Length < 2 * HashBytes) throw new FormatException("the key is too short");

@@ -34,8 +34,7 @@ internal sealed class RunRecord(IFileStore store)
     /// <summary>The broker epoch of the previous run if all its writes survived, else -1. Call it once every log is open.</summary>
     public long ReadEpoch()
     {
-        if (store.ReadAll(_path) is not { } content || HasLoss)
-            return NoEpoch;
+        if (store.ReadAll(_path) is not { } content || HasLoss) return NoEpoch;
 
         try
         {
@@ -78,14 +77,12 @@ internal sealed class RunRecord(IFileStore store)
     /// </summary>
     public void LogChanged(TopicPartition log, long before, long after)
     {
-        if (log == LogStore.MetadataPartition)
-            return;
+        if (log == LogStore.MetadataPartition) return;
 
         lock (_gate)
         {
             _logs += MarkOf(log, after) - MarkOf(log, before);
-            if (_epoch == NoEpoch)
-                return;
+            if (_epoch == NoEpoch) return;
             try
             {
                 Write();
@@ -134,12 +131,10 @@ internal sealed class RunRecord(IFileStore store)
     // The sum of these does not depend on the order in which logs change.
     private static ulong MarkOf(TopicPartition log, long lastSegment)
     {
-        if (lastSegment < 0)
-            return 0;
+        if (lastSegment < 0) return 0;
 
         ulong hash = 14695981039346656037;
-        foreach (byte candidate in Encoding.UTF8.GetBytes($"{log} {lastSegment}"))
-            hash = (hash ^ candidate) * 1099511628211;
+        foreach (byte candidate in Encoding.UTF8.GetBytes($"{log} {lastSegment}")) hash = (hash ^ candidate) * 1099511628211;
         return hash;
     }
 }

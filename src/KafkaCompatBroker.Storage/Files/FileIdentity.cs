@@ -26,7 +26,9 @@ internal static unsafe partial class FileIdentity
     public static string[] Of(string path)
     {
         if (!OperatingSystem.IsLinux() || !File.Exists(BootIdFile) || StatusOf(path, Inode | BirthTime) is not { } status)
+        {
             return [];
+        }
 
         string boot = File.ReadAllText(BootIdFile).Trim();
         string?[] mounts = [InstanceOf(status), (status.Mask & UniqueMountId) == 0 ? null : $"{status.MountId}"];
@@ -39,7 +41,9 @@ internal static unsafe partial class FileIdentity
     {
         string link = $"/sys/dev/block/{file.DeviceMajor}:{file.DeviceMinor}";
         if (Environment.OSVersion.Version < new Version(5, 5) || Path.GetFileName(new DirectoryInfo(link).LinkTarget) is not { } device)
+        {
             return null;
+        }
 
         foreach (string fileSystem in FileSystems)
         {

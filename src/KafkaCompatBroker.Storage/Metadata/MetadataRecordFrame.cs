@@ -31,13 +31,19 @@ public static class MetadataRecordFrame
         var reader = new WireReader(value);
         var frameVersion = reader.ReadUnsignedVarint();
         if (frameVersion != FrameVersion)
+        {
             throw new WireFormatException($"Metadata record in frame version {frameVersion}; {FrameVersion} is known.");
+        }
+
         var type = reader.ReadUnsignedVarint();
         var version = reader.ReadUnsignedVarint();
         var highest = type <= short.MaxValue ? MetadataRecordTypes.HighestVersion((int)type) : (short)-1;
         if (highest < 0) throw new WireFormatException($"Metadata record of unknown type {type}.");
         if (version > (uint)highest)
+        {
             throw new WireFormatException($"Metadata record of type {type} in version {version}; {highest} is the highest known.");
+        }
+
         return MetadataRecordTypes.Read((int)type, ref reader, (short)version)
             ?? throw new WireFormatException($"Metadata record of unknown type {type}.");
     }

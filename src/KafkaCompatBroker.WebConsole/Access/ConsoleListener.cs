@@ -87,7 +87,10 @@ internal sealed class ConsoleListener
 
         // Other nodes have an authorizer then, and would give the user the rights of this one.
         if (_node.Authorizer is null && _node.Image.Acls.Count > 0)
+        {
             throw RefusedCallException.Forbidden("The cluster has ACLs and this broker has no authorizer: set authorizer.class.name.");
+        }
+
         return caller.Certificate is { } shown && Listener.Tls!.PrincipalOf(shown) is { } named ? named
             : throw RefusedCallException.Forbidden("This console knows its users by their certificates: import yours into the browser.");
     }

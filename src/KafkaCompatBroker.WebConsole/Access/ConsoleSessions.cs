@@ -28,11 +28,17 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
     public ConsoleListener FindListener()
     {
         if (!node.Config.IsBroker)
+        {
             throw new RefusedCallException(HttpStatusCode.NotFound, "This node is only a controller: open the console of a broker.");
+        }
+
         lock (_lock)
         {
             if (!node.IsRunning)
+            {
                 throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "This broker is starting or stopping.");
+            }
+
             ListenerIdentity listener = ConsoleListener.Choose(node);
             if (_access is not null && _access.Listener == listener) return _access;
             EndAll();

@@ -16,11 +16,19 @@ internal static class RequestOrigin
         // To the browser, a site that points its name at this node has the same origin; only the Host header shows it.
         string host = HostOf(request);
         if (!IsOwn(host, config))
+        {
             throw RefusedCallException.Forbidden($"This node is not known as {host}: add that name to {ConsoleConfig.HostsProperty}.");
+        }
+
         if (!IsOfSameOrigin(request))
+        {
             throw RefusedCallException.Forbidden("The console serves only its own page. A proxy has to pass on the Host header.");
+        }
+
         if (request.Method is not ("GET" or "HEAD") && request.Header(OwnHeader) is null)
+        {
             throw RefusedCallException.Forbidden($"The header {OwnHeader} is missing.");
+        }
     }
 
     /// <summary>Whether the user is on this machine, and not behind a proxy on it.</summary>

@@ -45,7 +45,10 @@ internal static class RecordCalls
             given.NumberOrNull<int>("partition") is { } index ? [LedPartition.Of(topic, index)] : [.. LedPartition.AllOf(topic)];
         Dictionary<int, OffsetRange> cursor = [];
         foreach (Arguments range in given.Items("cursor"))
+        {
             cursor[range.Number<int>("partition")] = new(range.Number<long>("start"), range.Number<long>("end"));
+        }
+
         Dictionary<TopicPartition, OffsetRange> logs = await (origin == Origin.Time
             ? call.Link.FindRangesAsync(partitions, given.Number<long>("at"))
             : call.Link.FindRangesAsync(partitions)).ConfigureAwait(false);
@@ -62,7 +65,10 @@ internal static class RecordCalls
         };
         (List<FoundRecord> found, List<PartitionScan> scans) = await InTurnAsync(call, search, ranges, RecordsMax).ConfigureAwait(false);
         foreach ((PartitionScan scan, (_, OffsetRange range)) in scans.Zip(ranges))
+        {
             cursor[scan.Index] = origin == Origin.Live ? range : scan.Rest;
+        }
+
         return new()
         {
             ["records"] = found.ToJson(static record => record.Json),

@@ -109,8 +109,7 @@ internal static class TopicCalls
             ["isInternal"] = topic.IsInternal,
             ["problem"] = overview.Problems.Find(problem => problem.Topics.Contains(topic.Name))?.Kind,
         };
-        foreach (string figure in Figures)
-            summary[figure] = FigureOf(topic, figure, overview);
+        foreach (string figure in Figures) summary[figure] = FigureOf(topic, figure, overview);
         return summary;
     }
 

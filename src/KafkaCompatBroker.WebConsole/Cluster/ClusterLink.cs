@@ -57,7 +57,9 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     public async Task DemandDescribeAsync()
     {
         if (!(await FindAuthorizedOperationsAsync().ConfigureAwait(false)).Has(AclOperation.Describe))
+        {
             RefusedCallException.ThrowIfError(ErrorCode.ClusterAuthorizationFailed);
+        }
     }
 
     public Task<DescribeClusterResponse> DescribeAsync() => SendAsync<DescribeClusterRequest, DescribeClusterResponse>(
@@ -89,7 +91,10 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
             await _brokers.CallAsync<FetchRequest, FetchResponse>(partition.Leader, request, Timeout, frame).ConfigureAwait(false);
         RefusedCallException.ThrowIfError(response.ErrorCode);
         if (response.Responses is not [{ Partitions: [var data] }])
+        {
             throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "Your quota for reading is used up; go on in a moment.");
+        }
+
         if (data.ErrorCode != ErrorCode.OffsetOutOfRange) RefusedCallException.ThrowIfError(data.ErrorCode);
         return data.Records.GetValueOrDefault();
     }

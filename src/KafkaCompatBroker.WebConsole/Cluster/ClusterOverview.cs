@@ -71,7 +71,9 @@ internal sealed class ClusterOverview
         foreach ((TopicPartition partition, OffsetRange range) in Snapshot.Ranges)
         {
             if (before.Ranges.TryGetValue(partition, out OffsetRange? old) && range.End > old.End)
+            {
                 _written[partition] = (range.End - old.End) / seconds;
+            }
         }
 
         var steps =
@@ -83,6 +85,8 @@ internal sealed class ClusterOverview
             where step.Records > 0
             select step;
         foreach ((TopicPartition partition, long records) in steps)
+        {
             _consumed[partition] = _consumed.GetValueOrDefault(partition) + (records / seconds);
+        }
     }
 }

@@ -11,7 +11,10 @@ internal sealed record CoordinatedGroups(
     public static async Task<CoordinatedGroups?> SendAsync(ClusterLink link, int broker)
     {
         if (await link.TrySendAsync<ListGroupsRequest, ListGroupsResponse>(new(), broker).ConfigureAwait(false) is not { } listed)
+        {
             return null;
+        }
+
         ILookup<bool, string> names = listed.Groups.ToLookup(
             static entry => entry.GroupType.Equals(GroupSummary.Share, StringComparison.OrdinalIgnoreCase), static entry => entry.GroupId);
         IEnumerable<Commit> commits = names.Contains(false) ? await OfConsumersAsync(link, broker, names[false]).ConfigureAwait(false) : [];

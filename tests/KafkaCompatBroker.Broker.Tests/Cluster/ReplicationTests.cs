@@ -27,8 +27,7 @@ public sealed class ReplicationTests
             }
         }
 
-        for (int partition = 0; partition < 3; partition++)
-            await EqualAsync(cluster, $"t-{partition}", records: 15);
+        for (int partition = 0; partition < 3; partition++) await EqualAsync(cluster, $"t-{partition}", records: 15);
     }
 
     [Fact]
@@ -96,10 +95,12 @@ public sealed class ReplicationTests
         int[][] replicas = [[1, 2], [2, 1], [1, 2]];
         await CreateAsync(cluster, "t", replicas);
         for (int partition = 0; partition < replicas.Length; partition++)
+        {
             await ProduceAsync(cluster.Brokers[replicas[partition][0] - 1], "t", partition, acks: -1, Batches.Of("old", "old"));
+        }
+
         await cluster.Brokers[1].Server.StopAsync();
-        if (!isClean)
-            File.Delete(Path.Combine(cluster.Brokers[1].Directory, "data", ".kafka_cleanshutdown"));
+        if (!isClean) File.Delete(Path.Combine(cluster.Brokers[1].Directory, "data", ".kafka_cleanshutdown"));
         using (TestClient client = await cluster.Brokers[0].ConnectAsync())
         {
             DeleteTopicsResponse deleted = await client.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
@@ -109,11 +110,16 @@ public sealed class ReplicationTests
 
         await CreateAsync(cluster, "t", replicas);
         for (int partition = 0; partition < replicas.Length; partition++)
+        {
             await ProduceAsync(cluster.Brokers[0], "t", partition, acks: 1, Batches.Of("new"));
+        }
+
         await cluster.Brokers[1].RunAsync();
 
         for (int partition = 0; partition < replicas.Length; partition++)
+        {
             await InSyncAsync(cluster.Brokers[0], "t", partition, count: 2);
+        }
     }
 
     [Fact]
@@ -232,12 +238,16 @@ public sealed class ReplicationTests
         await SetFetchersAsync(cluster.Brokers[1], 2);
         await UntilAsync(() => ConnectionsTo(cluster.Brokers[0]) == 2);
         for (int partition = 0; partition < 4; partition++)
+        {
             await ProduceAsync(cluster.Brokers[0], "t", partition, acks: -1, Batches.Of("b"));
+        }
 
         await SetFetchersAsync(cluster.Brokers[1], 1);
         await UntilAsync(() => ConnectionsTo(cluster.Brokers[0]) == 1);
         for (int partition = 0; partition < 4; partition++)
+        {
             await ProduceAsync(cluster.Brokers[0], "t", partition, acks: -1, Batches.Of("c"));
+        }
     }
 
     [Fact]
@@ -361,14 +371,16 @@ public sealed class ReplicationTests
     private static byte[] Log(TestBroker broker, string partition)
     {
         string path = Path.Combine(broker.Directory, "data", partition, "00000000000000000000.log");
-        if (!File.Exists(path))
-            return [];
+        if (!File.Exists(path)) return [];
         using FileStream file = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         byte[] bytes = new byte[(int)Math.Min(file.Length, 64 * 1024)];
         file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
         int size = 0;
         while (RecordBatchView.TryRead(bytes.AsSpan(size), out RecordBatchView batch) == RecordBatchStatus.Ok)
+        {
             size += batch.SizeInBytes;
+        }
+
         return bytes[..size];
     }
 

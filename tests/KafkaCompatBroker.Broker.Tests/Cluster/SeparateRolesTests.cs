@@ -19,7 +19,10 @@ public class SeparateRolesTests
         Assert.Equal([1, 2], partitions.Select(static partition => partition.LeaderId).Distinct().Order());
 
         foreach (MetadataResponse.MetadataResponsePartition partition in partitions)
+        {
             await ProduceAsync(cluster, partition, $"value {partition.PartitionIndex}");
+        }
+
         await cluster.Brokers[0].RestartAsync();
 
         foreach (MetadataResponse.MetadataResponsePartition partition in await LedAsync(cluster.Brokers[0]))

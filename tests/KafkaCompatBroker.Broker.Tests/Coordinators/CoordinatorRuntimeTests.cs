@@ -62,7 +62,10 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
     {
         await LeadAsync();
         foreach ((string group, long producerId) in ((string, long)[])[("committed", 1), ("aborted", 2), ("open", 3)])
+        {
             await SubmitAsync((shard, step, reply) => OffsetsShard.Commit(step, group, 9, reply, producerId));
+        }
+
         Assert.Equal(-1, await OffsetAsync("committed"));
 
         Assert.Equal(ErrorCode.None, await Runtime!.WriteMarkerAsync(0, new TransactionMarker(1, 0, 4, IsCommit: true)));
@@ -327,7 +330,6 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         })));
 
         Assert.Equal(0, overlaps);
-        for (int writer = 0; writer < Writers; writer++)
-            Assert.Equal(Each, await OffsetAsync($"g{writer}"));
+        for (int writer = 0; writer < Writers; writer++) Assert.Equal(Each, await OffsetAsync($"g{writer}"));
     }
 }

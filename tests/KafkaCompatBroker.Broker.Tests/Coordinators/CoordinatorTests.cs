@@ -83,8 +83,7 @@ public abstract class CoordinatorTests : IDisposable
 
     private protected async Task LeadAsync()
     {
-        if (Images.Publisher.Image.Topic(TopicId) is null)
-            Images.Publish(Topic(), Partition(Local, epoch: 0));
+        if (Images.Publisher.Image.Topic(TopicId) is null) Images.Publish(Topic(), Partition(Local, epoch: 0));
         Start();
 
         // Does not await the response, which might wait for followers. Tests rely on commands running inline, which happens only after the

@@ -24,13 +24,18 @@ internal sealed class OffsetsShard : ICoordinatorShard
     public void Apply(in CoordinatorRecord record, in RecordOrigin origin)
     {
         if (record.Key is OffsetCommitKey { Group: var group } && group == FailingGroup)
+        {
             throw new InvalidOperationException("broken");
-        if (record.Key is not OffsetCommitKey key)
-            return;
+        }
+
+        if (record.Key is not OffsetCommitKey key) return;
         if (origin.IsTransactional)
         {
             if (!_open.TryGetValue(origin.ProducerId, out List<(string Group, long Offset)>? pending))
+            {
                 _open[origin.ProducerId] = pending = [];
+            }
+
             pending.Add((key.Group, ((OffsetCommitValue)record.Value!).Offset));
         }
         else if (record.Value is OffsetCommitValue value)
@@ -45,10 +50,8 @@ internal sealed class OffsetsShard : ICoordinatorShard
 
     public void ApplyMarker(long producerId, short producerEpoch, bool isCommit)
     {
-        if (!_open.Remove(producerId, out List<(string Group, long Offset)>? pending) || !isCommit)
-            return;
-        foreach ((string group, long offset) in pending)
-            _offsets[group] = offset;
+        if (!_open.Remove(producerId, out List<(string Group, long Offset)>? pending) || !isCommit) return;
+        foreach ((string group, long offset) in pending) _offsets[group] = offset;
     }
 
     public void Loaded(ShardStep step, MetadataImage image)
@@ -63,22 +66,19 @@ internal sealed class OffsetsShard : ICoordinatorShard
     {
         Ticks++;
         DeadlineMs = long.MaxValue;
-        for (int i = 0; i < RecordsOfTick; i++)
-            step.Write(Record($"{new string('t', 100)}-{i}", i));
+        for (int i = 0; i < RecordsOfTick; i++) step.Write(Record($"{new string('t', 100)}-{i}", i));
     }
 
     public void TickRefused(long againMs) => DeadlineMs = againMs;
 
     public void Unload(ShardStep step)
     {
-        foreach (Reply<Seen> reply in _kept)
-            step.Respond(reply, new Seen(-2));
+        foreach (Reply<Seen> reply in _kept) step.Respond(reply, new Seen(-2));
     }
 
     public static void Commit(ShardStep step, string group, long offset, Reply<Seen> reply, long producerId = -1)
     {
-        if (producerId >= 0)
-            step.MarkTransactional(producerId, 0);
+        if (producerId >= 0) step.MarkTransactional(producerId, 0);
         step.Write(Record(group, offset));
         step.Respond(reply, new Seen(offset));
     }

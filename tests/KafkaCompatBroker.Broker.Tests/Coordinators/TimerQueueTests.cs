@@ -60,11 +60,9 @@ public sealed class TimerQueueTests : IDisposable
     {
         Random random = new(7);
         Recorder[] entries = [.. Enumerable.Range(0, 200).Select(Entry)];
-        foreach (int index in Enumerable.Range(0, 200).OrderBy(_ => random.Next()))
-            _timers.Add(entries[index], index + 1);
+        foreach (int index in Enumerable.Range(0, 200).OrderBy(_ => random.Next())) _timers.Add(entries[index], index + 1);
         int[] cancelled = [.. Enumerable.Range(0, 200).OrderBy(_ => random.Next()).Take(150)];
-        foreach (int index in cancelled)
-            Assert.True(_timers.Cancel(entries[index]));
+        foreach (int index in cancelled) Assert.True(_timers.Cancel(entries[index]));
         _clock.NowMs = 1000;
 
         Assert.Equal(Enumerable.Range(0, 200).Except(cancelled), Take(50));

@@ -157,7 +157,9 @@ public sealed class GroupApisTests : IAsyncLifetime
     {
         ApiInfo api = ApiTable.Find(TRequest.ApiKey)!;
         for (short version = api.LowestVersion; version <= api.HighestStableVersion; version++)
+        {
             Assert.NotNull(await CallAsync<TRequest, TResponse>(request(version), version));
+        }
     }
 
     private Task<TResponse> CallAsync<TRequest, TResponse>(TRequest request, short version)

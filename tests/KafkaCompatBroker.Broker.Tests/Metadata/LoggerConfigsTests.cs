@@ -24,14 +24,12 @@ public sealed class LoggerConfigsTests
         var inner = new Counts();
         using var loggers = new LeveledLoggers(inner, _levels, time);
         ILogger logger = loggers.CreateLogger("kafka.server.KafkaApis");
-        for (int at = 0; at < 50_000; at++)
-            logger.Log(LogLevel.Error, new EventId(7), "again", null, static (state, _) => state);
+        for (int at = 0; at < 50_000; at++) logger.Log(LogLevel.Error, new EventId(7), "again", null, static (state, _) => state);
         Assert.Equal(10_000, inner.Lines.Count);
 
         logger.Log(LogLevel.Error, new EventId(8), "another", null, static (state, _) => state);
         time.Ticks += TimeSpan.TicksPerSecond;
-        for (int at = 0; at < 50; at++)
-            logger.Log(LogLevel.Error, new EventId(7), "again", null, static (state, _) => state);
+        for (int at = 0; at < 50; at++) logger.Log(LogLevel.Error, new EventId(7), "again", null, static (state, _) => state);
         Assert.Equal(["another", "40000 more lines like the next were left out", "again"], inner.Lines.Skip(10_000).Take(3));
         Assert.Equal(10_000 + 1 + 1 + 10, inner.Lines.Count);
     }

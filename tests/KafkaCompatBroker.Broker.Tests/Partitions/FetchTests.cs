@@ -295,8 +295,7 @@ public sealed class FetchTests : OneBrokerTests
     {
         await Broker.CreateTopicAsync("t");
         string[] values = [.. Enumerable.Range(0, 40).Select(index => new string((char)('a' + (index % 26)), 50_000))];
-        foreach (string value in values)
-            await ProduceAsync("t", 0, Batches.Of(value));
+        foreach (string value in values) await ProduceAsync("t", 0, Batches.Of(value));
 
         Assert.Equal(values, Values(Only(await FetchAsync(Request("t", (0, 0))))));
     }
@@ -334,8 +333,7 @@ public sealed class FetchTests : OneBrokerTests
         {
             Assert.True(batch.IsCrcValid());
             using RecordReader reader = new(batch);
-            while (reader.MoveNext())
-                values.Add(Encoding.UTF8.GetString(reader.Current.Value));
+            while (reader.MoveNext()) values.Add(Encoding.UTF8.GetString(reader.Current.Value));
             rest = rest[batch.SizeInBytes..];
         }
 

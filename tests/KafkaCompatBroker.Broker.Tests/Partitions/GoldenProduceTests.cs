@@ -42,9 +42,13 @@ public sealed class GoldenProduceTests : OneBrokerTests
             JsonElement line = cases[partition];
             ProduceResponse.PartitionProduceResponse response = await ProduceAsync(ProduceVersion, topic, partition, batches[line.Case()]);
             if (Difference(line, response) is { } difference)
+            {
                 wrong.Add($"{line.Case()}: {difference}");
+            }
             else if (!await IsStoredAsync(line, topic, partition, response))
+            {
                 wrong.Add($"{line.Case()}: other bytes are stored");
+            }
         }
 
         Assert.Empty(wrong);
@@ -61,12 +65,10 @@ public sealed class GoldenProduceTests : OneBrokerTests
             .Where(line => line.Case().StartsWith("produce-", StringComparison.Ordinal)))
         {
             // Transactions verify what a coordinator knows; without one the cases above them apply.
-            if (line.Case().EndsWith("unknown-to-the-coordinator", StringComparison.Ordinal))
-                continue;
+            if (line.Case().EndsWith("unknown-to-the-coordinator", StringComparison.Ordinal)) continue;
 
             compared++;
-            if (await RequestDifferenceAsync(line, id) is { } difference)
-                wrong.Add($"{line.Case()}: {difference}");
+            if (await RequestDifferenceAsync(line, id) is { } difference) wrong.Add($"{line.Case()}: {difference}");
         }
 
         Assert.Empty(wrong);
@@ -76,12 +78,17 @@ public sealed class GoldenProduceTests : OneBrokerTests
     private static string? Difference(JsonElement line, ProduceResponse.PartitionProduceResponse response)
     {
         JsonElement expected = line.GetProperty("answer");
-        if (RefusedThoughKafkaAccepts.Contains(line.Case()))
-            return response.ErrorCode == ErrorCode.None ? "accepted" : null;
+        if (RefusedThoughKafkaAccepts.Contains(line.Case())) return response.ErrorCode == ErrorCode.None ? "accepted" : null;
         if (!expected.TryGetProperty("error", out JsonElement error) || error.GetString() == "UNKNOWN_SERVER_ERROR")
+        {
             return response.ErrorCode is ErrorCode.InvalidRecord or ErrorCode.CorruptMessage ? null : $"{response.ErrorCode}";
+        }
+
         if ((short)response.ErrorCode != expected.GetProperty("errorCode").GetInt16())
+        {
             return $"{response.ErrorCode} instead of {error}";
+        }
+
         if (expected.GetProperty("baseOffset") is { ValueKind: JsonValueKind.Number } baseOffset
             && baseOffset.GetInt64() != response.BaseOffset)
         {
@@ -89,7 +96,10 @@ public sealed class GoldenProduceTests : OneBrokerTests
         }
 
         if (expected.TryGetProperty("logStartOffset", out JsonElement logStart) && logStart.GetInt64() != response.LogStartOffset)
+        {
             return $"log start offset {response.LogStartOffset} instead of {logStart}";
+        }
+
         if (expected.TryGetProperty("errorMessage", out JsonElement message)
             && message.ValueKind == JsonValueKind.Null != (response.ErrorMessage is null))
         {
@@ -97,7 +107,10 @@ public sealed class GoldenProduceTests : OneBrokerTests
         }
 
         if (expected.GetProperty("logAppendTime").GetString() == "none" != (response.LogAppendTimeMs == -1))
+        {
             return $"append time {response.LogAppendTimeMs}";
+        }
+
         return !expected.TryGetProperty("recordErrors", out JsonElement recordErrors)
             || recordErrors.EnumerateArray().Select(element => element.GetProperty("batchIndex").GetInt32())
             .SequenceEqual(response.RecordErrors.Select(errorMessage => errorMessage.BatchIndex))
@@ -115,8 +128,7 @@ public sealed class GoldenProduceTests : OneBrokerTests
             },
             ProduceVersion);
         byte[] stored = response.Responses[0].Partitions[0].Records!.Value.ToArray();
-        if (answer.ErrorCode != ErrorCode.None)
-            return stored.Length == 0;
+        if (answer.ErrorCode != ErrorCode.None) return stored.Length == 0;
         return !line.TryGetProperty("stored", out JsonElement expected)
             || !expected.TryGetProperty("hex", out JsonElement hex)
             || Convert.ToHexStringLower(stored) == hex.GetString();

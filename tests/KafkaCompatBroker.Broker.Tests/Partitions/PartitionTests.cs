@@ -35,12 +35,10 @@ public sealed class PartitionTests : IDisposable
         const int BytesMax = 64;
         Partition partition = Open([Local], [Local]);
         byte[] batch = Batches.Of(new string('x', 1000));
-        for (int i = 0; i < 500; i++)
-            partition.Append(batch, -1, Batches.TimestampMs, allowsZstd: true, out _);
+        for (int i = 0; i < 500; i++) partition.Append(batch, -1, Batches.TimestampMs, allowsZstd: true, out _);
 
         long before = GC.GetAllocatedBytesForCurrentThread();
-        for (int i = 0; i < Appends; i++)
-            partition.Append(batch, -1, Batches.TimestampMs, allowsZstd: true, out _);
+        for (int i = 0; i < Appends; i++) partition.Append(batch, -1, Batches.TimestampMs, allowsZstd: true, out _);
         long each = (GC.GetAllocatedBytesForCurrentThread() - before) / Appends;
 
         Assert.True(each <= BytesMax, $"{each} bytes an append");

@@ -171,8 +171,7 @@ public sealed class ProduceTests : OneBrokerTests
     public async Task Pipelined_requests_get_their_responses_in_order()
     {
         await Broker.CreateTopicAsync("t");
-        for (int i = 0; i < 50; i++)
-            await Client.SendAsync(Request(new() { Name = "t" }, Batches.Of("a")), 9);
+        for (int i = 0; i < 50; i++) await Client.SendAsync(Request(new() { Name = "t" }, Batches.Of("a")), 9);
 
         for (int i = 0; i < 50; i++)
         {

@@ -38,14 +38,11 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     [Fact]
     public async Task A_replica_moves_while_it_is_written_to_and_keeps_every_record()
     {
-        for (int at = 0; at < 50; at++)
-            await ProduceAsync(40_000);
+        for (int at = 0; at < 50; at++) await ProduceAsync(40_000);
         (DescribeLogDirsResult from, DescribeLogDirsResult to) = await PlacesAsync();
         Assert.Equal(ErrorCode.None, await MoveAsync(to.LogDir));
-        while (!await HasMovedAsync(to.LogDir))
-            await ProduceAsync(10);
-        for (int at = 0; at < 5; at++)
-            await ProduceAsync(10);
+        while (!await HasMovedAsync(to.LogDir)) await ProduceAsync(10);
+        for (int at = 0; at < 5; at++) await ProduceAsync(10);
 
         Assert.True(Directory.Exists(Path.Combine(to.LogDir, "t-0")));
         Assert.False(Directory.Exists(Path.Combine(from.LogDir, "t-0")));
@@ -64,8 +61,7 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     [Fact]
     public async Task A_slow_move_is_described_survives_a_restart_and_can_be_cancelled()
     {
-        for (int at = 0; at < 100; at++)
-            await ProduceAsync(40_000);
+        for (int at = 0; at < 100; at++) await ProduceAsync(40_000);
         await ThrottleAsync("1000");
         (DescribeLogDirsResult from, DescribeLogDirsResult to) = await PlacesAsync();
         Assert.Equal(ErrorCode.None, await MoveAsync(to.LogDir));
@@ -100,8 +96,7 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     [Fact]
     public async Task A_slow_move_speeds_up_as_soon_as_the_throttle_is_removed()
     {
-        for (int at = 0; at < 100; at++)
-            await ProduceAsync(40_000);
+        for (int at = 0; at < 100; at++) await ProduceAsync(40_000);
         await ThrottleAsync("1");
         (_, DescribeLogDirsResult to) = await PlacesAsync();
         Assert.Equal(ErrorCode.None, await MoveAsync(to.LogDir));
@@ -132,8 +127,7 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     {
         (DescribeLogDirsResult used, DescribeLogDirsResult cordoned) = await PlacesAsync();
         await AlterAsync("cordoned.log.dirs", cordoned.LogDir);
-        for (int count = 0; count < 3; count++)
-            await _broker.CreateTopicAsync($"new-{count}");
+        for (int count = 0; count < 3; count++) await _broker.CreateTopicAsync($"new-{count}");
         Assert.Equal(3, Directory.GetDirectories(used.LogDir, "new-*").Length);
         Assert.Equal(ErrorCode.InvalidReplicaAssignment, await MoveAsync(cordoned.LogDir));
     }

@@ -60,7 +60,9 @@ internal sealed class GoldenTheoryAttribute : TheoryAttribute
         for (var directory = new DirectoryInfo(AppContext.BaseDirectory); directory is not null; directory = directory.Parent)
         {
             if (File.Exists(Path.Combine(directory.FullName, "KafkaCompatBroker.sln")))
+            {
                 return Path.GetFullPath(Path.Combine(directory.FullName, "..", "shared", "golden"));
+            }
         }
 
         return null;

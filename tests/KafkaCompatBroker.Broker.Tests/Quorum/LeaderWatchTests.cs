@@ -41,7 +41,10 @@ public class LeaderWatchTests
     {
         int farewells = 0;
         for (long nowMs = 0; nowMs < 20_000; nowMs += 20)
+        {
             if (Note(isAnswered: false, nowMs) is not null) farewells++;
+        }
+
         Assert.InRange(farewells, 5, 20);
     }
 

@@ -82,7 +82,10 @@ public sealed class MetadataLogTests : IDisposable
             var properties = MetadataNode.Properties(_root[$"killed-{kill}"]);
             var promised = Volatile.Read(ref acknowledged);
             foreach (var directory in (string[])["", "__cluster_metadata-0"])
+            {
                 Copy(Path.Combine(_root["data"], directory), Path.Combine(properties["log.dirs"], directory));
+            }
+
             using var after = await MetadataNode.LeadAsync(properties);
             Assert.True(
                 after.Machine.Topics.Count() >= promised, $"{promised} topics were acknowledged, {after.Machine.Topics.Count()} are left.");
@@ -226,7 +229,10 @@ public sealed class MetadataLogTests : IDisposable
         node.Close(clean: true);
         foreach (var snapshot in Directory.GetFiles(LogDirectory, "*.checkpoint")) File.Delete(snapshot);
         foreach (var file in Directory.GetFiles(LogDirectory, "00000000000000000000.*"))
+        {
             File.Move(file, file.Replace("00000000000000000000.", "00000000000000000003.", StringComparison.Ordinal));
+        }
+
         using var again = MetadataNode.Open(_properties);
         await Assert.ThrowsAsync<QuorumException>(() => again.Log.Leading);
     }

@@ -36,7 +36,9 @@ public sealed class OAuthTests : IDisposable
         Assert.Null(await WhoAsync(_issuer.Token("ann", audience: "mail")));
         Assert.Null(await WhoAsync(_issuer.Token("ann", scope: " ")));
         foreach (string algorithm in (string[])["none", "HS256", "RS256", "ES384", "es256", ""])
+        {
             Assert.Null(await WhoAsync(_issuer.Token("ann", algorithm: algorithm)));
+        }
 
         string old = _issuer.Token("ann");
         _issuer.ChangeKey();

@@ -125,7 +125,10 @@ public sealed class RequiredPermissionsTests : IAsyncLifetime
     {
         string user = string.Join('+', ["with", .. rights]);
         foreach (string[] right in _users.Add(user) ? rights.Select(static right => right.Split('.')) : [])
+        {
             await _broker.AllowAsync($"User:{user}", Enum.Parse<AclOperation>(right[1]), Enum.Parse<AclResourceType>(right[0]), Name);
+        }
+
         TestClient client = await _broker.ConnectAsync("CLIENTS");
         await client.AuthenticateAsync(
             await SecuredBroker.User("OAUTHBEARER", ("sasl.jaas.config", $"a.Module required unsecuredLoginStringClaim_sub={user};"))());

@@ -86,7 +86,10 @@ public sealed class TlsTests
         string before = await SerialAsync(broker, ann);
         using TestClient admin = await broker.ConnectAsync();
         foreach (string bad in (string[])["/no/such/store", "", certificates.Authority, certificates.IssueStore("CN=other")])
+        {
             Assert.Equal(ErrorCode.InvalidRequest, (await admin.SetAsync(ConfigResourceType.Broker, "1", Property, bad)).ErrorCode);
+        }
+
         await admin.SetAsync(ConfigResourceType.Broker, "1", Property, certificates.IssueStore("CN=broker"));
         Assert.NotEqual(before, await SerialAsync(broker, ann));
     }
@@ -127,7 +130,9 @@ public sealed class TlsTests
 
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, await DescribeAsync(broker, certificates.Issue("CN=Ann")));
         foreach (TcpClient client in stalled)
+        {
             using (client) await UntilAsync(() => client.Client.Poll(0, SelectMode.SelectRead));
+        }
     }
 
     private static Task<TestBroker> StartAsync(TestCertificates certificates, string store) => TestBroker.StartAsync(

@@ -13,7 +13,9 @@ public sealed class ApiMeasuresTests
     public void Percentiles_are_nearly_right()
     {
         for (int microseconds = 1; microseconds <= 100_000; microseconds++)
+        {
             _measures[RequestStage.Total].Add(5, TimeSpan.FromMicroseconds(microseconds), 1);
+        }
 
         double[] found = Read(5);
         Assert.InRange(found[0], 45, 55);

@@ -34,8 +34,7 @@ public sealed class PeriodicWorkTests
 
         protected override void Run(long nowMs)
         {
-            if (++_runs == 1)
-                throw new InvalidOperationException("nobody thought of this");
+            if (++_runs == 1) throw new InvalidOperationException("nobody thought of this");
             Succeeded.TrySetResult(_runs);
         }
     }

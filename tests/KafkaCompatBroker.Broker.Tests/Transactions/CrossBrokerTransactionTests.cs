@@ -20,8 +20,7 @@ public sealed class CrossBrokerTransactionTests
         InitProducerIdResponse producer = await UntilAsync(
             () => coordinator.InitAsync("x"), response => response.ErrorCode == ErrorCode.None);
         Assert.Equal(ErrorCode.None, producer.ErrorCode);
-        if (produceVersion < 12)
-            Assert.Equal(ErrorCode.None, await coordinator.AddAsync("x", producer, "t", 3));
+        if (produceVersion < 12) Assert.Equal(ErrorCode.None, await coordinator.AddAsync("x", producer, "t", 3));
 
         // The CreateTopics response arrives before the other broker knows of the topic.
         ErrorCode produced = await UntilAsync(

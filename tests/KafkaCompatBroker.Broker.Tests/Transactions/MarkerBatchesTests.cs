@@ -41,8 +41,7 @@ public sealed class MarkerBatchesTests
 
     private void RunScheduled()
     {
-        while (_scheduled.TryDequeue(out Action? run))
-            run();
+        while (_scheduled.TryDequeue(out Action? run)) run();
     }
 
     private void Respond(int request) => _sent[request].Answer.SetResult(new()

@@ -69,8 +69,7 @@ public sealed class TransactionApisTests : IAsyncLifetime
     public async Task Aborted_transactions_are_listed_for_read_committed_consumers()
     {
         InitProducerIdResponse producer = await _client.InitAsync("x");
-        for (int i = 0; i < 5; i++)
-            Assert.Equal(ErrorCode.None, await _client.ProduceAsync("x", producer, "t", i, 12, $"{i}"));
+        for (int i = 0; i < 5; i++) Assert.Equal(ErrorCode.None, await _client.ProduceAsync("x", producer, "t", i, 12, $"{i}"));
 
         await _client.EndAsync("x", producer, false, 5);
         FetchResponse.AbortedTransaction aborted = Assert.Single(await _client.UntilStableAsync("t", 6));

@@ -70,7 +70,10 @@ public sealed class ClientQuotaTests(RunningBroker broker) : IClassFixture<Runni
         var until = DateTime.UtcNow + TimeSpan.FromSeconds(60);
         var count = 0;
         while ((count < Records || throttleMs == 0) && DateTime.UtcNow < until)
+        {
             if (consumer.Consume(TimeSpan.FromMilliseconds(200)) is not null) count++;
+        }
+
         Assert.Equal(Records, count);
         Assert.True(throttleMs > 0);
     }

@@ -19,7 +19,10 @@ internal static class KafkaTools
     {
         // With its defaults the tool drops records, and still exits with 0, when a broker takes 1.5 s to respond four times.
         if (tool == "kafka-console-producer")
+        {
             arguments = [.. arguments, "--request-timeout-ms", "30000", "--message-send-max-retries", "1000"];
+        }
+
         var script = Path.Combine(Requirements.KafkaHome!, "bin", tool + ".sh");
         return (await (tool == "kafka-console-producer" ? Jvm.ArchivingAsync(Run) : Run(Jvm.Options))).Succeeded();
 

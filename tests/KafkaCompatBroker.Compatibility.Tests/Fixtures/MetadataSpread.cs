@@ -13,7 +13,9 @@ internal static class MetadataSpread
     {
         long newest = (await Task.WhenAll(ports.Select(OffsetAsync))).Max();
         foreach (int port in ports)
+        {
             await UntilAsync(() => OffsetAsync(port), offset => offset >= newest, offset => $"port {port} is at {offset} of {newest}");
+        }
     }
 
     // The epoch of the features is the offset of the last record of metadata that a node has acted on.

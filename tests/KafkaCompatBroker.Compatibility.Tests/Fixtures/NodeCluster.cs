@@ -259,7 +259,10 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         string bound = plan.ListensEverywhere ? "" : plan.Host;
         if (plan.Roles.Contains("broker", StringComparison.Ordinal)) listeners.Add($"PLAINTEXT://{bound}:{_ports[id - 1]}");
         if (plan.Roles.Contains("controller", StringComparison.Ordinal))
+        {
             listeners.Add($"CONTROLLER://{bound}:{_controllerPorts[id - 1]}");
+        }
+
         var voters = Enumerable.Range(1, _plans.Length)
             .Where(other => _plans[other - 1].Roles.Contains("controller", StringComparison.Ordinal))
             .Select(other => $"{other}@{_plans[other - 1].Host}:{_controllerPorts[other - 1]}");

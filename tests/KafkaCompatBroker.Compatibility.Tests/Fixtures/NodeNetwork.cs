@@ -55,7 +55,9 @@ internal sealed class NodeNetwork : IDisposable
         foreach (var from in Enumerable.Range(1, _nodes))
         {
             foreach (var to in Enumerable.Range(1, _nodes).Where(to => to != from))
+            {
                 Run("-n", Namespace(from), "neigh", "del", Host(to), "dev", "eth0");
+            }
         }
     }
 

@@ -78,9 +78,14 @@ internal sealed class OrderedLoad : IAsyncDisposable
     private void Report(DeliveryReport<string, string> report)
     {
         if (report.Error.Code == ErrorCode.NoError)
+        {
             Interlocked.Increment(ref _acknowledged);
+        }
         else
+        {
             _failure = $"{report.Message.Value}: {report.Error}";
+        }
+
         _room.Release();
     }
 }

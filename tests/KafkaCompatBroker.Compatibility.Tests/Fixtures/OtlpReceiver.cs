@@ -42,9 +42,14 @@ internal sealed class OtlpReceiver : IDisposable
             var body = new MemoryStream();
             await call.Request.InputStream.CopyToAsync(body);
             if ($"key={call.Request.Headers["key"]}" == Headers)
+            {
                 _received.Enqueue((call.Request.RawUrl, body.ToArray()));
+            }
             else
+            {
                 call.Response.StatusCode = (int)HttpStatusCode.Unauthorized;
+            }
+
             call.Response.Close();
         }
     }

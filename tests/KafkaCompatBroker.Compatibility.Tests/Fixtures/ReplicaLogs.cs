@@ -39,7 +39,10 @@ internal static class ReplicaLogs
     {
         var count = 0;
         for (var at = 0; RecordBatchView.TryRead(log.AsSpan(at), out var batch) == RecordBatchStatus.Ok; at += batch.SizeInBytes)
+        {
             count += batch.RecordCount;
+        }
+
         return count;
     }
 }

@@ -88,7 +88,10 @@ internal sealed class ToolSession : IAsyncDisposable
             while (await _process.StandardOutput.ReadLineAsync(limit.Token) is { } line)
             {
                 if (line.StartsWith('\0'))
+                {
                     return new(command, int.Parse(line[1..], CultureInfo.InvariantCulture), string.Join('\n', lines), "");
+                }
+
                 lines.Add(line);
             }
 

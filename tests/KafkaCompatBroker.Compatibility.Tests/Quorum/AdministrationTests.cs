@@ -82,12 +82,17 @@ public sealed class AdministrationTests(AdministeredCluster cluster)
     {
         var brokers = (await RunAsync("kafka-cluster", ["list-endpoints", .. ByBroker, "--include-fenced-brokers"])).Output;
         foreach (int id in (int[])[1, 2, 3])
+        {
             Assert.Matches($@"\n{id}\s+localhost\s+{cluster.Nodes.Bootstrap(id)[10..]}\s+rack-{id % 2}\s+unfenced\s+broker", brokers);
+        }
+
         await UntilPassesAsync(async () =>
         {
             var controllers = (await RunAsync("kafka-cluster", ["list-endpoints", .. ByController])).Output;
             foreach (int id in (int[])[1, 2, 3])
+            {
                 Assert.Matches($@"\n{id}\s+localhost\s+{cluster.Nodes.Controller(id)[10..]}\s+null\s+controller", controllers);
+            }
         });
         Assert.Contains(
             "Broker ID 77 is not currently registered", await FailAsync("kafka-cluster", ["unregister", .. ByBroker, "--id", "77"]),
@@ -180,7 +185,10 @@ public sealed class AdministrationTests(AdministeredCluster cluster)
     public async Task Authorization_is_refused_as_by_a_cluster_without_authorizer()
     {
         foreach (var entry in (string[][])[ByBroker, ByController])
+        {
             Assert.Contains("No Authorizer is configured", await FailAsync("kafka-acls", [.. entry, "--list"]), StringComparison.Ordinal);
+        }
+
         Assert.Contains(
             "No Authorizer is configured",
             await FailAsync("kafka-acls", [.. ByBroker, "--add", "--allow-principal", "User:a", "--operation", "Read", "--topic", "t"]),

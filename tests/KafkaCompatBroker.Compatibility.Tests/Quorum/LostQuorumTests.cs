@@ -30,7 +30,9 @@ public sealed class LostQuorumTests
         }
         await ProduceAsync(producer, partition, "without anybody for long");
         using (var connection = await AdminConnection.OpenAsync(cluster.Address(1)))
+        {
             Assert.NotEqual(Protocol.Messages.ErrorCode.None, await connection.CreateAsync("refused", new TopicState(1, "1000")));
+        }
 
         await Task.WhenAll(cluster.StartAsync(2), cluster.StartAsync(3));
         await cluster.CreateAsync(1, "again");

@@ -26,7 +26,9 @@ public sealed class ExportTests : IDisposable
         using var producer = ConfluentClients.Producer(node.Bootstrap, static config => config.ClientId = "the-shop");
         await producer.ProduceAsync("orders", new Message<string, string> { Value = "a" });
         using (var consumer = ConfluentClients.Consumer(node.Bootstrap, static config => config.GroupId = "billing"))
+        {
             await consumer.CommitAsync(new("orders", 0, 0));
+        }
 
         await UntilAsync(() => HasCome(Lag, "group", "billing"));
         await UntilAsync(() => HasCome("kafka.message.count", "kafka.cluster.id", BrokerNode.ClusterId));

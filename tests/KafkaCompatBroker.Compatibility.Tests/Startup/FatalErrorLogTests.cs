@@ -21,6 +21,8 @@ public sealed class FatalErrorLogTests
 
         Assert.Equal(1, await broker.WaitForExitAsync());
         foreach (var words in (string[])["ERROR Stopping serving logs in dir", "FATAL Shutdown broker because"])
+        {
             Assert.Contains(broker.Output, line => line.Contains(words, StringComparison.Ordinal));
+        }
     }
 }

@@ -24,8 +24,7 @@ public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<Run
         await StartAtEarliestAsync(topic);
         using (var producer = ConfluentClients.Producer(broker.Bootstrap, static config => config.BatchNumMessages = 20))
         {
-            for (var number = 0; number < RecordCount; number++)
-                producer.Produce(topic, new() { Value = $"{number,-1000}" });
+            for (var number = 0; number < RecordCount; number++) producer.Produce(topic, new() { Value = $"{number,-1000}" });
             producer.Flush(TimeSpan.FromSeconds(20));
         }
 

@@ -57,7 +57,9 @@ public sealed class ThrottledReassignmentTests : IDisposable
     {
         using var producer = ConfluentClients.Producer(cluster.Bootstrap(1));
         for (var i = 0; i < Records; i++)
+        {
             await producer.ProduceAsync(new TopicPartition("t", 0), new Message<string, string> { Value = new string('v', RecordBytes) });
+        }
     }
 
     private async Task<string> ReassignAsync(NodeCluster cluster, params string[] arguments) => (await KafkaTools.RunAsync(

@@ -58,7 +58,9 @@ public class ConfigDefinitionsTests
         }
 
         if (kind == "group" && expected.Text("brokerSynonym") is { } synonym)
+        {
             Assert.Equal(synonym, Assert.Single(actual.BrokerSynonyms).Name);
+        }
     }
 
     [Theory]
@@ -66,7 +68,9 @@ public class ConfigDefinitionsTests
     public void Every_default_is_allowed(string kind)
     {
         foreach (ConfigDefinition definition in SchemaOf(kind).Definitions)
+        {
             if (!definition.IsRequired) Assert.Null(definition.Parse(definition.Default, out _));
+        }
     }
 
     [Fact]

@@ -156,7 +156,6 @@ public sealed class DeadlineQueueTests
 
     private void Run(long nowMs)
     {
-        while (_queue.NextMs() <= nowMs)
-            _queue.RunNext(new ShardStep(nowMs, 0));
+        while (_queue.NextMs() <= nowMs) _queue.RunNext(new ShardStep(nowMs, 0));
     }
 }

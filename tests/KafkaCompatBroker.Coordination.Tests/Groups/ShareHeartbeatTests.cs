@@ -122,10 +122,12 @@ public sealed class ShareHeartbeatTests
     private void SetTopic(int partitions)
     {
         MetadataDelta delta = new(_run.Image);
-        if (_run.Image.Topic(Topic) is null)
-            delta.Apply(new TopicRecord { Name = "t", TopicId = Topic });
+        if (_run.Image.Topic(Topic) is null) delta.Apply(new TopicRecord { Name = "t", TopicId = Topic });
         for (int index = _run.Image.Topic(Topic)?.Partitions.Length ?? 0; index < partitions; index++)
+        {
             delta.Apply(new PartitionRecord { TopicId = Topic, PartitionId = index, Replicas = [1], Isr = [1], Leader = 1 });
+        }
+
         _run.Image = delta.ToImage(_run.Image.Offset + 1, 1);
         MetadataChanges changes = new();
         changes.ChangedTopics.Add(Topic);

@@ -246,11 +246,9 @@ public sealed class LocalReplicaTests
     public void Appends_take_no_memory_while_followers_stand_still_and_all_of_them_count_in_the_end()
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);
-        for (int offset = 1; offset <= 2_000; offset++)
-            leader.Appended(offset, 100);
+        for (int offset = 1; offset <= 2_000; offset++) leader.Appended(offset, 100);
         long before = GC.GetAllocatedBytesForCurrentThread();
-        for (int offset = 2_001; offset <= 100_000; offset++)
-            leader.Appended(offset, 100);
+        for (int offset = 2_001; offset <= 100_000; offset++) leader.Appended(offset, 100);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000);
 
         leader.FollowerFetched(new(2, 500, 0, 1), out _);
@@ -288,15 +286,13 @@ public sealed class LocalReplicaTests
     {
         LocalReplica leader = Leader([Local], [Local]);
         Fetch[] waits = [new(), new(), new()];
-        foreach (Fetch wait in waits)
-            leader.TryPark(wait, 0);
+        foreach (Fetch wait in waits) leader.TryPark(wait, 0);
 
         Assert.True(leader.Unpark(waits[1]));
         leader.Appended(1, 1);
 
         HashSet<FetchWait> woken = [];
-        for (FetchWait? wait = leader.TakeReady().Fetches; wait is not null; wait = wait.NextReady)
-            woken.Add(wait);
+        for (FetchWait? wait = leader.TakeReady().Fetches; wait is not null; wait = wait.NextReady) woken.Add(wait);
         Assert.Equal([waits[0], waits[2]], woken.OrderBy(wait => Array.IndexOf(waits, wait)));
     }
 

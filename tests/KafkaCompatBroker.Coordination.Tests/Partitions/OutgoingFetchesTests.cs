@@ -224,8 +224,7 @@ public sealed class OutgoingFetchesTests
     private FetchRequest Exchange(long nowMs = 0, int session = Session, int asked = -1)
     {
         FetchRequest request = _fetches.Next(BrokerEpoch, nowMs)!;
-        if (asked >= 0)
-            Assert.Equal(asked, request.Topics.Sum(static topic => topic.Partitions.Length));
+        if (asked >= 0) Assert.Equal(asked, request.Topics.Sum(static topic => topic.Partitions.Length));
         _fetches.HandleResponse(new() { SessionId = session }, nowMs, out bool mustPause);
         Assert.False(mustPause);
         return request;

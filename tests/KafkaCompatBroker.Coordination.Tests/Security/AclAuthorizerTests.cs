@@ -145,8 +145,7 @@ public sealed class AclAuthorizerTests
         AclIndex acls = Index([.. Enumerable.Range(0, 1000).Select(n => Acl($"topic-{n}", id: new Uuid(1, (ulong)n + 1)))]);
         VerdictOf(acls, AclOperation.Read);
         long before = GC.GetAllocatedBytesForCurrentThread();
-        for (int n = 0; n < 100; n++)
-            Rules.Decide(acls, "User:ann", Here, AclOperation.Read, AclResourceType.Topic, "topic-77");
+        for (int n = 0; n < 100; n++) Rules.Decide(acls, "User:ann", Here, AclOperation.Read, AclResourceType.Topic, "topic-77");
         Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
     }
 

@@ -285,7 +285,10 @@ public sealed class TransactionShardTests
         ShardRun run = new();
         ProducerClaim claim = Begin(run, "x", 2);
         while (claim.ProducerEpoch < ProducerFencing.LastUsableEpoch)
+        {
             claim = claim with { ProducerEpoch = run.End(claim, false, true).Response!.ProducerEpoch };
+        }
+
         run.Add(claim, 2, First);
 
         ProducerResult ended = run.End(claim, true, true).Response!;
@@ -311,9 +314,13 @@ public sealed class TransactionShardTests
 
         TestReply<ProducerResult>? successor = null;
         if (isByTimeout)
+        {
             run.Advance(60_000);
+        }
         else
+        {
             successor = run.Init("x");
+        }
 
         Assert.Equal(claim with { ProducerEpoch = short.MaxValue }, run.Markers.Peek().Producer);
         run.Reload();
@@ -366,8 +373,7 @@ public sealed class TransactionShardTests
     {
         ShardRun run = new();
         long producerId = run.Init("x").Response!.ProducerId;
-        for (short epoch = 0; epoch < ProducerFencing.LastUsableEpoch; epoch++)
-            run.Init("x");
+        for (short epoch = 0; epoch < ProducerFencing.LastUsableEpoch; epoch++) run.Init("x");
 
         ProducerResult rotated = run.Init("x", producerId, ProducerFencing.LastUsableEpoch).Response!;
         ProducerResult repeated = run.Init("x", producerId, ProducerFencing.LastUsableEpoch).Response!;
@@ -464,8 +470,7 @@ public sealed class TransactionShardTests
     {
         ProducerResult init = run.Init(id).Response!;
         ProducerClaim claim = new(id, init.ProducerId, init.ProducerEpoch);
-        if (partitions.Length > 0)
-            Assert.Equal(ErrorCode.None, run.Add(claim, version, partitions).Response!.Error);
+        if (partitions.Length > 0) Assert.Equal(ErrorCode.None, run.Add(claim, version, partitions).Response!.Error);
         return claim;
     }
 

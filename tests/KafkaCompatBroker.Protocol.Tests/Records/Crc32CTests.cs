@@ -19,17 +19,16 @@ public class Crc32CTests
         uint register = uint.MaxValue;
         for (int length = 0; length <= 9_000; length++)
         {
-            if (length > 0)
-                register = SlowStep(register, Noise[length - 1]);
-            if (length > 700 && length % 61 > 1)
-                continue;
+            if (length > 0) register = SlowStep(register, Noise[length - 1]);
+            if (length > 700 && length % 61 > 1) continue;
             var bytes = Noise.AsSpan(0, length);
             Assert.Equal(~register, Crc32C.Compute(bytes));
             Assert.Equal(register, Crc32C.UpdatePortable(uint.MaxValue, bytes));
-            if (Crc32CThreeWay.IsSupported)
-                Assert.Equal(register, Crc32CThreeWay.Update(uint.MaxValue, bytes));
+            if (Crc32CThreeWay.IsSupported) Assert.Equal(register, Crc32CThreeWay.Update(uint.MaxValue, bytes));
             if (Crc32CVector512.IsSupported && length >= Crc32CVector512.ShortestInput)
+            {
                 Assert.Equal(register, Crc32CVector512.Update(uint.MaxValue, bytes));
+            }
         }
     }
 
@@ -52,8 +51,7 @@ public class Crc32CTests
     private static uint SlowStep(uint register, byte value)
     {
         register ^= value;
-        for (int bit = 0; bit < 8; bit++)
-            register = (register & 1) != 0 ? (register >> 1) ^ 0x82F63B78 : register >> 1;
+        for (int bit = 0; bit < 8; bit++) register = (register & 1) != 0 ? (register >> 1) ^ 0x82F63B78 : register >> 1;
         return register;
     }
 

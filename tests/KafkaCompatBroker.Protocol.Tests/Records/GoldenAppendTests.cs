@@ -31,12 +31,10 @@ public class GoldenAppendTests
             var response = line.GetProperty("answer");
             string error = response.GetProperty("error").GetString()!;
             // Decided before the records are looked at: no transactional id was in the request.
-            if (error == "TRANSACTIONAL_ID_AUTHORIZATION_FAILED")
-                continue;
+            if (error == "TRANSACTIONAL_ID_AUTHORIZATION_FAILED") continue;
             var result = RecordBatchValidator.Validate(bytes, Rules(line), NowMs);
             string? difference = Compare(line.Case(), response, error, result.Rejection);
-            if (difference is not null)
-                wrong.Add($"{line.Case()} on {line.GetProperty("topic")}: {difference}");
+            if (difference is not null) wrong.Add($"{line.Case()} on {line.GetProperty("topic")}: {difference}");
             compared++;
         }
 
@@ -50,8 +48,7 @@ public class GoldenAppendTests
         int compared = 0;
         foreach (var (line, bytes) in Appends())
         {
-            if (!IsStored(line, "create-time") || RefusedThoughKafkaAccepts.ContainsKey(line.Case()))
-                continue;
+            if (!IsStored(line, "create-time") || RefusedThoughKafkaAccepts.ContainsKey(line.Case())) continue;
             var stored = Append(bytes, Rules(line));
             Assert.True(
                 stored.SequenceEqual(Convert.FromHexString(line.GetProperty("stored").GetProperty("hex").GetString()!)),
@@ -70,8 +67,7 @@ public class GoldenAppendTests
         int compared = 0;
         foreach (var (line, bytes) in Appends())
         {
-            if (!IsStored(line, topic) || RefusedThoughKafkaAccepts.ContainsKey(line.Case()))
-                continue;
+            if (!IsStored(line, topic) || RefusedThoughKafkaAccepts.ContainsKey(line.Case())) continue;
             var expected = line.GetProperty("stored").GetProperty("read").GetProperty("batches")[0];
             AssertStored(expected, Append(bytes, Rules(line)), topic, line.Case());
             compared++;
@@ -86,8 +82,7 @@ public class GoldenAppendTests
             .ToDictionary(line => line.Case(), line => line.Bytes());
         foreach (var line in GoldenRecords.Lines("append.jsonl"))
         {
-            if (line.TryGetProperty("topicConfigs", out _))
-                yield return (line, batches[line.Case()]);
+            if (line.TryGetProperty("topicConfigs", out _)) yield return (line, batches[line.Case()]);
         }
     }
 
@@ -116,16 +111,19 @@ public class GoldenAppendTests
 
     private static string? Compare(string name, JsonElement response, string error, BatchRejection? rejection)
     {
-        if (RefusedThoughKafkaAccepts.ContainsKey(name))
-            return rejection is null ? "accepted" : null;
+        if (RefusedThoughKafkaAccepts.ContainsKey(name)) return rejection is null ? "accepted" : null;
         if (error == "UNKNOWN_SERVER_ERROR")
+        {
             return rejection?.Error is ErrorCode.InvalidRecord or ErrorCode.CorruptMessage ? null : $"{rejection?.Error}";
-        if (error == "NONE")
-            return rejection?.Reason;
-        if (rejection?.Error.WireName() != error)
-            return $"{rejection?.Error} instead of {error}";
+        }
+
+        if (error == "NONE") return rejection?.Reason;
+        if (rejection?.Error.WireName() != error) return $"{rejection?.Error} instead of {error}";
         if (rejection.ErrorMessage is null != (response.GetProperty("errorMessage").ValueKind == JsonValueKind.Null))
+        {
             return $"message {rejection.ErrorMessage}";
+        }
+
         var indexes = response.GetProperty("recordErrors").EnumerateArray().Select(e => e.GetProperty("batchIndex").GetInt32());
         return indexes.SequenceEqual(rejection.RecordErrors.Select(e => e.BatchIndex)) ? null : "other record errors";
     }
@@ -152,8 +150,7 @@ public class GoldenAppendTests
         Assert.Equal(expected.GetProperty("timestampType").GetString(), batch.TimestampType.ToString());
         GoldenBatch.AssertHeader(expected, batch);
         Assert.Equal(topic == "append-time" ? NowMs : Number("maxTimestamp"), batch.MaxTimestamp);
-        if (topic == "append-time")
-            Assert.Equal(Number("sizeInBytes"), batch.SizeInBytes);
+        if (topic == "append-time") Assert.Equal(Number("sizeInBytes"), batch.SizeInBytes);
         AssertReadable(batch, name);
     }
 
@@ -161,8 +158,7 @@ public class GoldenAppendTests
     {
         using var reader = new RecordReader(batch);
         int count = 0;
-        while (reader.MoveNext())
-            Assert.True(reader.Current.Offset == batch.BaseOffset + count++, name);
+        while (reader.MoveNext()) Assert.True(reader.Current.Offset == batch.BaseOffset + count++, name);
         Assert.Equal(batch.RecordCount, count);
     }
 }

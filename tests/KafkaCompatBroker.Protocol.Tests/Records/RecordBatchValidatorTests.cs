@@ -52,9 +52,13 @@ public class RecordBatchValidatorTests
 
         long ofFew = AllocatedBy(few), ofMany = AllocatedBy(many);
         if (codec == CompressionType.Gzip)
+        {
             Assert.InRange(ofMany, 0, ofFew + 4_096);
+        }
         else
+        {
             Assert.Equal((0, 0), (ofFew, ofMany));
+        }
     }
 
     [Theory]
@@ -185,8 +189,7 @@ public class RecordBatchValidatorTests
     public void Record_errors_are_bounded()
     {
         var builder = new RecordBatchBuilder(new RecordBatchOptions());
-        for (int index = 0; index < 5_000; index++)
-            builder.Append(NowMs, null, [1]);
+        for (int index = 0; index < 5_000; index++) builder.Append(NowMs, null, [1]);
         var result = RecordBatchValidator.Validate(builder.Build(), new ValidationRules { IsCompacted = true }, NowMs);
         Assert.Equal(RecordLimits.RecordErrorsMax, result.Rejection!.RecordErrors.Count);
     }
@@ -196,15 +199,17 @@ public class RecordBatchValidatorTests
         var builder = new RecordBatchBuilder(new RecordBatchOptions { Codec = codec });
         var header = new RecordHeader("trace", new byte[] { 1, 2, 3 });
         for (int index = 0; index < count; index++)
+        {
             builder.Append(NowMs + index, BitConverter.GetBytes(index), new byte[100], [header]);
+        }
+
         return builder.Build();
     }
 
     private static byte[] Bomb(CompressionType codec)
     {
         var builder = new RecordBatchBuilder(new RecordBatchOptions { Codec = codec });
-        for (int index = 0; index < 200; index++)
-            builder.Append(NowMs, null, new byte[1_000_000]);
+        for (int index = 0; index < 200; index++) builder.Append(NowMs, null, new byte[1_000_000]);
         return builder.Build();
     }
 

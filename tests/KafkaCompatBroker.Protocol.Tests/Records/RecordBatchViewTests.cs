@@ -109,8 +109,7 @@ public class RecordBatchViewTests
             expected.GetProperty("timestampType").GetString(),
             batch.TimestampType == TimestampType.None ? "NoTimestampType" : batch.TimestampType.ToString());
         Assert.Equal(Number("maxTimestamp"), batch.MaxTimestamp);
-        if (batch.Magic >= 2)
-            GoldenBatch.AssertHeader(expected, batch);
+        if (batch.Magic >= 2) GoldenBatch.AssertHeader(expected, batch);
     }
 
     private static byte[] OneRecord()

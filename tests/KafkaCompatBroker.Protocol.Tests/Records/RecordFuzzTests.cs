@@ -101,8 +101,7 @@ public class RecordFuzzTests
         long before = GC.GetAllocatedBytesForCurrentThread();
         var rules = Rules[random.Next(Rules.Length)];
         var result = RecordBatchValidator.Validate(bytes, rules, NowMs, isFromClient: random.Next(3) > 0);
-        if (result.Rejection is null)
-            AssertAppendable(result, rules, name);
+        if (result.Rejection is null) AssertAppendable(result, rules, name);
         ReadAll(bytes);
         Assert.True(GC.GetAllocatedBytesForCurrentThread() - before < AllocatedBytesMax, name);
     }
@@ -118,8 +117,7 @@ public class RecordFuzzTests
         Assert.Equal(rules.TimestampType, batch.TimestampType);
         using var reader = new RecordReader(batch);
         long offset = batch.BaseOffset;
-        while (reader.MoveNext())
-            Assert.Equal(offset++, reader.Current.Offset);
+        while (reader.MoveNext()) Assert.Equal(offset++, reader.Current.Offset);
         Assert.Equal(batch.RecordCount, offset - batch.BaseOffset);
         Assert.Equal(result.RecordCount, batch.RecordCount);
         Assert.Equal(result.MaxTimestampMs, batch.MaxTimestamp);
@@ -136,8 +134,7 @@ public class RecordFuzzTests
                 using var reader = new RecordReader(batch, ExpandedBytesMax);
                 while (reader.MoveNext())
                 {
-                    foreach (var header in reader.Current.Headers)
-                        _ = header.Key.Length + header.Value.Length;
+                    foreach (var header in reader.Current.Headers) _ = header.Key.Length + header.Value.Length;
                 }
             }
         }
@@ -169,18 +166,15 @@ public class RecordFuzzTests
             }
         }
 
-        if (random.Next(4) > 0)
-            Repair(bytes);
+        if (random.Next(4) > 0) Repair(bytes);
         return bytes;
     }
 
     /// <summary>Makes length and checksum right, so that what lies behind them is reached.</summary>
     private static void Repair(byte[] bytes)
     {
-        if (bytes.Length < RecordBatchLayout.Records)
-            return;
+        if (bytes.Length < RecordBatchLayout.Records) return;
         BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(RecordBatchLayout.Length), bytes.Length - RecordBatchLayout.Overhead);
-        if (bytes[RecordBatchLayout.Magic] == 2)
-            RecordBatchEdit.WriteCrc(bytes);
+        if (bytes[RecordBatchLayout.Magic] == 2) RecordBatchEdit.WriteCrc(bytes);
     }
 }

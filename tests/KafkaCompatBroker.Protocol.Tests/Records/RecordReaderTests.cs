@@ -33,10 +33,12 @@ public class RecordReaderTests
         {
             bool kafkaRefuses = line.GetProperty("read").TryGetProperty("exception", out _);
             string? refusal = ReadAll(line.Bytes(), line.Batches(), line.Case(), out int validBytes);
-            if (kafkaRefuses != (refusal is not null))
-                wrong.Add($"{line.Case()}: {refusal ?? "accepted"}");
+            if (kafkaRefuses != (refusal is not null)) wrong.Add($"{line.Case()}: {refusal ?? "accepted"}");
             if (line.GetProperty("read").TryGetProperty("validBytes", out var expectedBytes))
+            {
                 Assert.Equal(expectedBytes.GetInt32(), validBytes);
+            }
+
             refused += kafkaRefuses ? 1 : 0;
         }
 
@@ -96,8 +98,7 @@ public class RecordReaderTests
     public void Expansion_stops_at_the_limit(CompressionType codec)
     {
         var builder = new RecordBatchBuilder(new RecordBatchOptions { Codec = codec });
-        for (int index = 0; index < 100; index++)
-            builder.Append(0, null, new byte[100_000]);
+        for (int index = 0; index < 100; index++) builder.Append(0, null, new byte[100_000]);
         var bytes = builder.Build();
 
         var failure = Assert.Throws<RecordFormatException>(() => Iterate(bytes, expandedBytesMax: 1_000_000));
@@ -111,8 +112,7 @@ public class RecordReaderTests
         using var reader = new RecordReader(batch, expandedBytesMax);
         while (reader.MoveNext())
         {
-            foreach (var header in reader.Current.Headers)
-                Assert.False(header.Key.IsEmpty);
+            foreach (var header in reader.Current.Headers) Assert.False(header.Key.IsEmpty);
             count++;
         }
 
@@ -123,8 +123,7 @@ public class RecordReaderTests
     {
         var builder = new RecordBatchBuilder(new RecordBatchOptions { Codec = codec });
         var header = new RecordHeader("trace", new byte[] { 1, 2, 3 });
-        for (int index = 0; index < count; index++)
-            builder.Append(index, BitConverter.GetBytes(index), new byte[50], [header]);
+        for (int index = 0; index < count; index++) builder.Append(index, BitConverter.GetBytes(index), new byte[50], [header]);
         return builder.Build();
     }
 
@@ -137,16 +136,18 @@ public class RecordReaderTests
             while (true)
             {
                 var status = RecordBatchView.TryRead(bytes[validBytes..], out var batch);
-                if (status == RecordBatchStatus.NeedMoreBytes)
-                    return null;
-                if (status == RecordBatchStatus.Corrupt)
-                    return "corrupt";
-                if (!batch.IsCrcValid())
-                    return "crc";
+                if (status == RecordBatchStatus.NeedMoreBytes) return null;
+                if (status == RecordBatchStatus.Corrupt) return "corrupt";
+                if (!batch.IsCrcValid()) return "crc";
                 if (index < expected.Length)
+                {
                     AssertRecords(expected[index++], batch, name);
+                }
                 else
+                {
                     ReadToEnd(batch);
+                }
+
                 validBytes += batch.SizeInBytes;
             }
         }
@@ -161,8 +162,7 @@ public class RecordReaderTests
         using var reader = new RecordReader(batch);
         while (reader.MoveNext())
         {
-            if (batch.IsControl)
-                ControlRecords.ReadType(reader.Current);
+            if (batch.IsControl) ControlRecords.ReadType(reader.Current);
         }
     }
 
@@ -175,17 +175,14 @@ public class RecordReaderTests
         {
             Assert.True(reader.MoveNext(), name);
             AssertRecord(record, reader.Current, name);
-            if (batch.IsControl)
-                AssertControlType(expected, ControlRecords.ReadType(reader.Current));
-            if (count == 0 && batch.Magic < 2)
-                Assert.Equal(expected.GetProperty("baseOffset").GetInt64(), reader.Current.Offset);
+            if (batch.IsControl) AssertControlType(expected, ControlRecords.ReadType(reader.Current));
+            if (count == 0 && batch.Magic < 2) Assert.Equal(expected.GetProperty("baseOffset").GetInt64(), reader.Current.Offset);
             lastOffset = reader.Current.Offset;
             count++;
         }
 
         Assert.False(reader.MoveNext(), name);
-        if (batch.Magic < 2)
-            Assert.Equal(expected.GetProperty("lastOffset").GetInt64(), lastOffset);
+        if (batch.Magic < 2) Assert.Equal(expected.GetProperty("lastOffset").GetInt64(), lastOffset);
         return count;
     }
 
@@ -216,7 +213,6 @@ public class RecordReaderTests
     private static void AssertBytes(JsonElement expected, bool present, ReadOnlySpan<byte> bytes, string name)
     {
         Assert.True(present == (expected.ValueKind != JsonValueKind.Null), name);
-        if (present)
-            Assert.True(bytes.SequenceEqual(expected.GetBytesFromBase64()), name);
+        if (present) Assert.True(bytes.SequenceEqual(expected.GetBytesFromBase64()), name);
     }
 }

@@ -55,8 +55,7 @@ public class RecordRoundTripTests
     [MemberData(nameof(Levels))]
     public void What_is_compressed_expands_to_the_same(CompressionType type, int? level)
     {
-        if (type == CompressionType.None)
-            return;
+        if (type == CompressionType.None) return;
         var codec = CompressionCodecs.For(type);
         Prop.ForAll(Bytes.ToArbitrary(), bytes => codec.Decompress(codec.Compress(bytes, level), 1 << 20).SequenceEqual(bytes))
             .Check(Config.QuickThrowOnFailure.WithMaxTest(level == 19 ? 5 : 40));
@@ -90,8 +89,7 @@ public class RecordRoundTripTests
         using var reader = new RecordReader(batch);
         for (int index = 0; index < samples.Length; index++)
         {
-            if (!reader.MoveNext() || reader.Current.Offset != 77 + index || !Equal(samples[index], reader.Current))
-                return false;
+            if (!reader.MoveNext() || reader.Current.Offset != 77 + index || !Equal(samples[index], reader.Current)) return false;
         }
 
         return !reader.MoveNext() && batch.IsCrcValid() && batch.RecordCount == samples.Length;
@@ -109,8 +107,7 @@ public class RecordRoundTripTests
         foreach (var header in record.Headers)
         {
             var (key, value) = sample.Headers[index++];
-            if (!header.Key.SequenceEqual(key) || !Equal(value, header.HasValue, header.Value))
-                return false;
+            if (!header.Key.SequenceEqual(key) || !Equal(value, header.HasValue, header.Value)) return false;
         }
 
         return true;

@@ -100,7 +100,9 @@ internal sealed class ControllerMachine : IStateMachine
         foreach (var record in ImageRecords.Of(image))
         {
             foreach (var candidate in MetadataRecords.Write(record, RecordVersions.Of(record, image.MetadataVersion)))
+            {
                 digest = (digest ^ candidate) * 1099511628211;
+            }
         }
 
         return digest;

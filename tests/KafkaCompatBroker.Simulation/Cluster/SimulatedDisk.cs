@@ -77,7 +77,10 @@ internal sealed class SimulatedDisk
     public void Append(RaftEntry entry)
     {
         if (entry.BaseOffset != EndOffset)
+        {
             throw new InvalidOperationException($"A batch at {entry.BaseOffset} does not follow {EndOffset}.");
+        }
+
         _log.Add(entry);
         if (VotersIn(entry) is not null) _votersInLog.Add(entry);
     }
@@ -216,7 +219,9 @@ internal sealed class SimulatedDisk
     {
         _votersInLog.Clear();
         foreach (var entry in _log)
+        {
             if (VotersIn(entry) is not null) _votersInLog.Add(entry);
+        }
     }
 
     private int IndexOf(long offset)

@@ -26,7 +26,10 @@ internal sealed class SimulatedNetwork(History history, SimulatedRandom random)
         }
         // The response carries the requester's own correlation id, and the destination of the request as its source.
         if (!_asked.Remove(response.CorrelationId, out var ask))
+        {
             throw new InvariantViolation("OneAnswerEach", $"Node {source.Id} answers {message} twice.");
+        }
+
         var answer = response with { CorrelationId = ask.Message.CorrelationId, Source = ask.Message.Destination };
         if (ask.From < 0) history.Workload.Answered(answer);
         else Send(new Frame(answer, source.Id, source.Process, ask.From, ask.FromProcess));
@@ -46,7 +49,9 @@ internal sealed class SimulatedNetwork(History history, SimulatedRandom random)
         else if (node.Raft is null)
         {
             if (history.Swarm.RefusesConnections && frame.From >= 0 && Refusal(frame.Message) is { } refusal)
+            {
                 Send(new Frame(refusal, frame.To, 0, frame.From, frame.FromProcess));
+            }
         }
         else if (frame.Message is KRaftVersionRequest ask)
         {

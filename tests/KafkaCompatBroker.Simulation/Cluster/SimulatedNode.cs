@@ -121,7 +121,9 @@ internal sealed class SimulatedNode
     public void Upgrade() => Do(raft =>
     {
         if (raft.UpgradeKRaftVersion(1, onlyCheck: false, LocalMs) is { Offset: not null })
+        {
             _history.Coverage.Reach(Point.KRaftVersionUpgraded);
+        }
     });
 
     public bool Propose()
@@ -248,7 +250,10 @@ internal sealed class SimulatedNode
             if (_history.Fault == HarnessFault.AppliesUncommitted) ApplyUpTo(entry.NextOffset);
         }
         if (Disk.EndOffset != _endOffsetTaken)
+        {
             throw new InvariantViolation("LogFollowsCore", $"The log of {Id} ends at {Disk.EndOffset}, the core says {_endOffsetTaken}.");
+        }
+
         return true;
     }
 

@@ -28,7 +28,10 @@ internal static class QuorumRuns
             "seeds", $"{events} events, {virtualMs / 1000} virtual s",
             string.Create(CultureInfo.InvariantCulture, $"{events / RunTally.Seconds:0} events/s; hash {hash:x16}"));
         foreach (Point point in Enum.GetValues<Point>())
+        {
             System.Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {coverage[point],10}  {point}"));
+        }
+
         return tally.Violations;
     }
 }

@@ -114,7 +114,10 @@ public sealed record FailedCallRun(bool IsLeader, bool FlushesEveryAppend, CallF
         replica.Disk.Failures.Heal();
         bool isOffline = replica.Log.IsOffline;
         if (isOffline && call == DiskCall.Allocate && Failure != CallFailure.DeviceErrorOnce)
+        {
             throw new InvariantViolation("FullIsNoFailure", "the log directory is offline");
+        }
+
         if (!isOffline) Check(replica, "after the failure");
         if (!isOffline && Aftermath == Aftermath.GoesOn) return;
 

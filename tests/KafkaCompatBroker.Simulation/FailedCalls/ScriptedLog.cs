@@ -32,7 +32,9 @@ internal sealed record ScriptedLog(int LaterEpoch)
     {
         short epoch = (short)(offset / Period);
         if (IsMarker(offset))
+        {
             return ControlRecords.EndTransactionMarker(!IsAborted(offset), TransactionalProducer, epoch, coordinatorEpoch: 0, TimestampMs);
+        }
 
         RecordBatchBuilder builder = new(offset % Period == TransactionalAt
             ? BatchSource.Of(TransactionalProducer, epoch, sequence: 0, isTransactional: true)
@@ -64,21 +66,32 @@ internal sealed record ScriptedLog(int LaterEpoch)
             using SegmentLease lease = slice.Lease;
             if (mayBeCompacted && slice is { Status: ReadStatus.Ok, Length: 0 }) break;
             if (RecordBatchView.TryRead(slice.Memory.Span, out RecordBatchView batch) != RecordBatchStatus.Ok || batch.NextOffset <= offset)
+            {
                 return $"reading offset {offset} gives {slice.Status}";
+            }
+
             offset = batch.NextOffset;
             if (mayBeCompacted && batch.RecordCount == 0) continue;
             present.Add(batch.BaseOffset);
             bool isRewritten = mayBeCompacted && batch.IsControl;
             if (!isRewritten && !slice.Memory.Span[..batch.SizeInBytes].SequenceEqual(Stored(batch.BaseOffset)))
+            {
                 return $"offset {batch.BaseOffset} holds another batch";
+            }
+
             if (batch.BaseOffset >= deletedBefore && log.EpochOf(batch.BaseOffset) != EpochAt(batch.BaseOffset))
+            {
                 return $"offset {batch.BaseOffset} has another epoch";
+            }
         }
 
         for (long offset = log.LogStartOffset; offset < log.LogEndOffset; offset++)
         {
             if (!present.Contains(offset) && !(offset < compactedEnd && MayBeCleaned(offset, compactedEnd)))
+            {
                 return $"offset {offset} is gone";
+            }
+
             bool isAbortedRecord = offset % Period == TransactionalAt && IsAborted(offset) && present.Contains(offset)
                 && offset + MarkerAt - TransactionalAt < log.LogEndOffset;
             if (isAbortedRecord && log.AbortedTransactions(offset, offset + 1).Count == 0) return $"offset {offset} counts as committed";

@@ -84,7 +84,10 @@ internal sealed class ScriptedReplica
                 ? _partition.AppendMarker(Expected.Sent(offset), transactionVersion: 1, _time.NowMs, out _)
                 : _partition.Append(Expected.Sent(offset), acks: -1, _time.NowMs, allowsZstd: true, out _);
             if (outcome.Error is not (ErrorCode.None or ErrorCode.KafkaStorageError))
+            {
                 throw new InvariantViolation("Append", $"{outcome.Error} for {offset} in [{Log.LogStartOffset}, {Log.LogEndOffset})");
+            }
+
             if (outcome.Error != ErrorCode.None || _partition.HighWatermark <= offset) return false;
             if (outcome.BaseOffset != offset) throw new InvariantViolation("Offset", $"{offset} is appended at {outcome.BaseOffset}");
         }

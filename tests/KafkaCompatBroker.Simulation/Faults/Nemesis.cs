@@ -94,7 +94,9 @@ internal sealed class Nemesis(History history, SimulatedRandom random)
         foreach (var (from, fromSide) in sides)
         {
             foreach (var (to, toSide) in sides)
+            {
                 if (fromSide != toSide) history.Network.Cut(from, to);
+            }
         }
     }
 
@@ -105,7 +107,9 @@ internal sealed class Nemesis(History history, SimulatedRandom random)
         for (var from = 0; from < count; from++)
         {
             for (var to = 0; to < count; to++)
+            {
                 if (Math.Abs(from - to) is var distance && distance > 1 && distance < count - 1) history.Network.Cut(from, to);
+            }
         }
     }
 

@@ -109,7 +109,10 @@ internal sealed class ClassicHistory : GroupHistory
         if (!IsSettled()) throw new InvariantViolation("ComesToRest", State());
         int[] owned = [.. _consumers.SelectMany(static consumer => consumer.Owned!).Order()];
         if (!owned.SequenceEqual(Enumerable.Range(0, Partitions)))
+        {
             throw new InvariantViolation("EverythingAssigned", $"{string.Join(',', owned)} are owned");
+        }
+
         Crash();
         Check();
     }

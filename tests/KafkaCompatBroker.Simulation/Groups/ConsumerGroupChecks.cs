@@ -32,7 +32,9 @@ internal sealed class ConsumerGroupChecks(ConsumerRun run, SimulatedRandom rando
             foreach ((Uuid Topic, int Partition) partition in member.Owned)
             {
                 if (!Has(known.Assignment, partition) && run.Image.Topic(partition.Topic) is not null)
+                {
                     throw new InvariantViolation("OneOwner", $"{member.MemberId} reads {partition} without a right:\n{run.Dump()}");
+                }
             }
         }
     }
@@ -53,11 +55,16 @@ internal sealed class ConsumerGroupChecks(ConsumerRun run, SimulatedRandom rando
     {
         ConsumerGroupDescribeResponse.DescribedGroup group = run.Describe();
         if (group.GroupState != "Stable" || group.Members.Length != members.Count + classic)
+        {
             throw new InvariantViolation("ComesToRest", run.Dump());
+        }
+
         foreach (ConsumerGroupDescribeResponse.Member member in group.Members)
         {
             if (!Pairs(member.TargetAssignment).Order().SequenceEqual(Pairs(member.Assignment).Order()))
+            {
                 throw new InvariantViolation("ComesToRest", $"{member.MemberId} has not what it should have:\n{run.Dump()}");
+            }
         }
 
         int expected = topics.Sum(static topic => topic.Partitions.Length);
@@ -76,33 +83,47 @@ internal sealed class ConsumerGroupChecks(ConsumerRun run, SimulatedRandom rando
     private static ConsumerGroupDescribeResponse.Member? Find(ConsumerGroupDescribeResponse.DescribedGroup group, string memberId)
     {
         foreach (ConsumerGroupDescribeResponse.Member member in group.Members)
+        {
             if (member.MemberId == memberId) return member;
+        }
+
         return null;
     }
 
     private static bool Has(ConsumerGroupDescribeResponse.AssignmentData assignment, (Uuid Topic, int Partition) partition)
     {
         foreach (ConsumerGroupDescribeResponse.TopicPartitionsData topic in assignment.TopicPartitions)
+        {
             if (topic.TopicId == partition.Topic && topic.Partitions.Contains(partition.Partition)) return true;
+        }
+
         return false;
     }
 
     private void CheckAssignment(ConsumerGroupDescribeResponse.DescribedGroup group)
     {
         if (group.GroupEpoch < _groupEpoch || group.AssignmentEpoch > group.GroupEpoch)
+        {
             throw new InvariantViolation("EpochsGrow", $"after {_groupEpoch} comes\n{run.Dump()}");
+        }
+
         _groupEpoch = group.GroupEpoch;
         _assigned.Clear();
         foreach (ConsumerGroupDescribeResponse.Member member in group.Members)
         {
             if (member.MemberEpoch > group.GroupEpoch)
+            {
                 throw new InvariantViolation("EpochsGrow", $"{member.MemberId} is ahead:\n{run.Dump()}");
+            }
+
             foreach (ConsumerGroupDescribeResponse.TopicPartitionsData topic in member.Assignment.TopicPartitions)
             {
                 foreach (int partition in topic.Partitions)
                 {
                     if (!_assigned.Add((topic.TopicId, partition)))
+                    {
                         throw new InvariantViolation("OneOwner", $"{topic.TopicName}-{partition} has two owners:\n{run.Dump()}");
+                    }
                 }
             }
         }

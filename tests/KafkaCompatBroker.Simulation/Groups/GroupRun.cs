@@ -82,9 +82,13 @@ internal sealed class GroupRun
         foreach (ShardEffect effect in step.Effects)
         {
             if (effect is TopicResolution resolution)
+            {
                 Step(later => Shard.TopicsResolved(later, resolution, resolution.Run(), new GroupReply<TopicResolution>()));
+            }
             else if (effect is InitializeShareState asked && InitializesShares)
+            {
                 Step(later => Shard.ShareStateInitialized(later, asked, asked.Partitions, new GroupReply<InitializeShareState>()));
+            }
         }
 
         return true;

@@ -43,7 +43,10 @@ public static class GroupSimulator
     public static string? FirstViolation(ulong first, ulong end)
     {
         for (ulong seed = first; seed < end; seed++)
+        {
             if (Run(seed, ProtocolOf(seed)) is { Violation: { } violation }) return $"seed {seed}: {violation}";
+        }
+
         return null;
     }
 }

@@ -115,7 +115,10 @@ internal sealed class MixedHistory : GroupHistory
 
         if (!_classic.TrueForAll(static member => member.IsStable)) throw new InvariantViolation("ComesToRest", State());
         if (_members.Count > 0)
+        {
             _checks.IsWholeAt(_members, [_run.Image.Topic(Topic)!], _classic.Count, _classic.Sum(static member => member.Owned.Length));
+        }
+
         _checks.Reload();
         Check();
     }
@@ -138,8 +141,12 @@ internal sealed class MixedHistory : GroupHistory
     {
         int partition = _random.Next(Partitions);
         if (_members.Count > 0 && _random.Next(2) == 0)
+        {
             _offsets.Commit(Topic, partition, _members[0].MemberId, null, _members[0].Epoch);
+        }
         else if (_classic.Count > 0)
+        {
             _offsets.Commit(Topic, partition, _classic[0].MemberId, null, _classic[0].Generation);
+        }
     }
 }

@@ -72,11 +72,16 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
     public void TopicDeleted(string topic)
     {
         foreach ((string Topic, int) partition in _committed.Keys.ToArray())
+        {
             if (partition.Topic == topic) _committed.Remove(partition);
+        }
+
         foreach (Dictionary<(string Topic, int), Stored> pending in _pending.Values)
         {
             foreach ((string Topic, int) partition in pending.Keys.ToArray())
+            {
                 if (partition.Topic == topic) pending.Remove(partition);
+            }
         }
     }
 
@@ -129,19 +134,26 @@ internal sealed class OffsetModel(GroupRun run, string groupId, Random random)
         }
 
         if (count != _committed.Count)
+        {
             throw new InvariantViolation("CommittedOffsetNeverLost", $"{count} offsets are left of {_committed.Count}");
+        }
     }
 
     private static void CheckHidden(OffsetFetchResponse.OffsetFetchResponsePartitions partition, string topic)
     {
         if (partition.ErrorCode != ErrorCode.UnstableOffsetCommit)
+        {
             throw new InvariantViolation("OpenTransactionsHideOffsets", $"{topic}-{partition.PartitionIndex} says {partition.ErrorCode}");
+        }
     }
 
     private bool IsPending(string topic, int partition)
     {
         foreach (Dictionary<(string, int), Stored> pending in _pending.Values)
+        {
             if (pending.ContainsKey((topic, partition))) return true;
+        }
+
         return false;
     }
 

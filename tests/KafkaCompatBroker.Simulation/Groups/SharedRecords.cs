@@ -81,7 +81,10 @@ internal sealed class SharedRecords
     public void Sent(DeadLetter letter)
     {
         if (_fates.GetValueOrDefault(letter.Offset) is not { OwesLetter: true } fate)
+        {
             throw new InvariantViolation("dead letters", $"{letter} was not given up, or was sent before");
+        }
+
         fate.OwesLetter = false;
     }
 
@@ -89,7 +92,9 @@ internal sealed class SharedRecords
     public void LeaderChanged()
     {
         foreach (Fate fate in _fates.Values.Where(static fate => fate.Holder is not null))
+        {
             (fate.Holder, fate.Said, fate.Deliveries) = (null, null, fate.Deliveries - 1);
+        }
     }
 
     private void Return(Fate fate, AcknowledgeType type)

@@ -61,7 +61,10 @@ internal sealed class SimulatedMember(string memberId, string? instanceId, Rando
         {
             case ErrorCode.None:
                 if (response.MemberEpoch < Epoch)
+                {
                     throw new InvalidOperationException($"the epoch of {MemberId} went back from {Epoch} to {response.MemberEpoch}");
+                }
+
                 Epoch = response.MemberEpoch;
                 _mustSayEverything = false;
                 if (response.Assignment is not null)

@@ -138,7 +138,10 @@ internal sealed class StreamsHistory : GroupHistory
                 _threads.Remove(thread);
                 thread.Leave();
                 if (thread.InstanceId is not null)
+                {
                     _threads.Add(new(_run, $"m{++_ids}", thread.ProcessId) { InstanceId = thread.InstanceId });
+                }
+
                 return "leaves, and starts again if it is static";
             case < 30:
                 thread.Reconcile();

@@ -81,7 +81,10 @@ internal sealed class CommittedNeverLost(History history) : Invariant(history)
     {
         var holders = 0;
         foreach (var node in History.Nodes)
+        {
             if (voters.Contains(node.Key) && node.Disk.Keeps(Committed.End)) holders++;
+        }
+
         return holders;
     }
 }

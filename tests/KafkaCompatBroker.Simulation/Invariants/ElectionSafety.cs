@@ -20,9 +20,14 @@ internal sealed class ElectionSafety(History history) : Invariant(history)
     {
         // A sole voter that ends before it has written its epoch may lead it again.
         if (node.Raft is not { Role: RoleKind.Leader } leader || node.Disk.State is not { } state || state.LeaderEpoch != leader.Epoch)
+        {
             return;
+        }
+
         if (!_processes.TryAdd(leader.Epoch, node.Process))
+        {
             Check(_processes[leader.Epoch] == node.Process, $"Node {node.Id} leads epoch {leader.Epoch} again after a restart.");
+        }
     }
 
     public override void Sending(SimulatedNode node, RaftMessage message)
@@ -33,6 +38,8 @@ internal sealed class ElectionSafety(History history) : Invariant(history)
     private void Note(int epoch, int leader)
     {
         if (!_leaders.TryAdd(epoch, leader))
+        {
             Check(_leaders[epoch] == leader, $"Epoch {epoch} was led by {_leaders[epoch]} and is led by {leader}.");
+        }
     }
 }

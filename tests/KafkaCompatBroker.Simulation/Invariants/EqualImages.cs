@@ -20,6 +20,8 @@ internal sealed class EqualImages(History history) : Invariant(history)
     {
         var digest = node.Machine.Digest;
         if (!_digests.TryAdd(node.Applied, digest))
+        {
             Check(_digests[node.Applied] == digest, $"Node {node.Id} has another image at {node.Applied}.");
+        }
     }
 }

@@ -11,7 +11,10 @@ internal sealed class OneVoterChange(History history) : Invariant(history)
     public override void Appended(SimulatedNode node, RaftEntry entry)
     {
         if (entry.Control is not VotersChange change || node.Raft is not { Role: RoleKind.Leader } leader || leader.Epoch != entry.Epoch)
+        {
             return;
+        }
+
         VoterSet? before = null;
         var own = false;
         foreach (var earlier in node.Disk.Log)

@@ -31,6 +31,8 @@ internal sealed class PersistedBeforeSent(History history) : Invariant(history)
     private void Note(int epoch, ReplicaKey voter, ReplicaKey candidate)
     {
         if (!_votes.TryAdd((epoch, voter), candidate))
+        {
             Check(_votes[(epoch, voter)] == candidate, $"{voter} voted in epoch {epoch} for {_votes[(epoch, voter)]} and for {candidate}.");
+        }
     }
 }

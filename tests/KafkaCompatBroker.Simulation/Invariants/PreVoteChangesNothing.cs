@@ -15,6 +15,8 @@ internal sealed class PreVoteChangesNothing(History history) : Invariant(history
     public override void TakenIn(SimulatedNode node)
     {
         if (_before is { } before && node.Raft is { } raft)
+        {
             Check(before == (raft.Epoch, raft.Role), $"Node {node.Id} was {before} and is {raft.Role} of {raft.Epoch} after a pre-vote.");
+        }
     }
 }

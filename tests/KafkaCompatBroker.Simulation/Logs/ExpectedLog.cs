@@ -124,12 +124,18 @@ internal sealed class ExpectedLog
     {
         long certain = hasLostPower ? Math.Min(DurableEnd, End) : End;
         if (_records.FindLast(record => record.Offset < certain && !record.MayBeGone) is { } last && end <= last.Offset)
+        {
             throw new InvariantViolation("Lost", $"the log ends at {end}, but {last.Facts} was safe");
+        }
+
         // A log that was never flushed may be lost as a whole, with the id of its topic.
         if (hasLostPower && end == 0 && DurableEnd == 0) DurableStart = 0;
         long latestStart = Math.Max(Start, LatestStart);
         if (start < DurableStart || start > latestStart)
+        {
             throw new InvariantViolation("Start", $"the log begins at {start}, not within {DurableStart} and {latestStart}");
+        }
+
         LatestStart = 0;
         List<ExpectedRecord> left = [];
         int at = 0;
@@ -143,7 +149,10 @@ internal sealed class ExpectedLog
             }
 
             if (record.Offset < certain || _undecided.Find(other => other.Facts == record) is not { } known)
+            {
                 throw new InvariantViolation("Invented", $"{record} was never there, or not any more");
+            }
+
             left.Add(known);
             while (at < _records.Count && _records[at].Offset <= record.Offset) at++;
         }
@@ -180,7 +189,10 @@ internal sealed class ExpectedLog
         else if (record.IsTransactional)
         {
             if (!_open.TryGetValue(record.Facts.ProducerId, out ExpectedTransaction? transaction))
+            {
                 _open.Add(record.Facts.ProducerId, transaction = new ExpectedTransaction { FirstOffset = record.Offset });
+            }
+
             record.Transaction = transaction;
         }
     }

@@ -145,7 +145,9 @@ internal sealed class LogBroker
             {
                 ErrorCode error = copy.AppendFromLeader(slice.Memory, Time.NowMs).Error;
                 if (slice.Memory.IsEmpty || error != ErrorCode.None)
+                {
                     throw new InvariantViolation("Copy", $"{slice.Status}, {error} at {copy.LogEndOffset} of {Log.LogEndOffset}");
+                }
             }
         }
 

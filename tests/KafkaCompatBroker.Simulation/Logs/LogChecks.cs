@@ -19,7 +19,9 @@ internal sealed class LogChecks(ExpectedLog expected)
         Equal("HighWatermark", expected.HighWatermark, log.HighWatermark);
         (long least, long most) = (LogRules.StableLeast(expected), LogRules.StableMost(expected));
         if (log.LastStableOffset < least || log.LastStableOffset > most)
+        {
             throw new InvariantViolation("LastStable", $"{log.LastStableOffset} is not within {least} and {most}");
+        }
     }
 
     /// <summary>Reads everything and looks it up in every way.</summary>
@@ -50,7 +52,9 @@ internal sealed class LogChecks(ExpectedLog expected)
         ExpectedRecord? unflushed = expected.Records.FirstOrDefault(record => record.Offset >= log.RecoveryPoint);
         long flushMs = log.Config.FlushMs;
         if (flushMs != long.MaxValue && unflushed is not null && nowMs - Math.Max(unflushed.AppendedMs, fullMs) >= flushMs)
+        {
             throw new InvariantViolation("FlushMs", $"{unflushed.Facts} is not on the device after {nowMs - unflushed.AppendedMs} ms");
+        }
     }
 
     /// <summary>After a round of retention the oldest segment has something young enough, also when compaction emptied it.</summary>
@@ -65,7 +69,9 @@ internal sealed class LogChecks(ExpectedLog expected)
 
         ExpectedRecord[] oldest = [.. expected.Records.TakeWhile(record => record.Offset < end)];
         if (oldest.Length > 0 && oldest.All(record => record.Facts.TimestampMs < nowMs - retentionMs))
+        {
             throw new InvariantViolation("Unexpired", $"all from {expected.Start} to {end} is older than {retentionMs}");
+        }
     }
 
     /// <summary>Checks the final state: everything that retention or compaction can remove is gone.</summary>
@@ -73,7 +79,10 @@ internal sealed class LogChecks(ExpectedLog expected)
     {
         if (broker.Config.IsCompacted && expected.Start == expected.HighestStart) CheckCompacted(broker.Log);
         if (broker.Config is { IsDeleted: true, RetentionMs: >= 0 } && expected.Start < expected.End)
+        {
             throw new InvariantViolation("Unexpired", $"{expected.Start} to {expected.End} are older than {broker.Config.RetentionMs}");
+        }
+
         string[] left = [.. broker.Disks.SelectMany(disk => disk.Leftovers())];
         if (left.Length > 0) throw new InvariantViolation("Leftovers", string.Join(' ', left));
     }
@@ -86,7 +95,9 @@ internal sealed class LogChecks(ExpectedLog expected)
         {
             if (record.Offset >= log.ActiveSegmentBaseOffset || record.Marker is not null) continue;
             if (record.Key < 0 || !keys.Add(record.Key) || Find(record.Offset) is not { Counts: true })
+            {
                 throw new InvariantViolation("Uncompacted", $"{record} is still there below {log.ActiveSegmentBaseOffset}");
+            }
         }
     }
 
@@ -142,7 +153,9 @@ internal sealed class LogChecks(ExpectedLog expected)
             if (!_seen.Add(record.Facts.Key)) continue;
             bool isThere = _latest.TryGetValue(record.Facts.Key, out RecordFacts latest);
             if (isThere ? latest.Offset < record.Offset : record.Facts.Value >= 0)
+            {
                 throw new InvariantViolation("Latest", $"{(isThere ? latest : "nothing")} seems to be, but {record.Facts} is");
+            }
         }
     }
 
@@ -155,8 +168,7 @@ internal sealed class LogChecks(ExpectedLog expected)
         TimestampedOffset? found = log.FindByTimestamp(timestampMs);
         if (found != wanted) throw new InvariantViolation("ByTime", $"{found} instead of {wanted} for {timestampMs}");
         TimestampedOffset latest = Timed(_consumer.Records.MaxBy(record => record.TimestampMs));
-        if (log.MaxTimestamp() != latest)
-            throw new InvariantViolation("LatestTime", $"{log.MaxTimestamp()} instead of {latest}");
+        if (log.MaxTimestamp() != latest) throw new InvariantViolation("LatestTime", $"{log.MaxTimestamp()} instead of {latest}");
     }
 
     private static TimestampedOffset Timed(in RecordFacts record) => new(record.TimestampMs, record.Offset, record.Epoch);

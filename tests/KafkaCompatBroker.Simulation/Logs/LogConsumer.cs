@@ -56,7 +56,10 @@ internal sealed class LogConsumer
         while (!bytes.IsEmpty)
         {
             if (RecordBatchView.TryRead(bytes, out RecordBatchView batch) != RecordBatchStatus.Ok || !batch.IsCrcValid())
+            {
                 throw new InvariantViolation("Read", $"what follows {next} is no batch");
+            }
+
             if (batch.LastOffset < next) throw new InvariantViolation("Order", $"batch {batch.BaseOffset} comes after {next}");
             Take(batch, from);
             next = batch.NextOffset;
@@ -70,7 +73,10 @@ internal sealed class LogConsumer
     {
         long end = 0;
         for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok; bytes = bytes[batch.SizeInBytes..])
+        {
             end = batch.NextOffset;
+        }
+
         return end;
     }
 
@@ -78,7 +84,10 @@ internal sealed class LogConsumer
     {
         long last = batch.LastOffset;
         foreach (AbortedTransaction transaction in _ahead)
+        {
             if (transaction.FirstOffset <= last) _aborted.Add(transaction.ProducerId);
+        }
+
         _ahead.RemoveAll(transaction => transaction.FirstOffset <= last);
         using RecordReader records = new(batch);
         while (records.MoveNext())

@@ -159,10 +159,16 @@ internal sealed class LogHistory
         }
 
         if (outcome.Error != ErrorCode.None || outcome.IsDuplicate || outcome.BaseOffset != records[0].BatchOffset)
+        {
             throw new InvariantViolation("Append", $"{outcome} for {records[0].Facts}");
+        }
+
         _expected.Append(records, outcome.LastOffset + 1);
         if (_expected.End - Log.RecoveryPoint >= _broker.Config.FlushMessages)
+        {
             throw new InvariantViolation("FlushMessages", $"{_expected.End - Log.RecoveryPoint} records are not on the device");
+        }
+
         if (!_swarm.LagsBehind) Replicate(_expected.End);
         string keys = string.Join(' ', records.Select(record => record.Facts.Key));
         return $"append {keys} at {records[0].Offset} of {records[0].Facts.ProducerId}";
@@ -186,15 +192,17 @@ internal sealed class LogHistory
     {
         ExpectedRecord? last = _expected.LastOf((_random.Next(2) == 0 ? TransactionalProducer : IdempotentProducer) + _random.Next(3));
         if (last is null || !_expected.IsRemembered(last)) return "nothing to repeat";
-        if (last.BatchOffset < _expected.Start || _expected.Open.ContainsKey(last.Facts.ProducerId))
-            return "nothing to repeat";
+        if (last.BatchOffset < _expected.Start || _expected.Open.ContainsKey(last.Facts.ProducerId)) return "nothing to repeat";
         int count = (int)(last.Offset - last.BatchOffset) + 1;
         RecordBatchBuilder builder = new(
             BatchSource.Of(last.Facts.ProducerId, last.ProducerEpoch, last.Sequence - count + 1, last.IsTransactional));
         for (int at = 0; at < count; at++) builder.Append(NowMs, [0, 0, 0, 0], null);
         AppendOutcome outcome = Log.Append(builder.Build(), new AppendContext(_epoch, AppendOrigin.Client, NowMs));
         if (!outcome.IsDuplicate || outcome.BaseOffset != last.BatchOffset || outcome.LastOffset != last.Offset)
+        {
             throw new InvariantViolation("Duplicate", $"{outcome} for {last.Facts}");
+        }
+
         return $"repeat {last.BatchOffset}";
     }
 
@@ -247,7 +255,10 @@ internal sealed class LogHistory
         long least = _expected.Records.Count == 0 ? 0 : _expected.Records[^1].MayBeGone ? 0 : _expected.Records[^1].Offset + 1;
         Log.TruncateTo(offset, NowMs);
         if (Log.LogEndOffset > offset || Log.LogEndOffset < least)
+        {
             throw new InvariantViolation("Truncate", $"to {offset} gives {Log.LogEndOffset}, {least} at least");
+        }
+
         _expected.EndTruncation(Log.LogEndOffset);
         _epoch++;
         return $"truncate to {offset}";
@@ -361,7 +372,10 @@ internal sealed class LogHistory
     {
         _broker.Restart(losesPower);
         if (!losesPower && Log.HighWatermark > Math.Max(_expected.HighWatermark, _expected.NotedHighWatermark))
+        {
             throw new InvariantViolation("HighWatermark", $"{Log.HighWatermark} after {why}, never above {_expected.HighWatermark}");
+        }
+
         _expected.HighWatermark = Log.HighWatermark;
         _expected.Reopened(_checks.ReadAll(Log), Log.LogStartOffset, Log.LogEndOffset, losesPower);
         _checks.CheckRecords(Log, _random);
@@ -381,7 +395,10 @@ internal sealed class LogHistory
         long changes = _broker.Changes;
         Rest();
         if (_broker.Changes != changes)
+        {
             throw new InvariantViolation("Restless", $"{_broker.Changes - changes} changes of the disk with nothing to do");
+        }
+
         _checks.CheckQuiescent(_broker);
         Reopen("last start", losesPower: false);
     }

@@ -37,7 +37,10 @@ public static class LogSimulator
     public static string? FirstViolation(ulong first, ulong end)
     {
         for (ulong seed = first; seed < end; seed++)
+        {
             if (Run(seed) is { Violation: { } violation }) return $"seed {seed}: {violation}";
+        }
+
         return null;
     }
 }

@@ -161,6 +161,8 @@ internal sealed class ClusterHistory
     private async Task UntilAsync(Func<string?> findObstacle)
     {
         for (long untilMs = Timeline.NowMs + ProgressTimeoutMs; findObstacle() is { } obstacle; await _director.SleepAsync(50))
+        {
             if (Timeline.NowMs > untilMs) throw new InvariantViolation("Heals", obstacle);
+        }
     }
 }

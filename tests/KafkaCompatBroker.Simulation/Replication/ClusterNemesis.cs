@@ -58,7 +58,10 @@ internal sealed class ClusterNemesis(ClusterHistory history, Administrator admin
     {
         if (!Swarm.LosesPower || Swarm.Settings.Flushes || Swarm.Settings.ElectsUnclean) return true;
         foreach (BrokerMachine other in History.Machines)
+        {
             other.IsInDoubt &= other.Running is not { IsDoomed: false } broker || !History.Metadata.IsInSyncEverywhere(broker);
+        }
+
         if (History.Machines.Count(other => other.IsInDoubt || other == machine) >= Swarm.Settings.MinInSync) return false;
         machine.Running?.IsDoomed = true;
         return machine.IsInDoubt = true;
@@ -80,7 +83,9 @@ internal sealed class ClusterNemesis(ClusterHistory history, Administrator admin
     private void CutPower(BrokerMachine machine)
     {
         foreach (BrokerMachine each in Swarm.Settings.Flushes && Random.Chance(500) ? History.Machines : [machine])
+        {
             if (TryDoubt(each)) each.LosePower(Random.Next(OutageMs));
+        }
     }
 
     private void Wipe(BrokerMachine machine)

@@ -39,8 +39,12 @@ internal sealed class ClusterNetwork(ClusterHistory history, SimulatedRandom ran
         if (!from.IsAlive || _cuts.Contains((from.Id, to.Id))) return;
         ClusterSwarm swarm = history.Swarm;
         if (!history.IsFaulty)
+        {
             to.After(1, arrive);
+        }
         else if (!random.Chance(swarm.Loss))
+        {
             to.After(1 + random.Exponential(swarm.DelayMs) + (random.Chance(swarm.Stall) ? random.Next(4 * TimeoutMs) : 0), arrive);
+        }
     }
 }

@@ -32,7 +32,10 @@ public static class ClusterSimulator
     public static string? FirstViolation(ulong first, ulong end)
     {
         for (ulong seed = first; seed < end; seed++)
+        {
             if (Run(seed) is { Violation: { } violation }) return $"seed {seed}: {violation}";
+        }
+
         return null;
     }
 }

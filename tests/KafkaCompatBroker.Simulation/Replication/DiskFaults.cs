@@ -36,7 +36,9 @@ internal sealed class DiskFaults(Actor nemesis, Func<BrokerMachine, bool> tryDou
     private void RefuseOneCall(BrokerMachine machine)
     {
         if (machine.Running is { IsServing: true })
+        {
             machine.Disk.Failures.FailIn(nemesis.Random.Next(1, CallsMax), CallFailure.NoSpaceOnce, spared: DiskCall.ChangeName);
+        }
     }
 
     private void FailSync(BrokerMachine machine) => machine.Disk.FailsToSync |= machine.Running is not null && tryDoubt(machine);
@@ -45,6 +47,8 @@ internal sealed class DiskFaults(Actor nemesis, Func<BrokerMachine, bool> tryDou
     private void FailOneCall(BrokerMachine machine)
     {
         if (machine.Running is { IsServing: true } && tryDoubt(machine))
+        {
             machine.Disk.Failures.FailIn(nemesis.Random.Next(1, CallsMax), CallFailure.DeviceErrorOnce, spared: DiskCall.Read);
+        }
     }
 }

@@ -71,8 +71,7 @@ internal sealed class ShardRun
     /// <summary>The process is killed: pending requests get no response, and another coordinator takes over from the log.</summary>
     public void Kill()
     {
-        foreach (Reply reply in _pendingReplies)
-            Lose(reply);
+        foreach (Reply reply in _pendingReplies) Lose(reply);
         _pendingReplies.Clear();
         Markers.Clear();
         CoordinatorEpoch++;
@@ -85,8 +84,7 @@ internal sealed class ShardRun
         command(step);
         if (++Steps == KilledInStep)
         {
-            if (IsKilledBehindTheLog)
-                Append(step);
+            if (IsKilledBehindTheLog) Append(step);
             _pendingReplies.AddRange(step.Replies);
             Kill();
             return;
@@ -94,8 +92,7 @@ internal sealed class ShardRun
 
         if (FailsToAppend && step.Records.Count > 0)
         {
-            foreach (Reply reply in step.Replies.Where(_ => !RespondsAfterFailedAppend))
-                Lose(reply);
+            foreach (Reply reply in step.Replies.Where(_ => !RespondsAfterFailedAppend)) Lose(reply);
             return;
         }
 
@@ -103,9 +100,13 @@ internal sealed class ShardRun
         foreach (ShardEffect effect in step.Effects)
         {
             if (effect is WriteMarkers markers)
+            {
                 Markers.Enqueue(markers);
+            }
             else
+            {
                 Call((later, _, reply) => Shard.AbortOverdue(later, (AbortWithNewId)effect, NextProducerId++, reply));
+            }
         }
     }
 
@@ -163,8 +164,7 @@ internal sealed class ShardRun
 
     public void CompleteMarkers()
     {
-        while (Markers.TryDequeue(out WriteMarkers? markers))
-            Written(markers);
+        while (Markers.TryDequeue(out WriteMarkers? markers)) Written(markers);
         TickIfDue();
     }
 
@@ -185,8 +185,7 @@ internal sealed class ShardRun
 
     public void TickIfDue()
     {
-        for (int i = 0; i < 100 && Shard.DeadlineMs <= NowMs && !IgnoresDeadlines; i++)
-            Step(Shard.Tick);
+        for (int i = 0; i < 100 && Shard.DeadlineMs <= NowMs && !IgnoresDeadlines; i++) Step(Shard.Tick);
     }
 
     public TransactionState State(string id) => Shard.Find(id)!;
@@ -225,8 +224,7 @@ internal sealed class ShardRun
     private TransactionShard Load()
     {
         TransactionShard shard = new(CoordinatorEpoch, () => Settings);
-        for (int offset = 0; offset < _log.Count; offset++)
-            Apply(shard, _log[offset], offset);
+        for (int offset = 0; offset < _log.Count; offset++) Apply(shard, _log[offset], offset);
         Shard = shard;
         Step(step => shard.Loaded(step, _image));
         return shard;

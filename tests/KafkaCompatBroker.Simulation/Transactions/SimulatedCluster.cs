@@ -40,7 +40,10 @@ internal sealed class SimulatedCluster
         Partitions = [.. Enumerable.Range(0, 3).Select(_ => new SimulatedPartition(bug))];
         // Half of the histories come to the last epochs of their producer ids.
         foreach (string id in seed % 2 == 0 ? _ids.Distinct() : [])
+        {
             Run.Step(step => step.Write(UsedUp(id, step.WallClockMs, epochsLeft: seed % 12).ToRecord(TransactionState.EpochBumpVersion)));
+        }
+
         // Two producers share an id: one of them becomes a zombie again and again.
         _producers = [.. _ids.Select(NewProducer)];
     }
@@ -69,8 +72,7 @@ internal sealed class SimulatedCluster
         for (int act = 0; act < acts; act++)
         {
             int index = Random.Next(_producers.Length);
-            if (_producers[index].IsFenced && Random.Next(10) == 0)
-                _producers[index] = NewProducer(_ids[index]);
+            if (_producers[index].IsFenced && Random.Next(10) == 0) _producers[index] = NewProducer(_ids[index]);
             _producers[index].Act();
             Disturb();
             Work(Random.Next(3));
@@ -92,10 +94,8 @@ internal sealed class SimulatedCluster
     private void Disturb()
     {
         Run.FailsToAppend = Random.Next(40) == 0;
-        if (Random.Next(120) == 0)
-            Reload();
-        if (Random.Next(150) == 0)
-            Partitions[Random.Next(Partitions.Length)].Restart();
+        if (Random.Next(120) == 0) Reload();
+        if (Random.Next(150) == 0) Partitions[Random.Next(Partitions.Length)].Restart();
         Run.Advance(Random.Next(100) == 0 ? 3_000 : Random.Next(30));
     }
 
@@ -103,9 +103,14 @@ internal sealed class SimulatedCluster
     {
         Run.FailsToAppend = false;
         if (Random.Next(2) == 0)
+        {
             Run.Reload();
+        }
         else
+        {
             Run.Kill();
+        }
+
         if (Bug == SeededBug.ForgetsPrepared)
         {
             Run.Markers.Clear();
@@ -118,13 +123,14 @@ internal sealed class SimulatedCluster
         while (Run.Markers.TryDequeue(out WriteMarkers? markers))
         {
             if (!Run.IgnoresMarkers && _delivering.Add((markers.Producer, markers.CoordinatorEpoch, markers.DecidedMs)))
+            {
                 Deliver(markers);
+            }
         }
 
         foreach ((ITestReply Reply, Action Then) wait in _waiting.ToArray())
         {
-            if (wait.Reply.IsSettled && _waiting.Remove(wait))
-                wait.Then();
+            if (wait.Reply.IsSettled && _waiting.Remove(wait)) wait.Then();
         }
 
         for (; count > 0 && _later.Count > 0; count--)
@@ -139,18 +145,19 @@ internal sealed class SimulatedCluster
     private void Deliver(WriteMarkers markers)
     {
         HashSet<int> left = [.. markers.Partitions.Select(static partition => partition.Partition)];
-        foreach (int partition in left.ToArray())
-            Send(markers, partition, left);
+        foreach (int partition in left.ToArray()) Send(markers, partition, left);
     }
 
     private void Send(WriteMarkers markers, int partition, HashSet<int> left) => Later(() =>
     {
         // With version 1, only its timing distinguishes a duplicate marker from the marker of the next transaction.
         if (Random.Next(5) == 0 && markers.TransactionVersion >= TransactionState.EpochBumpVersion)
+        {
             Later(() => Partitions[partition].Mark(markers));
+        }
+
         ProducerVerdict verdict = Partitions[partition].Mark(markers);
-        if (verdict == ProducerVerdict.StaleCoordinator)
-            return;
+        if (verdict == ProducerVerdict.StaleCoordinator) return;
         if (Random.Next(6) == 0)
         {
             // The response is lost, so the marker is sent again.
@@ -158,20 +165,22 @@ internal sealed class SimulatedCluster
             return;
         }
 
-        if (left.Remove(partition) && (left.Count == 0 || Bug == SeededBug.CompletesTooEarly))
-            Finish(markers);
+        if (left.Remove(partition) && (left.Count == 0 || Bug == SeededBug.CompletesTooEarly)) Finish(markers);
     });
 
     private void Finish(WriteMarkers markers)
     {
-        if (markers.CoordinatorEpoch != Run.CoordinatorEpoch)
-            return;
+        if (markers.CoordinatorEpoch != Run.CoordinatorEpoch) return;
 
         TestReply<ProducerResult> reply = Run.Written(markers);
         if (reply.IsLost)
+        {
             Later(() => Finish(markers));
+        }
         else
+        {
             _delivering.Remove((markers.Producer, markers.CoordinatorEpoch, markers.DecidedMs));
+        }
     }
 
     private string? Problem()
@@ -181,23 +190,32 @@ internal sealed class SimulatedCluster
         {
             foreach (int value in Partitions[index].Committed())
             {
-                if (!visible.Add((index, value)))
-                    return $"duplicate: value {value} twice in partition {index}";
+                if (!visible.Add((index, value))) return $"duplicate: value {value} twice in partition {index}";
             }
 
             if (Partitions[index].FirstUnstableOffset >= 0)
+            {
                 return $"stuck: partition {index} has an open transaction at {Partitions[index].FirstUnstableOffset}";
+            }
         }
 
         foreach (SimulatedTransaction transaction in Transactions)
         {
             int seen = transaction.Values.Count(visible.Contains);
             if (transaction.Outcome == true && seen == 0)
+            {
                 return $"loss: no record of a committed transaction of {transaction.Values.Count}";
+            }
+
             if (seen > 0 && (transaction.Outcome == false || !transaction.HasAskedForCommit))
+            {
                 return $"aborted: {seen} records of a transaction that was never committed";
+            }
+
             if (seen > 0 && seen < transaction.Values.Count)
+            {
                 return $"torn: {seen} of {transaction.Values.Count} records of a transaction";
+            }
         }
 
         return null;

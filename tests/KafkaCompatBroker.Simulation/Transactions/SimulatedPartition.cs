@@ -20,10 +20,8 @@ internal sealed class SimulatedPartition(SeededBug bug)
         AppendOrigin origin = bug == SeededBug.ForgetsSequences ? AppendOrigin.Coordinator : AppendOrigin.Client;
         bool mustVerify = bug != SeededBug.NobodyVerifies;
         ProducerVerdict verdict = _states.Check(batch, new ProducerChecks(origin, mustVerify, guard), out _);
-        if (verdict == ProducerVerdict.StaleEpoch && bug == SeededBug.OldEpochsMayWrite)
-            verdict = ProducerVerdict.Accepted;
-        if (verdict == ProducerVerdict.Accepted)
-            Add(new Entry(batch, value));
+        if (verdict == ProducerVerdict.StaleEpoch && bug == SeededBug.OldEpochsMayWrite) verdict = ProducerVerdict.Accepted;
+        if (verdict == ProducerVerdict.Accepted) Add(new Entry(batch, value));
         return verdict;
     }
 
@@ -34,8 +32,7 @@ internal sealed class SimulatedPartition(SeededBug bug)
             new EndMarker(!markers.IsCommit, markers.CoordinatorEpoch));
         short version = bug == SeededBug.LateMarkersCount ? (short)0 : markers.TransactionVersion;
         ProducerVerdict verdict = _states.Check(batch, new ProducerChecks(AppendOrigin.Coordinator, MarkerVersion: version), out _);
-        if (verdict == ProducerVerdict.Accepted)
-            Add(new Entry(batch, 0));
+        if (verdict == ProducerVerdict.Accepted) Add(new Entry(batch, 0));
         return verdict;
     }
 
@@ -43,8 +40,7 @@ internal sealed class SimulatedPartition(SeededBug bug)
     public void Restart()
     {
         _states = new ProducerStates();
-        foreach (Entry entry in _log)
-            Track(entry);
+        foreach (Entry entry in _log) Track(entry);
     }
 
     /// <summary>What a consumer of committed records gets in the end.</summary>
@@ -56,8 +52,7 @@ internal sealed class SimulatedPartition(SeededBug bug)
         {
             if (entry.Batch.Marker is not { } marker)
             {
-                if (!open.TryGetValue(entry.Batch.ProducerId, out List<int>? values))
-                    open.Add(entry.Batch.ProducerId, values = []);
+                if (!open.TryGetValue(entry.Batch.ProducerId, out List<int>? values)) open.Add(entry.Batch.ProducerId, values = []);
                 values.Add(entry.Value);
             }
             else if (open.Remove(entry.Batch.ProducerId, out List<int>? values) && !marker.IsAbort)
@@ -77,8 +72,7 @@ internal sealed class SimulatedPartition(SeededBug bug)
 
     private void Track(Entry entry)
     {
-        if (_states.Apply(entry.Batch) is { } completed)
-            _states.Complete(completed);
+        if (_states.Apply(entry.Batch) is { } completed) _states.Complete(completed);
         _states.HighWatermarkMovedTo(entry.Batch.LastOffset + 1);
     }
 

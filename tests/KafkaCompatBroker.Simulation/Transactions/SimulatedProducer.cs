@@ -29,19 +29,33 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
     public void Act()
     {
         if (_pendingCall is { } asking)
+        {
             asking();
+        }
         else if (IsFenced)
+        {
             return;
+        }
         else if (_random.Next(60) == 0)
+        {
             StartOver();
+        }
         else if (_claim is not { } claim)
+        {
             Init();
+        }
         else if (_transaction is not { } transaction)
+        {
             Begin();
+        }
         else if (transaction.Unwritten.TryPeek(out (int Partition, int Value) record))
+        {
             AddOrWrite(claim, transaction, record);
+        }
         else
+        {
             End(claim, transaction);
+        }
     }
 
     private static bool IsPassing(ErrorCode error) => error is ErrorCode.ConcurrentTransactions or ErrorCode.NotCoordinator;
@@ -60,8 +74,7 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
         TestReply<ProducerResult> reply = cluster.Run.Init(transactionalId, timeoutMs: _random.Next(1_000, TimeoutMaxMs));
         Await(reply, response =>
         {
-            if (response.Error != ErrorCode.None)
-                return;
+            if (response.Error != ErrorCode.None) return;
             _sequences = [];
             Use(response);
         });
@@ -71,7 +84,10 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
     {
         _transaction = new SimulatedTransaction();
         for (int i = _random.Next(1, 5); i > 0; i--)
+        {
             _transaction.Unwritten.Enqueue((_random.Next(cluster.Partitions.Length), cluster.NextValue()));
+        }
+
         cluster.Transactions.Add(_transaction);
     }
 
@@ -86,35 +102,38 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
         Await(cluster.Run.Add(claim, 0, new TopicPartition("t", record.Partition)), response =>
         {
             if (response.Error == ErrorCode.None)
+            {
                 _added.Add(record.Partition);
+            }
             else if (!IsPassing(response.Error))
+            {
                 Refused(response.Error);
+            }
         });
     }
 
     private void Write(ProducerClaim claim, SimulatedTransaction transaction, (int Partition, int Value) record)
     {
         int sequence = _sequences.GetValueOrDefault(record.Partition);
-        if (_random.Next(10) == 0)
-            cluster.Later(() => Produce(claim, record, sequence, static _ => { }));
+        if (_random.Next(10) == 0) cluster.Later(() => Produce(claim, record, sequence, static _ => { }));
         transaction.Values.Add((record.Partition, record.Value));
-        if (_random.Next(15) == 0)
-            return;
+        if (_random.Next(15) == 0) return;
 
         bool isLost = _random.Next(15) == 0;
         _pendingCall = () =>
         {
-            if (_random.Next(100) == 0)
-                _pendingCall = null;
+            if (_random.Next(100) == 0) _pendingCall = null;
         };
         Produce(claim, record, sequence, outcome =>
         {
             // A producer that timed out has retried already.
             if (_transaction != transaction || !transaction.Unwritten.TryPeek(out (int Partition, int Value) awaited) || awaited != record)
+            {
                 return;
+            }
+
             _pendingCall = null;
-            if (isLost)
-                return;
+            if (isLost) return;
             if (outcome is ProducerVerdict.Accepted or ProducerVerdict.Duplicate)
             {
                 transaction.Unwritten.Dequeue();
@@ -146,11 +165,17 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
         void Verified(ErrorCode? error)
         {
             if (error is null || IsPassing(error.Value))
+            {
                 done(null);
+            }
             else if (error != ErrorCode.None)
+            {
                 done(error == ErrorCode.ProducerFenced ? ProducerVerdict.StaleEpoch : ProducerVerdict.NotVerified);
+            }
             else
+            {
                 cluster.Later(() => done(partition.Append(claim, sequence, record.Value, guard)));
+            }
         }
 
         if (bumpsEpochs)
@@ -170,13 +195,11 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
         transaction.IsCommit ??= _random.Next(3) > 0;
         bool isCommit = transaction.IsCommit.Value;
         transaction.HasAskedForCommit |= isCommit;
-        if (_random.Next(8) == 0)
-            EndAgain(claim, isCommit);
+        if (_random.Next(8) == 0) EndAgain(claim, isCommit);
         bool isLost = _random.Next(8) == 0;
         Await(cluster.Run.End(claim, isCommit, bumpsEpochs), response =>
         {
-            if (isLost || IsPassing(response.Error))
-                return;
+            if (isLost || IsPassing(response.Error)) return;
 
             if (response.Error == ErrorCode.None)
             {
@@ -193,9 +216,13 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
     private void EndAgain(ProducerClaim claim, bool isCommit)
     {
         if (bumpsEpochs)
+        {
             cluster.Later(() => cluster.Run.End(claim, isCommit, bumpsEpoch: true));
+        }
         else
+        {
             cluster.Run.End(claim, isCommit, bumpsEpoch: false);
+        }
     }
 
     private void Refused(ErrorCode error)
@@ -207,8 +234,7 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
     private void Use(ProducerResult response)
     {
         ProducerClaim next = new(transactionalId, response.ProducerId, response.ProducerEpoch);
-        if (_claim != next)
-            _sequences = [];
+        if (_claim != next) _sequences = [];
         _claim = next;
         _transaction = null;
         _added.Clear();
@@ -217,12 +243,10 @@ internal sealed class SimulatedProducer(SimulatedCluster cluster, string transac
     /// <summary>Does nothing else until the response arrives; a response that the coordinator lost does not count.</summary>
     private void Await(TestReply<ProducerResult> reply, Action<ProducerResult> then) => _pendingCall = () =>
     {
-        if (!reply.IsSettled)
-            return;
+        if (!reply.IsSettled) return;
 
         _pendingCall = null;
-        if (!reply.IsLost)
-            then(reply.Response!);
+        if (!reply.IsLost) then(reply.Response!);
     };
 }
 

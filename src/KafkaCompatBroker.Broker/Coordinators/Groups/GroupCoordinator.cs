@@ -83,8 +83,7 @@ public sealed class GroupCoordinator(ClusterView cluster)
     private GroupSettings Settings()
     {
         ConfigValues values = cluster.BrokerValues();
-        if (_settings is { } known && ReferenceEquals(known.Source, values))
-            return known.Settings;
+        if (_settings is { } known && ReferenceEquals(known.Source, values)) return known.Settings;
 
         GroupSettings settings = GroupSettings.From(values);
         _settings = new CurrentSettings(values, settings);

@@ -14,10 +14,8 @@ public sealed class EndOffsets(PartitionHost host, PeerConnections peers, TimeSp
     public async Task<long?> FindAsync(TopicPartition name)
     {
         int leader = host.Image.Topic(name.Topic)?.Partition(name.Partition)?.Leader ?? -1;
-        if (leader < 0)
-            return null;
-        if (leader == host.BrokerId)
-            return FindLocal(name);
+        if (leader < 0) return null;
+        if (leader == host.BrokerId) return FindLocal(name);
         try
         {
             return await FindRemoteAsync(leader, name).ConfigureAwait(false);
@@ -31,8 +29,7 @@ public sealed class EndOffsets(PartitionHost host, PeerConnections peers, TimeSp
     private long? FindLocal(TopicPartition name)
     {
         host.Find(name.Topic, name.Partition, out Partition? partition);
-        if (partition is null)
-            return null;
+        if (partition is null) return null;
         PartitionView view = partition.View(-1, true, ReadLimit.HighWatermark);
         return view.Error == ErrorCode.None ? view.EndOffset : null;
     }

@@ -23,8 +23,7 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
         lock (_lock)
         {
             _waiting.Enqueue(waiting);
-            if (_isScheduled)
-                return waiting.Answer.Task;
+            if (_isScheduled) return waiting.Answer.Task;
             _isScheduled = true;
         }
 
@@ -40,13 +39,15 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
         lock (_lock)
         {
             while (batch.Count < MarkersAtOnceMax && _waiting.TryPeek(out Waiting? next) && batch.TryAdd(next.Marker.ProducerId, next))
+            {
                 _waiting.Dequeue();
+            }
+
             _isScheduled = hasMore = _waiting.Count > 0;
         }
 
         _ = SendAsync(batch);
-        if (hasMore)
-            schedule(SendNext);
+        if (hasMore) schedule(SendNext);
     }
 
     private async Task SendAsync(Dictionary<long, Waiting> batch)
@@ -55,16 +56,19 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
         await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (WriteTxnMarkersResponse.WritableTxnMarkerResult result in call.IsCompletedSuccessfully ? call.Result.Markers : [])
         {
-            if (batch.Remove(result.ProducerId, out Waiting? completed))
-                completed.Answer.SetResult(result);
+            if (batch.Remove(result.ProducerId, out Waiting? completed)) completed.Answer.SetResult(result);
         }
 
         foreach (Waiting missing in batch.Values)
         {
             if (call.Exception is { } failure)
+            {
                 missing.Answer.SetException(failure.InnerExceptions);
+            }
             else
+            {
                 missing.Answer.SetResult(null);
+            }
         }
     }
 

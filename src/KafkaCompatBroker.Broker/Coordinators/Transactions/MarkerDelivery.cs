@@ -31,8 +31,7 @@ public sealed class MarkerDelivery(
     /// <summary>Starts writing the markers of a transaction, unless that is already in progress.</summary>
     public void Deliver(int shardPartition, WriteMarkers markers)
     {
-        if (_active.TryAdd(KeyOf(markers), true))
-            _ = DeliverAsync(shardPartition, markers);
+        if (_active.TryAdd(KeyOf(markers), true)) _ = DeliverAsync(shardPartition, markers);
     }
 
     /// <summary>Cancels all deliveries at shutdown.</summary>
@@ -46,7 +45,9 @@ public sealed class MarkerDelivery(
         try
         {
             if (await WriteAllAsync(markers).ConfigureAwait(false))
+            {
                 await CompleteAsync(shardPartition, markers).ConfigureAwait(false);
+            }
         }
         catch (OperationCanceledException)
         {
@@ -70,12 +71,10 @@ public sealed class MarkerDelivery(
         for (int backoffMs = InitialBackoffMs; ; backoffMs = Math.Min(backoffMs * 2, BackoffMsMax))
         {
             (TopicPartition Partition, ErrorCode Error)[] outcomes = await WriteOnceAsync(left, markers).ConfigureAwait(false);
-            if (outcomes.Any(static outcome => outcome.Error == ErrorCode.TransactionCoordinatorFenced))
-                return false;
+            if (outcomes.Any(static outcome => outcome.Error == ErrorCode.TransactionCoordinatorFenced)) return false;
 
             left = [.. outcomes.Where(static outcome => !IsSettled(outcome.Error)).Select(static outcome => outcome.Partition)];
-            if (left.Length == 0)
-                return true;
+            if (left.Length == 0) return true;
             await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time, _stopped.Token).ConfigureAwait(false);
         }
     }
@@ -85,8 +84,7 @@ public sealed class MarkerDelivery(
         for (int backoffMs = InitialBackoffMs; ; backoffMs = Math.Min(backoffMs * 2, BackoffMsMax))
         {
             ErrorCode error = await coordinator.MarkersWrittenAsync(shardPartition, markers).ConfigureAwait(false);
-            if (error is ErrorCode.None or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress)
-                return;
+            if (error is ErrorCode.None or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress) return;
             await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time, _stopped.Token).ConfigureAwait(false);
         }
     }
@@ -100,11 +98,17 @@ public sealed class MarkerDelivery(
         foreach (IGrouping<int, TopicPartition> group in partitions.GroupBy(LeaderOf))
         {
             if (group.Key == NoLeader)
+            {
                 works.Add(Task.FromResult(group.Select(static partition => (partition, ErrorCode.LeaderNotAvailable)).ToArray()));
+            }
             else if (group.Key == host.BrokerId)
+            {
                 works.AddRange(group.Select(partition => WriteLocalAsync(partition, markers)));
+            }
             else if (group.Key != Deleted)
+            {
                 works.Add(WriteRemoteAsync(group.Key, [.. group], markers));
+            }
         }
 
         return [.. (await Task.WhenAll(works).ConfigureAwait(false)).SelectMany(static outcomes => outcomes)];

@@ -23,10 +23,11 @@ public sealed class MarkerWriter(
     public async Task<ErrorCode> WriteAsync(TopicPartition name, TransactionMarker marker)
     {
         ErrorCode error = host.Find(name.Topic, name.Partition, out Partition? partition);
-        if (partition is null)
-            return error;
+        if (partition is null) return error;
         if (name.Topic == TopicName.GroupMetadata)
+        {
             return OfGroups(await groupMarkers(name.Partition, marker).ConfigureAwait(false));
+        }
 
         await partition.Log.Disk.SwitchIfSlow();
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();

@@ -24,7 +24,9 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
         bool mustVerify = support == TransactionSupport.AddsPartitions || partition.Log.Config.VerifiesTransactions;
         if (!mustVerify || RecordBatchView.TryRead(records.Span, out RecordBatchView batch) != RecordBatchStatus.Ok
             || !batch.IsTransactional)
+        {
             return;
+        }
 
         if (partition.Log.Producers.BeginVerification(batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence,
             support == TransactionSupport.AddsPartitions, nowMs) is not { } guard)
@@ -34,9 +36,14 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
 
         ErrorCode error = ErrorCode.None;
         if (_partitions.Count == 0)
+        {
             _claim = _claim with { ProducerId = batch.ProducerId, ProducerEpoch = batch.ProducerEpoch };
+        }
         else if (_claim.ProducerId != batch.ProducerId || _claim.ProducerEpoch != batch.ProducerEpoch)
+        {
             error = ErrorCode.InvalidProducerIdMapping;
+        }
+
         _partitions[partition] = (guard, error);
     }
 
@@ -47,7 +54,9 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
         ErrorCode[] errors = await verifier.VerifyAsync(_claim, [.. unverified.Select(static partition => partition.Name)], support, token)
             .ConfigureAwait(false);
         for (int i = 0; i < unverified.Length; i++)
+        {
             _partitions[unverified[i]] = (_partitions[unverified[i]].Guard, support.Translate(errors[i]));
+        }
     }
 
     /// <summary>Gets the verification guard for the append, or the error and its message if verification failed.</summary>

@@ -79,14 +79,12 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
         ShardResult<ProducerResult> response = await runtime.ExecuteAsync<ProducerResult>(
             shardPartition, (shard, step, reply) => shard.MarkersWritten(step, markers.Producer, markers.DecidedMs, reply))
                 .ConfigureAwait(false);
-        if (response.Error != ErrorCode.None)
-            return response.Error;
+        if (response.Error != ErrorCode.None) return response.Error;
 
         // Resume the requests that wait for the completion now, not at the next deadline.
         _ = runtime.ExecuteAsync<ProducerResult>(shardPartition, (shard, step, reply) =>
         {
-            if (shard.DeadlineMs <= step.NowMs)
-                shard.Tick(step);
+            if (shard.DeadlineMs <= step.NowMs) shard.Tick(step);
             step.Respond(reply, new ProducerResult(ErrorCode.None));
         }).AsTask();
         return ErrorCode.None;
@@ -110,8 +108,7 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
         while (response.NeedsProducerId)
         {
             (ErrorCode error, long spare) = await producerIds.NextAsync(token).ConfigureAwait(false);
-            if (error != ErrorCode.None)
-                return new ProducerResult(error);
+            if (error != ErrorCode.None) return new ProducerResult(error);
             response = await OnceAsync(transactionalId, spare, command).ConfigureAwait(false);
         }
 

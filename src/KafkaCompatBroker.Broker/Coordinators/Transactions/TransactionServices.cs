@@ -57,9 +57,13 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
     private void RunEffect(int partition, ShardEffect effect)
     {
         if (effect is WriteMarkers markers)
+        {
             _delivery.Deliver(partition, markers);
+        }
         else
+        {
             _ = Coordinator.AbortOverdueAsync(partition, (AbortWithNewId)effect);
+        }
     }
 
     private TransactionSettings Settings()

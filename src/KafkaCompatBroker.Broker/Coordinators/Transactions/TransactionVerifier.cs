@@ -21,10 +21,8 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
         MetadataImage image = cluster.Image;
         TopicImage? topic = image.Topic(TopicName.TransactionState);
         int leader = topic?.Partition(JavaHash.CoordinatorPartition(claim.TransactionalId, topic.Partitions.Length))?.Leader ?? -1;
-        if (leader < 0)
-            return Same(partitions, ErrorCode.CoordinatorNotAvailable);
-        if (leader != cluster.NodeId)
-            return await VerifyRemoteAsync(leader, claim, partitions, support).ConfigureAwait(false);
+        if (leader < 0) return Same(partitions, ErrorCode.CoordinatorNotAvailable);
+        if (leader != cluster.NodeId) return await VerifyRemoteAsync(leader, claim, partitions, support).ConfigureAwait(false);
         if (support == TransactionSupport.AddsPartitions)
         {
             return Same(

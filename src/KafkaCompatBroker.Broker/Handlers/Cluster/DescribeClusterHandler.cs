@@ -38,7 +38,10 @@ public sealed class DescribeClusterHandler(ClusterView cluster) : IRequestHandle
     {
         sbyte here = context.Listener.Kind == ApiListeners.Controller ? Controllers : Brokers;
         if (request.EndpointType is not (Brokers or Controllers))
+        {
             return ValueTask.FromResult(Refuse(ErrorCode.UnsupportedEndpointType, $"Unsupported endpoint type {request.EndpointType}"));
+        }
+
         if (request.EndpointType != here)
         {
             return ValueTask.FromResult(Refuse(ErrorCode.MismatchedEndpointType,

@@ -80,10 +80,11 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
     private static Coordinator Find(RequestContext context, MetadataImage image, string? topicName, sbyte kind, string key)
     {
         if (topicName is null || (topicName == TopicName.ShareGroupState && !IsSharePartition(key)))
+        {
             return Refuse(key, ErrorCode.InvalidRequest, kind > HighestKind ? "There is no such kind of key." : "");
+        }
 
-        if (image.Topic(topicName) is not { } topic)
-            return Refuse(key, ErrorCode.CoordinatorNotAvailable);
+        if (image.Topic(topicName) is not { } topic) return Refuse(key, ErrorCode.CoordinatorNotAvailable);
 
         int leader = topic.Partitions[JavaHash.CoordinatorPartition(key, topic.Partitions.Length)].Leader;
         return image.Brokers.TryGetValue(leader, out BrokerImage? broker) && !broker.IsFenced

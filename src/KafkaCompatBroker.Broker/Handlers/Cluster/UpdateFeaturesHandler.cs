@@ -24,7 +24,10 @@ public sealed class UpdateFeaturesHandler(ControllerShell controller, IQuorumVie
         RequestContext context, UpdateFeaturesRequest request, CancellationToken token)
     {
         if (Array.Find(request.FeatureUpdates, static update => update.Feature == FeatureNames.KRaftVersion) is not { } ofQuorum)
+        {
             return await DecideAsync(context, request, request.ValidateOnly, token).ConfigureAwait(false);
+        }
+
         UpdateFeaturesResponse response = await DecideAsync(context, request, validateOnly: true, token).ConfigureAwait(false);
         if (response.ErrorCode != ErrorCode.None) return response;
         KRaftVersionOutcome outcome = await quorum.UpgradeAsync(ofQuorum.MaxVersionLevel, request.ValidateOnly).ConfigureAwait(false);

@@ -29,7 +29,10 @@ public sealed class DescribeClientQuotasHandler(ClusterView cluster)
         RequestContext context, DescribeClientQuotasRequest request, CancellationToken token)
     {
         if (Check(request.Components) is var (code, message) && code != ErrorCode.None)
+        {
             return ValueTask.FromResult(new DescribeClientQuotasResponse { ErrorCode = code, ErrorMessage = message, Entries = null });
+        }
+
         return ValueTask.FromResult(new DescribeClientQuotasResponse
         {
             ErrorMessage = "",
@@ -46,9 +49,15 @@ public sealed class DescribeClientQuotasHandler(ClusterView cluster)
         {
             if (component.EntityType.Length == 0) return (ErrorCode.InvalidRequest, "Invalid empty entity type.");
             if (!seen.Add(component.EntityType))
+            {
                 return (ErrorCode.InvalidRequest, $"Entity type {component.EntityType} cannot appear more than once in the filter.");
+            }
+
             if (component.EntityType is not ("user" or "client-id" or "ip"))
+            {
                 return (ErrorCode.UnsupportedVersion, $"Unsupported entity type {component.EntityType}");
+            }
+
             switch (component.MatchType)
             {
                 case Exact when component.Match is null:

@@ -88,7 +88,10 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
                 return (ErrorCode.None, "");
             case ConfigResourceType.Broker:
                 if (CheckNode(name, "broker id, expected {0} or empty string, but") is { } badBroker)
+                {
                     return (ErrorCode.InvalidRequest, badBroker);
+                }
+
                 configs = cluster.Configs.DescribeBroker(dynamic);
                 return (ErrorCode.None, "");
             case ConfigResourceType.BrokerLogger:
@@ -111,7 +114,10 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
     private string? CheckNode(string name, string expectation)
     {
         if (!int.TryParse(name, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int id))
+        {
             return $"Broker id must be an integer, but it is: {name}";
+        }
+
         return id == cluster.NodeId
             ? null : $"Unexpected {string.Format(CultureInfo.InvariantCulture, expectation, cluster.NodeId)} received {name}";
     }

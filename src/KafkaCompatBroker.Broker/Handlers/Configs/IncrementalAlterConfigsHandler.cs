@@ -37,9 +37,15 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
     {
         var localResults = new AlterConfigsResourceResponse?[request.Resources.Length];
         for (int index = 0; index < localResults.Length; index++)
+        {
             localResults[index] = await HandleLocallyAsync(context, request.Resources[index], request.ValidateOnly).ConfigureAwait(false);
+        }
+
         if (Array.TrueForAll(localResults, static resource => resource is null))
+        {
             return await controller.IncrementalAlterConfigsAsync(request, context, token).ConfigureAwait(false);
+        }
+
         var others =
             new IncrementalAlterConfigsRequest
             {
@@ -57,14 +63,15 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
     private async ValueTask<AlterConfigsResourceResponse?> HandleLocallyAsync(
         RequestContext context, AlterConfigsResource resource, bool validateOnly)
     {
-        if (IsLogger(resource))
-            return AlterLogger(resource, validateOnly);
+        if (IsLogger(resource)) return AlterLogger(resource, validateOnly);
 
         // A cluster-wide default was validated by the broker that forwarded it.
-        if (context.IsForwarded && resource.ResourceName.Length == 0)
-            return null;
+        if (context.IsForwarded && resource.ResourceName.Length == 0) return null;
         if (context is { IsForwarded: false, Listener.Kind: ApiListeners.Controller } && OwnConfigRules.AddsCordons(cluster, resource))
+        {
             return Result(resource, ErrorCode.InvalidConfig, "A controller only removes entries from cordoned.log.dirs: ask the broker.");
+        }
+
         return await OwnConfigRules.FindProblemAsync(cluster, resource, context.Listener).ConfigureAwait(false) is { } problem
             ? Result(resource, ErrorCode.InvalidRequest, problem) : null;
     }

@@ -32,7 +32,10 @@ public sealed class ListConfigResourcesHandler(ClusterView cluster)
             : request.ResourceTypes.Length == 0 ? Kinds
             : [.. request.ResourceTypes.Select(static kind => (ConfigResourceType)kind).Distinct()];
         if (wanted.Except(Kinds).Any())
+        {
             return ValueTask.FromResult(new ListConfigResourcesResponse { ErrorCode = ErrorCode.UnsupportedVersion });
+        }
+
         MetadataImage image = cluster.Image;
         return ValueTask.FromResult(new ListConfigResourcesResponse
         {

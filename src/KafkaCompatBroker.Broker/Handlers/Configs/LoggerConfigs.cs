@@ -22,7 +22,10 @@ public sealed class LoggerConfigs(int nodeId, LoggerLevels levels)
     public (ErrorCode Code, string? Message) Alter(IncrementalAlterConfigsRequest.AlterConfigsResource resource, bool validateOnly)
     {
         if (!int.TryParse(resource.ResourceName, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int id))
+        {
             return (ErrorCode.InvalidRequest, $"Node id must be an integer, but it is: {resource.ResourceName}");
+        }
+
         if (id != nodeId) return (ErrorCode.InvalidRequest, $"Unexpected node id. Expected {nodeId}, but received {resource.ResourceName}");
         foreach (AlterableConfig config in resource.Configs)
         {

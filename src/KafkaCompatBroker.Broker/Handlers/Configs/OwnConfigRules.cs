@@ -24,13 +24,17 @@ internal static class OwnConfigRules
         ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, ListenerIdentity requestListener)
     {
         if (FindProblem(cluster, resource, out IEnumerable<ListenerConfig> opened, out DynamicBrokerConfigs? good) is { } problem)
+        {
             return problem;
+        }
 
         foreach (ListenerConfig listener in opened)
         {
             ListenerOptions options = new() { Name = listener.Name, Host = listener.Host, Port = listener.Port };
             if (await Task.Run(() => NetworkServer.FindBindProblem(options)).ConfigureAwait(false) is { } reason)
+            {
                 return $"listeners: {listener.Name} cannot be bound to {listener.Host}:{listener.Port}: {reason}";
+            }
         }
 
         string[] names = [.. resource.Configs.Select(static change => change.Name)];
@@ -65,16 +69,16 @@ internal static class OwnConfigRules
         DynamicBrokerConfigs before = cluster.Image.DynamicConfigsOf(cluster.NodeId);
         IReadOnlyDictionary<string, string> changed = Change(
             isOneBroker ? before.OfBroker : before.OfCluster, resource.Configs, name => cluster.Configs.BrokerValue(name, before));
-        if (BrokerConfigRules.CheckDynamic(changed, isOneBroker, current: null) is not null)
-            return null;
+        if (BrokerConfigRules.CheckDynamic(changed, isOneBroker, current: null) is not null) return null;
         if (BrokerConfigRules.CheckDynamic(changed, isOneBroker, cluster.Configs.BrokerValues(before.AtLevel(isOneBroker))) is { } leap)
+        {
             return leap.Message;
+        }
 
         DynamicBrokerConfigs after = isOneBroker ? before with { OfBroker = changed } : before with { OfCluster = changed };
         string? known = Read(cluster, before, out BrokerConfig? now);
         string? problem = Read(cluster, after, out BrokerConfig? then);
-        if (problem is not null || now is null)
-            return problem == known ? null : problem;
+        if (problem is not null || now is null) return problem == known ? null : problem;
 
         // A port that another listener uses now may be free by the time it is needed.
         opened = then!.Listeners.Where(listener => !now.Listeners.Any(other => other.Port == listener.Port));
@@ -97,8 +101,7 @@ internal static class OwnConfigRules
                 Append => string.Join(',', items.Union(named)),
                 _ => string.Join(',', items.Except(named)),
             };
-            if (change.ConfigOperation == Delete)
-                changed.Remove(change.Name);
+            if (change.ConfigOperation == Delete) changed.Remove(change.Name);
         }
 
         return changed.ToImmutable();

@@ -52,31 +52,31 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
 
     private ErrorCode Alter(string path, string topic, int index)
     {
-        if (!FutureLogs.HasRoomFor(new(topic, index)))
-            return ErrorCode.InvalidTopicException;
+        if (!FutureLogs.HasRoomFor(new(topic, index))) return ErrorCode.InvalidTopicException;
         LogDirectory? directory = logs.Directories.FirstOrDefault(candidate => candidate.Path == path);
-        if (directory is null)
-            return ErrorCode.LogDirNotFound;
-        if (directory.IsOffline)
-            return ErrorCode.KafkaStorageError;
+        if (directory is null) return ErrorCode.LogDirNotFound;
+        if (directory.IsOffline) return ErrorCode.KafkaStorageError;
 
-        if (host.Directories.IsCordoned(host.Image, directory))
-            return ErrorCode.InvalidReplicaAssignment;
+        if (host.Directories.IsCordoned(host.Image, directory)) return ErrorCode.InvalidReplicaAssignment;
 
         ErrorCode error = host.Find(topic, index, out Partition? partition);
         if (partition is null)
         {
-            if (error != ErrorCode.KafkaStorageError)
-                host.Directories.SetPreferred(new(topic, index), directory);
+            if (error != ErrorCode.KafkaStorageError) host.Directories.SetPreferred(new(topic, index), directory);
             return error == ErrorCode.NotLeaderOrFollower ? ErrorCode.ReplicaNotAvailable : error;
         }
 
         try
         {
             if (partition.Log.LogDirectory == path)
+            {
                 host.Moves.Cancel(partition.Name);
+            }
             else
+            {
                 host.Moves.Start(partition, directory);
+            }
+
             return ErrorCode.None;
         }
         catch (IOException)

@@ -70,12 +70,10 @@ public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
             ErrorCode = ErrorCode.InvalidTopicException,
             LowWatermark = -1,
         };
-        if (TopicName.IsInternal(topic))
-            return response;
+        if (TopicName.IsInternal(topic)) return response;
 
         response.ErrorCode = host.Find(topic, requested.PartitionIndex, out Partition? partition);
-        if (partition is null)
-            return response;
+        if (partition is null) return response;
 
         await partition.Log.Disk.SwitchIfSlow();
         Delete(partition, requested.Offset, response, pending);
@@ -94,7 +92,6 @@ public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
 
         response.ErrorCode = partition.DeleteRecordsBefore(offset, out long requiredOffset, out long lowWatermark);
         response.LowWatermark = lowWatermark;
-        if (response.ErrorCode == ErrorCode.None && lowWatermark < requiredOffset)
-            pending.Add(partition, requiredOffset, response);
+        if (response.ErrorCode == ErrorCode.None && lowWatermark < requiredOffset) pending.Add(partition, requiredOffset, response);
     }
 }

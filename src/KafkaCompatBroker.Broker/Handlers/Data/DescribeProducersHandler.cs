@@ -61,8 +61,7 @@ public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandl
         }
 
         response.ErrorCode = host.Find(topic, index, out Partition? partition);
-        if (partition is not null)
-            response.ErrorCode = partition.View(-1, mustLead: false, ReadLimit.LogEnd).Error;
+        if (partition is not null) response.ErrorCode = partition.View(-1, mustLead: false, ReadLimit.LogEnd).Error;
         if (partition is null || response.ErrorCode != ErrorCode.None)
         {
             // Kafka sends an error message for an unknown topic, but not for an unknown partition of a known topic.

@@ -33,16 +33,14 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
     public ValueTask<FetchResponse> HandleAsync(RequestContext context, FetchRequest request, CancellationToken token)
     {
-        if (!IsMeaningful(request))
-            return new(new FetchResponse { ErrorCode = ErrorCode.InvalidRequest });
+        if (!IsMeaningful(request)) return new(new FetchResponse { ErrorCode = ErrorCode.InvalidRequest });
 
         FetchParameters parameters = Parameters(context, request);
         bool usesTopicIds = context.ApiVersion >= TopicIdVersion;
         FollowerConnection? follower = parameters.IsFollower ? FollowerAt(context) : null;
         follower?.OnFetch(context.NowMs);
         FetchPlan plan = sessions.Plan(request, usesTopicIds, parameters.IsFollower, context.NowMs);
-        if (plan.Error != ErrorCode.None)
-            return new(new FetchResponse { ErrorCode = plan.Error });
+        if (plan.Error != ErrorCode.None) return new(new FetchResponse { ErrorCode = plan.Error });
 
         context.IsOfFollower = parameters.IsFollower;
         if (parameters.IsFollower) context.Quota?.ExemptTime();
@@ -73,15 +71,13 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     /// <summary>Whether no size is negative and the isolation level is known.</summary>
     private static bool IsMeaningful(FetchRequest request)
     {
-        if (request.MaxBytes < 0 || request.MinBytes < 0 || request.IsolationLevel is < 0 or > ReadCommitted)
-            return false;
+        if (request.MaxBytes < 0 || request.MinBytes < 0 || request.IsolationLevel is < 0 or > ReadCommitted) return false;
 
         foreach (FetchRequest.FetchTopic topic in request.Topics)
         {
             foreach (FetchRequest.FetchPartition partition in topic.Partitions)
             {
-                if (partition.PartitionMaxBytes < 0)
-                    return false;
+                if (partition.PartitionMaxBytes < 0) return false;
             }
         }
 
@@ -108,8 +104,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         ReadLimit limit = replicaId < 0 && request.IsolationLevel == ReadCommitted ? ReadLimit.LastStableOffset
             : replicaId == ConsumerReplicaId ? ReadLimit.HighWatermark : ReadLimit.LogEnd;
         int most = Math.Min(request.MaxBytes, bytesMax);
-        if (replicaId < 0 && context.Quota is { } quota)
-            most = Math.Min(most, quota.FetchBytesMax);
+        if (replicaId < 0 && context.Quota is { } quota) most = Math.Min(most, quota.FetchBytesMax);
         bool mustLead = replicaId >= 0 || (replicaId == ConsumerReplicaId && context.ApiVersion < AnyReplicaVersion);
         long replicaEpoch = request.ReplicaState.ReplicaEpoch;
         return new(replicaId, limit, mustLead, Math.Min(request.MinBytes, most), most, context.NowMs)
@@ -140,7 +135,9 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
                 ? host.Find(key.TopicId, key.Partition, out read.Partition)
                 : host.Find(key.Topic, key.Partition, out read.Partition);
             if (read.LookupError == ErrorCode.NotLeaderOrFollower)
+            {
                 read.RemotePlacement = usesTopicIds ? host.Placement(key.TopicId, key.Partition) : host.Placement(key.Topic, key.Partition);
+            }
         }
 
         return reads;
@@ -166,14 +163,16 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     {
         bool[] isNamed = new bool[reads.Length];
         ErrorCode error = FetchSessions.Select(plan, reads, isNamed, isTrial);
-        if (error != ErrorCode.None)
-            return new FetchResponse { ErrorCode = error };
+        if (error != ErrorCode.None) return new FetchResponse { ErrorCode = error };
 
         FetchResponse response = new() { SessionId = plan.Session?.Id ?? 0 };
         HashSet<int>? leaders = null;
         response.Responses = FetchResponses.Group(reads, isNamed, context.ApiVersion, ref leaders);
         if (leaders is not null)
+        {
             response.NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(FetchResponses.Endpoint)];
+        }
+
         return response;
     }
 }

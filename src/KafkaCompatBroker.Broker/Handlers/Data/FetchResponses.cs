@@ -21,18 +21,19 @@ internal static class FetchResponses
         FetchedPartitionKey current = default;
         for (int i = 0; i < reads.Length; i++)
         {
-            if (!isNamed[i])
-                continue;
+            if (!isNamed[i]) continue;
 
             FetchedPartitionKey key = reads[i].Requested.Key;
             if (partitions.Count > 0 && (key.TopicId != current.TopicId || key.Topic != current.Topic))
+            {
                 Close(topics, partitions, current);
+            }
+
             current = key;
             partitions.Add(Partition(reads[i], version, ref leaders));
         }
 
-        if (partitions.Count > 0)
-            Close(topics, partitions, current);
+        if (partitions.Count > 0) Close(topics, partitions, current);
         return [.. topics];
     }
 
@@ -60,9 +61,11 @@ internal static class FetchResponses
             Records = read.Records,
         };
         if (read.DivergingEpoch >= 0)
+        {
             data.DivergingEpoch = new() { Epoch = read.DivergingEpoch, EndOffset = read.DivergingEndOffset };
-        if (read.PreferredReplica >= 0)
-            data.PreferredReadReplica = read.PreferredReplica;
+        }
+
+        if (read.PreferredReplica >= 0) data.PreferredReadReplica = read.PreferredReplica;
         bool hasNewLeader = read.Error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch;
         if (hasNewLeader && read.Leader >= 0 && version >= CurrentLeaderVersion)
         {

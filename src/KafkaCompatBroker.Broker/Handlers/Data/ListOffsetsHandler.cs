@@ -56,8 +56,7 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
         {
             foreach (ListOffsetsRequest.ListOffsetsPartition partition in topic.Partitions)
             {
-                if (!once.Add(new(topic.Name, partition.PartitionIndex)))
-                    twice.Add(new(topic.Name, partition.PartitionIndex));
+                if (!once.Add(new(topic.Name, partition.PartitionIndex))) twice.Add(new(topic.Name, partition.PartitionIndex));
             }
         }
 
@@ -93,19 +92,18 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
         short version, ListOffsetsRequest request, string topic, ListOffsetsRequest.ListOffsetsPartition requested, List<Search> searches)
     {
         ErrorCode error = host.Find(topic, requested.PartitionIndex, out Partition? partition);
-        if (partition is null)
-            return Refuse(requested, error);
-        if (!OffsetSearch.IsKnown(requested.Timestamp, version))
-            return Refuse(requested, ErrorCode.UnsupportedVersion);
+        if (partition is null) return Refuse(requested, error);
+        if (!OffsetSearch.IsKnown(requested.Timestamp, version)) return Refuse(requested, ErrorCode.UnsupportedVersion);
 
         ReadLimit limit = request.ReplicaId != ConsumerReplicaId
             ? ReadLimit.LogEnd
             : request.IsolationLevel == ReadCommitted ? ReadLimit.LastStableOffset : ReadLimit.HighWatermark;
         PartitionView view = partition.View(requested.CurrentLeaderEpoch, request.ReplicaId != DebuggingReplicaId, limit);
-        if (view.Error != ErrorCode.None)
-            return Refuse(requested, view.Error);
+        if (view.Error != ErrorCode.None) return Refuse(requested, view.Error);
         if (!view.IsHighWatermarkKnown && OffsetSearch.DependsOnEnd(requested.Timestamp) && limit != ReadLimit.LogEnd)
+        {
             return Refuse(requested, version >= OffsetNotAvailableVersion ? ErrorCode.OffsetNotAvailable : ErrorCode.LeaderNotAvailable);
+        }
 
         Search search = new(partition.Log, view, requested.Timestamp, version, Refuse(requested, ErrorCode.None));
         if (OffsetSearch.ReadsLog(requested.Timestamp)) searches.Add(search);

@@ -55,12 +55,10 @@ public sealed class OffsetForLeaderEpochHandler(PartitionHost host)
     {
         OffsetForLeaderEpochResponse.EpochEndOffset response = new() { Partition = requested.Partition };
         response.ErrorCode = host.Find(topic, requested.Partition, out Partition? partition);
-        if (partition is null)
-            return response;
+        if (partition is null) return response;
 
         response.ErrorCode = partition.View(requested.CurrentLeaderEpoch, mustLead: true, ReadLimit.LogEnd).Error;
-        if (response.ErrorCode != ErrorCode.None)
-            return response;
+        if (response.ErrorCode != ErrorCode.None) return response;
 
         EpochStart end = partition.Log.OffsetForEpoch(requested.LeaderEpoch);
         response.LeaderEpoch = end.Epoch;

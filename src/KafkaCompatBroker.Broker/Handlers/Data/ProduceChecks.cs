@@ -12,15 +12,13 @@ internal static class ProduceChecks
     /// </summary>
     public static ErrorCode OfRequest(ProduceRequest request)
     {
-        if (!string.IsNullOrEmpty(request.TransactionalId))
-            return ErrorCode.None;
+        if (!string.IsNullOrEmpty(request.TransactionalId)) return ErrorCode.None;
 
         foreach (ProduceRequest.TopicProduceData topic in request.TopicData)
         {
             foreach (ProduceRequest.PartitionProduceData partition in topic.PartitionData)
             {
-                if (IsTransactional(partition.Records))
-                    return ErrorCode.TransactionalIdAuthorizationFailed;
+                if (IsTransactional(partition.Records)) return ErrorCode.TransactionalIdAuthorizationFailed;
             }
         }
 

@@ -90,8 +90,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         {
             await turn.ConfigureAwait(false);
             verification ??= string.IsNullOrEmpty(request.TransactionalId) ? null : Verification(context, request);
-            if (verification is not null)
-                await verification.VerifyAsync(verifier, token).ConfigureAwait(false);
+            if (verification is not null) await verification.VerifyAsync(verifier, token).ConfigureAwait(false);
             if (SlowDisk(context, request) is { } slow)
             {
                 // If the disk is still stalled after the wait, the append fails with REQUEST_TIMED_OUT.
@@ -132,7 +131,9 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
             foreach (ProduceRequest.PartitionProduceData data in topic.PartitionData)
             {
                 if (Locate(context, topic, data, new()) is { } partition && ShapeError(context, data) == ErrorCode.None)
+                {
                     verification.Add(partition, data.Records!.Value, context.NowMs);
+                }
             }
         }
 
@@ -147,14 +148,16 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         ProduceProgress progress = new() { Verification = verification };
         foreach (ProduceRequest.TopicProduceData topic in request.TopicData)
         {
-            if (topic.PartitionData.Length > 0)
-                topics[responseCount++] = Append(context, request, topic, refused, ref progress);
+            if (topic.PartitionData.Length > 0) topics[responseCount++] = Append(context, request, topic, refused, ref progress);
         }
 
         ProduceResponse response = new() { Responses = responseCount == topics.Length ? topics : topics[..responseCount] };
         SetNodeEndpoints(context, response, progress);
         if (request.Acks == 0)
+        {
             return progress.HasError ? throw new CloseConnectionException("produce with acks=0 failed") : default;
+        }
+
         return progress.Pending is { } pending ? WaitAsync(context, pending, request.TimeoutMs, response, progress) : new(response);
     }
 
@@ -237,8 +240,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         response.ErrorCode = context.ApiVersion >= TopicIdVersion
             ? host.Find(topic.TopicId, data.Index, out Partition? partition)
             : host.Find(topic.Name, data.Index, out partition);
-        if (partition is null)
-            return null;
+        if (partition is null) return null;
 
         if (TopicName.IsInternal(partition.Name.Topic) && context.ClientId != AdministratorsClientId)
         {
@@ -275,8 +277,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         {
             response.ErrorCode = verification.Check(partition, out guard, out string? message);
             response.ErrorMessage = message;
-            if (response.ErrorCode != ErrorCode.None)
-                return;
+            if (response.ErrorCode != ErrorCode.None) return;
         }
 
         AppendOutcome outcome = partition.Append(
@@ -302,9 +303,13 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         response.BaseOffset = outcome.BaseOffset;
         response.LogAppendTimeMs = outcome.LogAppendTimeMs;
         if (request.Acks == -1 && view.HighWatermark <= outcome.LastOffset)
+        {
             (progress.Pending ??= new(timers)).Add(partition, view.LeaderEpoch, outcome.LastOffset + 1, response);
+        }
         else if (request.Acks == 1 && view.Sync is { } sync)
+        {
             (progress.Pending ??= new(timers)).Add(sync, response);
+        }
     }
 
     private static void Explain(
@@ -322,14 +327,15 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         }
 
         if (outcome.Error == ErrorCode.NotLeaderOrFollower)
+        {
             SetCurrentLeader(version, response, view.Leader, view.LeaderEpoch, ref progress);
+        }
     }
 
     private static void SetCurrentLeader(
         short version, ProduceResponse.PartitionProduceResponse response, int leader, int leaderEpoch, ref ProduceProgress progress)
     {
-        if (leader < 0 || version < CurrentLeaderVersion)
-            return;
+        if (leader < 0 || version < CurrentLeaderVersion) return;
 
         response.CurrentLeader = new() { LeaderId = leader, LeaderEpoch = leaderEpoch };
         (progress.Leaders ??= []).Add(leader);

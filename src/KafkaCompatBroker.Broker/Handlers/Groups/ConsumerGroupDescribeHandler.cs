@@ -37,7 +37,10 @@ public sealed class ConsumerGroupDescribeHandler(CoordinatorRuntime<GroupShard> 
             (shard, step, id, reply) => shard.ConsumerGroupDescribe(step, client, id, reply),
             static (id, error) => new() { GroupId = id, ErrorCode = error });
         foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
+        {
             group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;
+        }
+
         return new() { Groups = described };
     }
 }

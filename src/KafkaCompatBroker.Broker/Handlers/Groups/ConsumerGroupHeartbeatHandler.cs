@@ -26,8 +26,7 @@ public sealed class ConsumerGroupHeartbeatHandler(CoordinatorRuntime<GroupShard>
     public async ValueTask<ConsumerGroupHeartbeatResponse> HandleAsync(
         RequestContext context, ConsumerGroupHeartbeatRequest request, CancellationToken token)
     {
-        if (!ConsumerGroupProtocol.IsOn(cluster))
-            return new() { ErrorCode = ErrorCode.UnsupportedVersion };
+        if (!ConsumerGroupProtocol.IsOn(cluster)) return new() { ErrorCode = ErrorCode.UnsupportedVersion };
 
         GroupClient client = context.Client();
         ShardResult<ConsumerGroupHeartbeatResponse> response = await groups.ExecuteAsync<ConsumerGroupHeartbeatResponse>(

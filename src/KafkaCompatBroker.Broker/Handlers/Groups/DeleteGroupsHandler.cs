@@ -46,8 +46,7 @@ public sealed class DeleteGroupsHandler(CoordinatorRuntime<GroupShard> groups, S
     private async Task<DeletableGroupResult> DeleteAsync(GroupClient client, string groupId)
     {
         ErrorCode error = await DeleteShareStateAsync(groupId).ConfigureAwait(false);
-        if (error != ErrorCode.None)
-            return new() { GroupId = groupId, ErrorCode = error };
+        if (error != ErrorCode.None) return new() { GroupId = groupId, ErrorCode = error };
 
         ShardResult<DeletableGroupResult> response = await groups.ExecuteAsync<DeletableGroupResult>(
             groupId, (shard, step, reply) => shard.DeleteGroups(step, client, groupId, reply)).ConfigureAwait(false);
@@ -58,8 +57,7 @@ public sealed class DeleteGroupsHandler(CoordinatorRuntime<GroupShard> groups, S
     {
         ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
             groupId, (shard, step, reply) => shard.BeginShareDeletion(step, groupId, reply)).ConfigureAwait(false);
-        if (response.Response is not { Error: ErrorCode.None } state)
-            return response.Response?.Error ?? response.Error;
+        if (response.Response is not { Error: ErrorCode.None } state) return response.Response?.Error ?? response.Error;
 
         ShareStateResult[] deleted = await Task.WhenAll(
             state.Partitions.Select(partition => shares.DeleteAsync(new(groupId, partition.Topic, partition.Partition))))

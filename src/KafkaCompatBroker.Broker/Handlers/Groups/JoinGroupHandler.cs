@@ -26,12 +26,14 @@ public sealed class JoinGroupHandler(CoordinatorRuntime<GroupShard> groups) : IR
 
     public async ValueTask<JoinGroupResponse> HandleAsync(RequestContext context, JoinGroupRequest request, CancellationToken token)
     {
-        if (context.ApiVersion < FirstVersionWithRebalanceTimeout)
-            request.RebalanceTimeoutMs = request.SessionTimeoutMs;
+        if (context.ApiVersion < FirstVersionWithRebalanceTimeout) request.RebalanceTimeoutMs = request.SessionTimeoutMs;
 
         // The metadata is copied, because the group keeps it while the frame returns to its pool.
         foreach (JoinGroupRequest.JoinGroupRequestProtocol protocol in request.Protocols)
+        {
             protocol.Metadata = protocol.Metadata.ToArray();
+        }
+
         GroupClient client = context.Client();
         ShardResult<JoinGroupResponse> response = await groups.ExecuteAsync<JoinGroupResponse>(
             request.GroupId, (shard, step, reply) => shard.JoinGroup(step, client, request, reply));

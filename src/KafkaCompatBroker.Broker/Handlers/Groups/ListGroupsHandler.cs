@@ -29,8 +29,7 @@ public sealed class ListGroupsHandler(CoordinatorRuntime<GroupShard> groups) : I
             ErrorCode error = response.Response?.ErrorCode ?? response.Error;
 
             // A shard that moved away meanwhile is listed by its new coordinator.
-            if (error is not (ErrorCode.None or ErrorCode.NotCoordinator))
-                return new() { ErrorCode = error };
+            if (error is not (ErrorCode.None or ErrorCode.NotCoordinator)) return new() { ErrorCode = error };
         }
 
         return new() { Groups = [.. results.SelectMany(static response => response.Response?.Groups ?? [])] };

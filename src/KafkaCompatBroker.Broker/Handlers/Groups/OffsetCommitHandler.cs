@@ -44,8 +44,7 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
     {
         bool isById = context.ApiVersion >= FirstVersionWithTopicIds;
         List<OffsetCommitResponseTopic> topics = TakeMissing(request, cluster.Image, isById);
-        if (request.Topics.Length == 0 && topics.Count > 0)
-            return new() { Topics = [.. topics] };
+        if (request.Topics.Length == 0 && topics.Count > 0) return new() { Topics = [.. topics] };
 
         GroupClient client = context.Client();
         ShardResult<OffsetCommitResponse> response = await groups.ExecuteAsync<OffsetCommitResponse>(
@@ -53,9 +52,13 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
         foreach (OffsetCommitResponseTopic topic in response.Response?.Topics ?? Refuse(request, response.Error))
         {
             if (topics.Find(known => known.Name == topic.Name && known.TopicId == topic.TopicId) is { } partly)
+            {
                 partly.Partitions = [.. partly.Partitions, .. topic.Partitions];
+            }
             else
+            {
                 topics.Add(topic);
+            }
         }
 
         return new() { Topics = [.. topics] };
@@ -73,9 +76,11 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
             OffsetCommitRequest.OffsetCommitRequestPartition[] found =
                 [.. topic.Partitions.Where(partition => known?.Partition(partition.PartitionIndex) is not null)];
             if (found.Length < topic.Partitions.Length || known is null)
+            {
                 missing.Add(ErrorResult(topic, topic.Partitions.Except(found), error, isById));
-            if (found.Length == 0)
-                continue;
+            }
+
+            if (found.Length == 0) continue;
 
             topic.Name = known!.Name;
             topic.Partitions = found;

@@ -22,7 +22,10 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
     public AuthorizationResult<OffsetDeleteResponse> Authorize(RequestContext context, OffsetDeleteRequest request)
     {
         if (!context.MayGroup(AclOperation.Delete, request.GroupId))
+        {
             return new OffsetDeleteResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
+        }
+
         (request.Topics, OffsetDeleteRequest.OffsetDeleteRequestTopic[] refused) = Split(
             request.Topics, topic => context.MayTopic(AclOperation.Read, topic.Name));
         if (refused.Length == 0) return default;
@@ -45,22 +48,27 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
 
     public async ValueTask<OffsetDeleteResponse> HandleAsync(RequestContext context, OffsetDeleteRequest request, CancellationToken token)
     {
-        if (request.GroupId.Length == 0)
-            return new() { ErrorCode = ErrorCode.InvalidGroupId };
+        if (request.GroupId.Length == 0) return new() { ErrorCode = ErrorCode.InvalidGroupId };
 
         List<OffsetDeleteResponseTopic> topics = TakeMissing(request, cluster.Image);
         GroupClient client = context.Client();
         ShardResult<OffsetDeleteResponse> answer = await groups.ExecuteAsync<OffsetDeleteResponse>(
             request.GroupId, (shard, step, reply) => shard.OffsetDelete(step, client, request, reply));
         if (answer.Response is not { ErrorCode: ErrorCode.None } response)
+        {
             return answer.Response ?? new() { ErrorCode = answer.Error };
+        }
 
         foreach (OffsetDeleteResponseTopic topic in response.Topics)
         {
             if (topics.Find(known => known.Name == topic.Name) is { } partly)
+            {
                 partly.Partitions = [.. partly.Partitions, .. topic.Partitions];
+            }
             else
+            {
                 topics.Add(topic);
+            }
         }
 
         return new() { Topics = [.. topics] };
@@ -77,9 +85,11 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
             OffsetDeleteRequest.OffsetDeleteRequestPartition[] found =
                 [.. topic.Partitions.Where(partition => known?.Partition(partition.PartitionIndex) is not null)];
             if (found.Length < topic.Partitions.Length || known is null)
+            {
                 missing.Add(ErrorResult(topic.Name, topic.Partitions.Except(found)));
-            if (found.Length == 0)
-                continue;
+            }
+
+            if (found.Length == 0) continue;
 
             topic.Partitions = found;
             existing.Add(topic);

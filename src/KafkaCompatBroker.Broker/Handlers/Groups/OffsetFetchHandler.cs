@@ -33,7 +33,9 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
     public async ValueTask<OffsetFetchResponse> HandleAsync(RequestContext context, OffsetFetchRequest request, CancellationToken token)
     {
         if (context.ApiVersion >= FirstVersionWithManyGroups)
+        {
             return new() { Groups = await Task.WhenAll(request.Groups.Select(group => FetchAsync(context, group, request.RequireStable))) };
+        }
 
         OffsetFetchRequest.OffsetFetchRequestGroup only = new()
         {
@@ -45,7 +47,9 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
         };
         OffsetFetchResponseGroup response = await FetchAsync(context, only, request.RequireStable);
         if (context.ApiVersion < FirstVersionWithError && response.ErrorCode != ErrorCode.None)
+        {
             return new() { Topics = [.. (only.Topics ?? []).Select(topic => ForOneGroup(Refuse(topic, response.ErrorCode)))] };
+        }
 
         return new() { ErrorCode = response.ErrorCode, Topics = [.. response.Topics.Select(ForOneGroup)] };
     }
@@ -62,10 +66,11 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
             ? await groups.ExecuteAsync<OffsetFetchResponseGroup>(request.GroupId, Fetch)
             : await groups.ReadAsync<OffsetFetchResponseGroup>(request.GroupId, Fetch);
         if (answer.Response is not { ErrorCode: ErrorCode.None } response)
+        {
             return answer.Response ?? new() { GroupId = request.GroupId, ErrorCode = ErrorOf(answer.Error) };
+        }
 
-        if (isById)
-            response.Topics = [.. WithIds(response.Topics, cluster.Image), .. unknown];
+        if (isById) response.Topics = [.. WithIds(response.Topics, cluster.Image), .. unknown];
         return response;
     }
 
@@ -76,8 +81,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
     private static List<OffsetFetchResponseTopics> TakeUnknown(OffsetFetchRequest.OffsetFetchRequestGroup request, MetadataImage image)
     {
         List<OffsetFetchResponseTopics> unknown = [];
-        if (request.Topics is null)
-            return unknown;
+        if (request.Topics is null) return unknown;
 
         List<OffsetFetchRequest.OffsetFetchRequestTopics> known = new(request.Topics.Length);
         foreach (OffsetFetchRequest.OffsetFetchRequestTopics topic in request.Topics)
@@ -101,10 +105,8 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
     {
         foreach (OffsetFetchResponseTopics topic in topics)
         {
-            if (topic.TopicId == default && image.Topic(topic.Name) is { } known)
-                topic.TopicId = known.Id;
-            if (topic.TopicId != default)
-                yield return topic;
+            if (topic.TopicId == default && image.Topic(topic.Name) is { } known) topic.TopicId = known.Id;
+            if (topic.TopicId != default) yield return topic;
         }
     }
 
@@ -182,7 +184,10 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
         {
             // The handler returns the groups in request order.
             for (int at = 0; at < response.Groups.Length; at++)
+            {
                 if (response.Groups[at].ErrorCode == ErrorCode.None) completions[at](response.Groups[at]);
+            }
+
             response.Groups =
             [
                 .. response.Groups,

@@ -28,7 +28,10 @@ public sealed class SyncGroupHandler(CoordinatorRuntime<GroupShard> groups) : IR
     {
         // The assignments are copied, because the group keeps them while the frame returns to its pool.
         foreach (SyncGroupRequest.SyncGroupRequestAssignment assignment in request.Assignments)
+        {
             assignment.Assignment = assignment.Assignment.ToArray();
+        }
+
         GroupClient client = context.Client();
         ShardResult<SyncGroupResponse> response = await groups.ExecuteAsync<SyncGroupResponse>(
             request.GroupId, (shard, step, reply) => shard.SyncGroup(step, client, request, reply));

@@ -41,7 +41,10 @@ public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster
 
         BeginQuorumEpochResponse response = ElectionMessages.ToWire(answer);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
+        {
             response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+        }
+
         return response;
     }
 }

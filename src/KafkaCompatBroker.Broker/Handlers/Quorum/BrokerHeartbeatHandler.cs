@@ -26,7 +26,9 @@ public sealed class BrokerHeartbeatHandler(IActiveController controller, BrokerW
     {
         BrokerHeartbeatResponse response = await controller.HeartbeatAsync(request, token).ConfigureAwait(false);
         if (response.ErrorCode == ErrorCode.None && context.RemoteAddress is IPEndPoint from)
+        {
             watch.OnHeartbeat(request.BrokerId, from.Address, context.Session.Closed);
+        }
 
         return response;
     }

@@ -33,7 +33,10 @@ public sealed class EndQuorumEpochHandler(MetadataLog log, ClusterView cluster, 
         if (answer is null) return new() { ErrorCode = error };
         EndQuorumEpochResponse response = ElectionMessages.ToWire(answer);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
+        {
             response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+        }
+
         return response;
     }
 }

@@ -39,11 +39,17 @@ public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controll
         try
         {
             if (!TryReadPrincipal(context, request, out Principal principal))
+            {
                 return new EnvelopeResponse { ErrorCode = ErrorCode.PrincipalDeserializationFailure };
+            }
+
             (HandlerEntry? entry, RequestContext inner, ReadOnlyMemory<byte> body) = Open(context, request, principal);
             if (!Forwardable.Contains(inner.ApiKey)) return new EnvelopeResponse { ErrorCode = ErrorCode.InvalidRequest };
             if (entry is null || !entry.Versions.Contains(inner.ApiVersion))
+            {
                 return new EnvelopeResponse { ErrorCode = ErrorCode.UnsupportedVersion };
+            }
+
             if (!controller.IsActive) return new EnvelopeResponse { ErrorCode = ErrorCode.NotController };
             ValueTask<IMessage?> call = entry.CallAsync(inner, body);
             if (!call.IsCompleted) inner.Quota?.Pause();

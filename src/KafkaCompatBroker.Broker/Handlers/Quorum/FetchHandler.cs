@@ -35,7 +35,10 @@ public sealed class FetchHandler(MetadataLog log, ClusterView cluster, QuorumEnd
         if (answer is null) return new() { ErrorCode = error };
         FetchResponse response = FetchMessages.ToWire(answer, log.StartOffset);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
+        {
             response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+        }
+
         return response;
     }
 }

@@ -34,7 +34,10 @@ public sealed class FetchSnapshotHandler(MetadataLog log, ClusterView cluster, Q
         if (answer is null) return new() { ErrorCode = error };
         FetchSnapshotResponse response = SnapshotMessages.ToWire(answer);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
+        {
             response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+        }
+
         return response;
     }
 }

@@ -32,7 +32,10 @@ public sealed class VoteHandler(MetadataLog log, ClusterView cluster, QuorumEndp
         if (answer is null) return new() { ErrorCode = error };
         VoteResponse response = ElectionMessages.ToWire(answer);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
+        {
             response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+        }
+
         return response;
     }
 }

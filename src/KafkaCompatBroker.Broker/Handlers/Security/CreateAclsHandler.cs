@@ -21,7 +21,9 @@ public sealed class CreateAclsHandler(ControllerShell controller) : IRequestHand
         foreach (CreateAclsRequest.AclCreation entry in request.Creations)
         {
             if (entry.ResourceType == 0 || entry.ResourcePatternType == 0 || entry.Operation == 0 || entry.PermissionType == 0)
+            {
                 throw new CloseConnectionException("CreateAcls with an unknown kind in an entry");
+            }
         }
 
         return context.Authorizer.IsOn

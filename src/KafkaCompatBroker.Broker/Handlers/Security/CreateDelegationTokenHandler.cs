@@ -34,7 +34,10 @@ public sealed class CreateDelegationTokenHandler(ControllerShell controller)
         }
 
         if (request.Renewers.Any(static renewer => renewer.PrincipalType != Principal.UserType))
+        {
             return Refuse(context, ErrorCode.InvalidPrincipalType, owner);
+        }
+
         string requester = context.Principal.Text;
         CreateDelegationTokenResponse response = await controller.ExecuteAsync(
             (active, nowMs) => active.CreateDelegationToken(request, owner.Text, requester, nowMs), token).ConfigureAwait(false);

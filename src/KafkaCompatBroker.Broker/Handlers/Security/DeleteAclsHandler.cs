@@ -20,7 +20,9 @@ public sealed class DeleteAclsHandler(ControllerShell controller) : IRequestHand
         foreach (DeleteAclsRequest.DeleteAclsFilter filter in request.Filters)
         {
             if (filter.ResourceTypeFilter == 0 || filter.PatternTypeFilter == 0 || filter.Operation == 0 || filter.PermissionType == 0)
+            {
                 throw new CloseConnectionException("DeleteAcls with an unknown kind in a filter");
+            }
         }
 
         return context.Authorizer.IsOn

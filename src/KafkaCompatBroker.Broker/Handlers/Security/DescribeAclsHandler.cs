@@ -22,7 +22,10 @@ public sealed class DescribeAclsHandler(ClusterView cluster) : IRequestHandler<D
     public ValueTask<DescribeAclsResponse> HandleAsync(RequestContext context, DescribeAclsRequest request, CancellationToken token)
     {
         if (request.ResourceTypeFilter == 0 || request.PatternTypeFilter == 0 || request.Operation == 0 || request.PermissionType == 0)
+        {
             throw new CloseConnectionException("DescribeAcls with an unknown kind in its filter");
+        }
+
         if (!context.Authorizer.IsOn)
         {
             return ValueTask.FromResult(new DescribeAclsResponse

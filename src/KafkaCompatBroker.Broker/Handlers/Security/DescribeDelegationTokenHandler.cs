@@ -24,7 +24,10 @@ public sealed class DescribeDelegationTokenHandler(ClusterView cluster, TokenSec
         RequestContext context, DescribeDelegationTokenRequest request, CancellationToken token)
     {
         if (!TokenRequests.IsAllowed(context))
+        {
             return new(new DescribeDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed });
+        }
+
         if (secret is null) return new(new DescribeDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenAuthDisabled });
         string[]? owners = request.Owners is { } named ? [.. named.Select(static owner => $"{owner.PrincipalType}:{owner.PrincipalName}")]
             : null;

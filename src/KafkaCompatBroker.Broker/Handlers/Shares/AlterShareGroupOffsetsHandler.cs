@@ -27,7 +27,10 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
     public AuthorizationResult<AlterShareGroupOffsetsResponse> Authorize(RequestContext context, AlterShareGroupOffsetsRequest request)
     {
         if (!context.MayGroup(AclOperation.Read, request.GroupId))
+        {
             return new AlterShareGroupOffsetsResponse { ErrorCode = GroupRefused, ErrorMessage = GroupRefused.Text() };
+        }
+
         (request.Topics, AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic[] refused) = Split(
             request.Topics, topic => context.MayTopic(AclOperation.Read, topic.TopicName));
         if (refused.Length == 0) return default;
@@ -53,7 +56,9 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
         RequestContext context, AlterShareGroupOffsetsRequest request, CancellationToken token)
     {
         if (ShareGroupProtocol.Check(cluster, request.GroupId) is var invalid && invalid != ErrorCode.None)
+        {
             return new() { ErrorCode = invalid, ErrorMessage = invalid.Text() };
+        }
 
         MetadataImage image = cluster.Image;
         Dictionary<(Uuid Topic, int Partition), long> startOffsets = [];
@@ -62,7 +67,9 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
             foreach (AlterShareGroupOffsetsRequestPartition partition in topic.Partitions)
             {
                 if (image.Topic(topic.TopicName) is { } known && known.Partition(partition.PartitionIndex) is not null)
+                {
                     startOffsets[(known.Id, partition.PartitionIndex)] = partition.StartOffset;
+                }
             }
         }
 
@@ -70,7 +77,9 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
             request.GroupId, (shard, step, reply) => shard.BeginShareAlteration(step, request.GroupId, [.. startOffsets.Keys], reply))
                 .ConfigureAwait(false);
         if (response.Response is not { Error: ErrorCode.None } begun)
+        {
             return new() { ErrorCode = response.RefusedWith(), ErrorMessage = response.Message() };
+        }
 
         Dictionary<(Uuid Topic, int Partition), ErrorCode> altered = await AlterAsync(request.GroupId, begun.StateEpoch, startOffsets)
             .ConfigureAwait(false);

@@ -27,7 +27,10 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
     public AuthorizationResult<DeleteShareGroupOffsetsResponse> Authorize(RequestContext context, DeleteShareGroupOffsetsRequest request)
     {
         if (!context.MayGroup(AclOperation.Delete, request.GroupId))
+        {
             return new DeleteShareGroupOffsetsResponse { ErrorCode = GroupRefused, ErrorMessage = GroupRefused.Text() };
+        }
+
         (request.Topics, DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic[] refused) = Split(
             request.Topics, topic => context.MayTopic(AclOperation.Read, topic.TopicName));
         if (refused.Length == 0) return default;
@@ -47,7 +50,9 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
         RequestContext context, DeleteShareGroupOffsetsRequest request, CancellationToken token)
     {
         if (ShareGroupProtocol.Check(cluster, request.GroupId) is var invalid && invalid != ErrorCode.None)
+        {
             return new() { ErrorCode = invalid, ErrorMessage = invalid.Text() };
+        }
 
         TopicImage[] topics = [.. request.Topics.Select(topic => cluster.Image.Topic(topic.TopicName)).OfType<TopicImage>()];
         ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
@@ -55,7 +60,9 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
                 shard.BeginShareOffsetDeletion(step, request.GroupId, [.. topics.Select(static topic => topic.Id)], reply))
                     .ConfigureAwait(false);
         if (response.Response is not { Error: ErrorCode.None } begun)
+        {
             return new() { ErrorCode = response.RefusedWith(), ErrorMessage = response.Message() };
+        }
 
         Dictionary<Uuid, ErrorCode> deleted = await DeleteAsync(request.GroupId, begun.Partitions).ConfigureAwait(false);
         return new()

@@ -40,7 +40,9 @@ public sealed class DescribeShareGroupOffsetsHandler(
         {
             hidden[at] = [];
             if (requested[at].Topics is { } topics)
+            {
                 (requested[at].Topics, hidden[at]) = Split(topics, topic => context.MayTopic(AclOperation.Describe, topic.TopicName));
+            }
         }
 
         return new Action<DescribeShareGroupOffsetsResponse>(response =>
@@ -76,13 +78,11 @@ public sealed class DescribeShareGroupOffsetsHandler(
     private async Task<DescribeShareGroupOffsetsResponseGroup> DescribeAsync(
         DescribeShareGroupOffsetsRequestGroup requested, bool includesLag)
     {
-        if (!ShareGroupProtocol.IsOn(cluster))
-            return Refuse(requested.GroupId, ErrorCode.UnsupportedVersion);
+        if (!ShareGroupProtocol.IsOn(cluster)) return Refuse(requested.GroupId, ErrorCode.UnsupportedVersion);
 
         ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
             requested.GroupId, (shard, step, reply) => shard.SharePartitions(step, requested.GroupId, reply)).ConfigureAwait(false);
-        if (response.Response is not { } initialized)
-            return Refuse(requested.GroupId, response.Error);
+        if (response.Response is not { } initialized) return Refuse(requested.GroupId, response.Error);
 
         MetadataImage image = cluster.Image;
         IEnumerable<(string Name, Uuid Id, IEnumerable<int> Partitions)> topics = requested.Topics is { } named

@@ -27,8 +27,7 @@ public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHos
     public AuthorizationResult<ShareAcknowledgeResponse> Authorize(RequestContext context, ShareAcknowledgeRequest request)
     {
         if (request.GroupId is not { } group) return default;
-        if (!context.MayGroup(AclOperation.Read, group))
-            return new ShareAcknowledgeResponse { ErrorCode = GroupRefused };
+        if (!context.MayGroup(AclOperation.Read, group)) return new ShareAcknowledgeResponse { ErrorCode = GroupRefused };
         (request.Topics, ShareAcknowledgeRequest.AcknowledgeTopic[] refused) = Split(
             request.Topics, topic => context.MayRead(topic.TopicId));
         if (refused.Length == 0) return default;

@@ -35,7 +35,10 @@ public sealed class ShareGroupDescribeHandler(CoordinatorRuntime<GroupShard> gro
             static (shard, step, id, reply) => shard.ShareGroupDescribe(step, id, reply),
             static (id, error) => new() { GroupId = id, ErrorCode = error });
         foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
+        {
             group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;
+        }
+
         return new() { Groups = described };
     }
 }

@@ -26,11 +26,9 @@ public sealed class ShareGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> gr
     public async ValueTask<ShareGroupHeartbeatResponse> HandleAsync(
         RequestContext context, ShareGroupHeartbeatRequest request, CancellationToken token)
     {
-        if (!ShareGroupProtocol.IsOn(cluster))
-            return new() { ErrorCode = ErrorCode.UnsupportedVersion };
+        if (!ShareGroupProtocol.IsOn(cluster)) return new() { ErrorCode = ErrorCode.UnsupportedVersion };
 
-        if (request.MemberId.Length > ShareMembers.MemberIdLengthMax)
-            return new() { ErrorCode = ErrorCode.InvalidRequest };
+        if (request.MemberId.Length > ShareMembers.MemberIdLengthMax) return new() { ErrorCode = ErrorCode.InvalidRequest };
         GroupClient client = context.Client();
         ShardResult<ShareGroupHeartbeatResponse> response = await groups.ExecuteAsync<ShareGroupHeartbeatResponse>(
             request.GroupId, (shard, step, reply) => shard.ShareGroupHeartbeat(step, client, request, reply));

@@ -37,7 +37,10 @@ public sealed class StreamsGroupDescribeHandler(CoordinatorRuntime<GroupShard> g
             (shard, step, id, reply) => shard.StreamsGroupDescribe(step, id, reply, request.IncludeTopologyDescription),
             static (id, error) => new() { GroupId = id, ErrorCode = error });
         foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
+        {
             group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;
+        }
+
         return new() { Groups = described };
     }
 }

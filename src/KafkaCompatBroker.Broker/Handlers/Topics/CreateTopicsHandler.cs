@@ -23,7 +23,10 @@ public sealed class CreateTopicsHandler(ControllerShell controller) : IRequestHa
     {
         CreateTopicsRequest.CreatableTopic[] refused = [];
         if (!context.MayQuietly(AclOperation.Create, AclResourceType.Cluster))
+        {
             (request.Topics, refused) = Split(request.Topics, topic => context.MayTopic(AclOperation.Create, topic.Name));
+        }
+
         HashSet<string> invalid = [TopicName.ClusterMetadata, .. Duplicates(refused.Select(static topic => topic.Name))];
         return new Action<CreateTopicsResponse>(response =>
         {

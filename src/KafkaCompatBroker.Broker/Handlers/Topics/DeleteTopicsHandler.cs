@@ -51,7 +51,9 @@ public sealed class DeleteTopicsHandler(ControllerShell controller, ClusterView 
         if (context.ApiVersion < FirstVersionWithDeletionDisabled)
         {
             foreach (DeleteTopicsResponse.DeletableTopicResult result in response.Responses)
+            {
                 if (result.ErrorCode == ErrorCode.TopicDeletionDisabled) result.ErrorCode = ErrorCode.InvalidRequest;
+            }
         }
 
         return response;

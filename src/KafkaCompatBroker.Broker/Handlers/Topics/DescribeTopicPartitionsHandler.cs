@@ -32,7 +32,10 @@ public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
         if (request.Cursor is { } cursor)
         {
             if (cursor.PartitionIndex < 0 || (!isAll && !names.Contains(cursor.TopicName, StringComparer.Ordinal)))
+            {
                 return new(new DescribeTopicPartitionsResponse { Topics = [.. Refuse(names, ErrorCode.InvalidRequest)] });
+            }
+
             names = [.. names.SkipWhile(name => string.CompareOrdinal(name, cursor.TopicName) < 0)];
         }
 
@@ -42,7 +45,10 @@ public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
         DescribeTopicPartitionsResponse response =
             Describe(image, context.ListenerName, names, first, Math.Max(1, Math.Min(request.ResponsePartitionLimit, most)));
         foreach (DescribeTopicPartitionsResponseTopic topic in response.Topics)
+        {
             topic.TopicAuthorizedOperations = context.OperationsOnTopic(topic.Name!);
+        }
+
         if (!isAll) response.Topics = [.. response.Topics, .. Refuse(hidden, ErrorCode.TopicAuthorizationFailed)];
         return new(response);
     }

@@ -73,7 +73,10 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
     {
         short version = context.ApiVersion;
         if (IsEverything(request, version))
+        {
             return ValueTask.FromResult(BuildResponse(context, request, cluster.Image, cluster.Image.TopicsByName.Values, []));
+        }
+
         MetadataRequest.MetadataRequestTopic[] topics = request.Topics!;
         if (HasUnusableIds(topics, version)) return ValueTask.FromResult(Refuse(topics));
         string[] unknown = UnknownNames(topics);
@@ -254,10 +257,14 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
         foreach (MetadataResponseTopic topic in response.Topics)
         {
             if (topic.TopicAuthorizedOperations != AuthorizedOperations.Omitted)
+            {
                 topic.TopicAuthorizedOperations = context.OperationsOnTopic(topic.Name!);
+            }
         }
 
         if (response.ClusterAuthorizedOperations != AuthorizedOperations.Omitted)
+        {
             response.ClusterAuthorizedOperations = context.OperationsOnCluster();
+        }
     }
 }

@@ -19,7 +19,10 @@ internal static class PartitionHealth
     {
         int offline = 0;
         for (int at = 0; at < partition.Replicas.Length; at++)
+        {
             if (IsOffline(image, partition, at, listener)) offline++;
+        }
+
         if (offline == 0) return [];
         return [.. partition.Replicas.Where((_, at) => IsOffline(image, partition, at, listener))];
     }

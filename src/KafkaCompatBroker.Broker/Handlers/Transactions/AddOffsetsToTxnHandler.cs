@@ -21,7 +21,10 @@ public sealed class AddOffsetsToTxnHandler(TransactionCoordinator coordinator, C
     public AuthorizationResult<AddOffsetsToTxnResponse> Authorize(RequestContext context, AddOffsetsToTxnRequest request)
     {
         if (!context.MayTransact(AclOperation.Write, request.TransactionalId))
+        {
             return new AddOffsetsToTxnResponse { ErrorCode = ErrorCode.TransactionalIdAuthorizationFailed };
+        }
+
         return context.MayGroup(AclOperation.Read, request.GroupId)
             ? default : new AddOffsetsToTxnResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed };
     }

@@ -34,7 +34,10 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
 
         AddPartitionsToTxnRequest.AddPartitionsToTxnTopic[] topics = request.V3AndBelowTopics;
         if (!context.MayTransact(AclOperation.Write, request.V3AndBelowTransactionalId))
+        {
             return ErrorResponse(topics, static (_, _) => ErrorCode.TransactionalIdAuthorizationFailed);
+        }
+
         HashSet<string> refused = [.. topics.Select(static topic => topic.Name).Distinct(StringComparer.Ordinal)
             .Where(name => TopicName.IsInternal(name) || !context.MayTopic(AclOperation.Write, name))];
         return refused.Count == 0 ? default : ErrorResponse(topics, (name, index) =>
@@ -57,8 +60,7 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
             };
         }
 
-        if (request.Transactions.Length == 0)
-            return new AddPartitionsToTxnResponse { ErrorCode = ErrorCode.InvalidRequest };
+        if (request.Transactions.Length == 0) return new AddPartitionsToTxnResponse { ErrorCode = ErrorCode.InvalidRequest };
 
         return new AddPartitionsToTxnResponse
         {

@@ -21,7 +21,10 @@ public sealed class DescribeTransactionsHandler(TransactionCoordinator coordinat
         return new Action<DescribeTransactionsResponse>(response =>
         {
             foreach (DescribeTransactionsResponse.TransactionStateData state in response.TransactionStates)
+            {
                 state.Topics = [.. state.Topics.Where(topic => context.MayTopic(AclOperation.Describe, topic.Topic))];
+            }
+
             response.TransactionStates =
             [
                 .. response.TransactionStates,

@@ -39,7 +39,10 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
             : !context.MayGroup(AclOperation.Read, request.GroupId) ? ErrorCode.GroupAuthorizationFailed
             : ErrorCode.None;
         if (whole != ErrorCode.None)
+        {
             return new TxnOffsetCommitResponse { Topics = [.. request.Topics.Select(topic => Refuse(topic, whole))] };
+        }
+
         bool isById = context.ApiVersion >= CommitsInTransactionByIdVersion;
         (request.Topics, TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic[] refusals) = Split(
             request.Topics, topic => context.TopicRefusal(AclOperation.Read, context.TopicName(isById, topic.TopicId, topic.Name)), Refuse);
@@ -94,12 +97,10 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
     {
         TopicImage? known = isById ? host.Image.Topic(topic.TopicId) : host.Image.Topic(topic.Name);
         ErrorCode error = isById && known is null ? ErrorCode.UnknownTopicId : ErrorCode.UnknownTopicOrPartition;
-        if (known is not null)
-            topic.Name = known.Name;
+        if (known is not null) topic.Name = known.Name;
         foreach (TxnOffsetCommitRequestPartition partition in topic.Partitions)
         {
-            if (known?.Partition(partition.PartitionIndex) is null)
-                errors[(topic, partition.PartitionIndex)] = error;
+            if (known?.Partition(partition.PartitionIndex) is null) errors[(topic, partition.PartitionIndex)] = error;
         }
 
         return new TxnOffsetCommitRequestTopic
@@ -113,8 +114,7 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
     private async Task<(ErrorCode Error, TxnOffsetCommitResponse? Response)> CommitAsync(
         RequestContext context, TxnOffsetCommitRequest request, CancellationToken token)
     {
-        if (request.GroupId.Length == 0)
-            return (ErrorCode.InvalidGroupId, null);
+        if (request.GroupId.Length == 0) return (ErrorCode.InvalidGroupId, null);
         if (groups.PartitionOf(request.GroupId) is not { } index
             || host.Find(TopicName.GroupMetadata, index, out Partition? partition) != ErrorCode.None || partition is null)
         {
@@ -136,7 +136,9 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
             ErrorCode error = support.Translate(
                 (await verifier.VerifyAsync(claim, [partition.Name], support, token).ConfigureAwait(false))[0]);
             if (error != ErrorCode.None)
+            {
                 return (TransactionSupports.IsRetriable(error) ? ErrorCode.CoordinatorLoadInProgress : error, null);
+            }
         }
 
         GroupClient client = context.Client();
@@ -148,9 +150,13 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
             // append.
             isVerified = partition.Log.Producers.IsVerified(request.ProducerId, request.ProducerEpoch, guard);
             if (isVerified)
+            {
                 shard.TxnOffsetCommit(step, client, request, reply);
+            }
             else
+            {
                 step.Respond(reply, new TxnOffsetCommitResponse());
+            }
         }).ConfigureAwait(false);
         return isVerified ? (response.Error, response.Response) : (ErrorCode.InvalidTxnState, null);
     }

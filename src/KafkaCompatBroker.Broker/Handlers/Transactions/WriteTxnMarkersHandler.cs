@@ -21,7 +21,10 @@ public sealed class WriteTxnMarkersHandler(MarkerWriter writer) : IRequestHandle
     public AuthorizationResult<WriteTxnMarkersResponse> Authorize(RequestContext context, WriteTxnMarkersRequest request)
     {
         if (context.MayQuietly(AclOperation.Alter, AclResourceType.Cluster) || context.MayCluster(AclOperation.ClusterAction))
+        {
             return default;
+        }
+
         return new WriteTxnMarkersResponse
         {
             Markers = [.. request.Markers.Select(static marker => new WriteTxnMarkersResponse.WritableTxnMarkerResult

@@ -61,8 +61,7 @@ internal sealed class DirectoryAssignments(
     private List<TopicIdPartition> Misplaced(MetadataImage before, MetadataImage image, IEnumerable<Uuid> topics)
     {
         List<TopicIdPartition> misplaced = [];
-        if (!RecordVersions.KeepsDirectories(image.MetadataVersion))
-            return misplaced;
+        if (!RecordVersions.KeepsDirectories(image.MetadataVersion)) return misplaced;
 
         foreach (TopicImage topic in topics.Select(image.Topic).OfType<TopicImage>())
         {
@@ -100,8 +99,7 @@ internal sealed class DirectoryAssignments(
         lock (_lock)
         {
             _pending.UnionWith(partitions);
-            if (_isSending || _pending.Count == 0 || _stopping.IsCancellationRequested)
-                return;
+            if (_isSending || _pending.Count == 0 || _stopping.IsCancellationRequested) return;
             _isSending = true;
         }
 
@@ -116,12 +114,9 @@ internal sealed class DirectoryAssignments(
         {
             Task<bool> sending = SendAsync(batch, token);
             await ((Task)sending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (token.IsCancellationRequested)
-                return;
-            if (sending.IsCompletedSuccessfully && sending.Result)
-                continue;
-            lock (_lock)
-                _pending.UnionWith(batch);
+            if (token.IsCancellationRequested) return;
+            if (sending.IsCompletedSuccessfully && sending.Result) continue;
+            lock (_lock) _pending.UnionWith(batch);
             await Task.Delay(RetryBackoff, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

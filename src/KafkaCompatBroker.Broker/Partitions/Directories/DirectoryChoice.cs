@@ -51,14 +51,18 @@ public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
         LogDirectory[] usable =
             [.. logs.Directories.Where(directory => !directory.IsOffline && config.LogDirectories.Contains(directory.Path))];
         if (_preferred.TryRemove(name, out string? path) && usable.FirstOrDefault(directory => directory.Path == path) is { } preferred)
+        {
             return preferred;
-        if (usable.FirstOrDefault(directory => directory.Id == assigned) is { } placed)
-            return placed;
+        }
+
+        if (usable.FirstOrDefault(directory => directory.Id == assigned) is { } placed) return placed;
 
         // A replica that was withdrawn when the broker stopped is in one of its directories too.
         bool wasPlaced = !assigned.IsReserved || assigned == Uuid.LostDirectory;
         if (wasPlaced && logs.Directories.FirstOrDefault(static directory => directory.IsOffline) is { } failed)
+        {
             throw failed.Failure!;
+        }
 
         return usable.Where(directory => !IsCordoned(image, directory)).MinBy(Load)
             ?? usable.MinBy(Load);

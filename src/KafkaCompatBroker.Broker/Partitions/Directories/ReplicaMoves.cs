@@ -33,8 +33,7 @@ public sealed class ReplicaMoves(
     {
         lock (_lock)
         {
-            if (logs.Futures.Find(partition.Name)?.LogDirectory == directory.Path)
-                return;
+            if (logs.Futures.Find(partition.Name)?.LogDirectory == directory.Path) return;
             _truncationsSeen[partition.Name] = partition.Log.Truncations;
             logs.Futures.Begin(partition.Log, directory, NowMs);
         }
@@ -45,8 +44,7 @@ public sealed class ReplicaMoves(
     /// <summary>Cancels a move; the replica stays in its directory.</summary>
     public void Cancel(TopicPartition name)
     {
-        lock (_lock)
-            logs.Futures.Drop(name);
+        lock (_lock) logs.Futures.Drop(name);
     }
 
     /// <summary>Starts the thread if there are future logs to fill.</summary>
@@ -54,8 +52,7 @@ public sealed class ReplicaMoves(
     {
         lock (_lock)
         {
-            if (_thread is not null || logs.Futures.All.Count == 0 || _stopping.WaitOne(0))
-                return;
+            if (_thread is not null || logs.Futures.All.Count == 0 || _stopping.WaitOne(0)) return;
             _thread = new Thread(Run) { IsBackground = true, Name = "replica moves" };
             _thread.Start();
         }
@@ -66,8 +63,7 @@ public sealed class ReplicaMoves(
     {
         _stopping.Set();
         Thread? running;
-        lock (_lock)
-            running = _thread;
+        lock (_lock) running = _thread;
         running?.Join();
     }
 
@@ -78,13 +74,11 @@ public sealed class ReplicaMoves(
             bool hasProgress = false;
             foreach (PartitionLog copy in logs.Futures.All)
             {
-                if (!_stopping.WaitOne(0))
-                    hasProgress |= Work(copy);
+                if (!_stopping.WaitOne(0)) hasProgress |= Work(copy);
             }
 
             // Back off when no future log made progress, for example because it has caught up but cannot be promoted yet.
-            if (!hasProgress)
-                _stopping.WaitOne(IdlePauseMs);
+            if (!hasProgress) _stopping.WaitOne(IdlePauseMs);
         }
     }
 
@@ -92,8 +86,7 @@ public sealed class ReplicaMoves(
     {
         lock (_lock)
         {
-            if (!_stopping.WaitOne(0) && logs.Futures.All.Count > 0)
-                return true;
+            if (!_stopping.WaitOne(0) && logs.Futures.All.Count > 0) return true;
             _thread = null;
             return false;
         }
@@ -105,12 +98,13 @@ public sealed class ReplicaMoves(
         int copied = 0;
         lock (_lock)
         {
-            if (logs.Futures.Find(copy.TopicPartition) != copy)
-                return true;
+            if (logs.Futures.Find(copy.TopicPartition) != copy) return true;
             try
             {
                 if (find(copy.TopicPartition) is not { } partition || !TryCopy(partition, copy, out copied))
+                {
                     logs.Futures.Drop(copy.TopicPartition);
+                }
             }
             catch (IOException cause)
             {
@@ -127,8 +121,7 @@ public sealed class ReplicaMoves(
         throttle.Count(copied);
         while (throttle.IsExceeded)
         {
-            if (_stopping.WaitOne(ThrottledPauseMs))
-                break;
+            if (_stopping.WaitOne(ThrottledPauseMs)) break;
         }
 
         return copied > 0 || logs.Futures.Find(copy.TopicPartition) != copy;
@@ -139,10 +132,8 @@ public sealed class ReplicaMoves(
     {
         PartitionLog source = partition.Log;
         copied = 0;
-        if (IsStale(source, copy))
-            copy.TruncateFullyAndStartAt(source.LogStartOffset, NowMs);
-        if (copy.LogEndOffset < source.LogEndOffset)
-            return TryAppend(source, copy, out copied);
+        if (IsStale(source, copy)) copy.TruncateFullyAndStartAt(source.LogStartOffset, NowMs);
+        if (copy.LogEndOffset < source.LogEndOffset) return TryAppend(source, copy, out copied);
 
         copy.Flush();
         if (partition.TryReplaceLog(current => Promoted(current, copy)))
@@ -169,7 +160,10 @@ public sealed class ReplicaMoves(
         using (slice.Lease)
         {
             if (slice.Status is ReadStatus.Corrupt or ReadStatus.Failed)
+            {
                 throw new IOException($"{source.DirectoryPath} cannot be read at offset {copy.LogEndOffset}");
+            }
+
             copied = slice.Memory.Length;
             // An empty or out-of-range read means that the log changed meanwhile; the next iteration handles that.
             return copied == 0 || copy.AppendFromLeader(slice.Memory, NowMs).Error == ErrorCode.None;
@@ -181,8 +175,7 @@ public sealed class ReplicaMoves(
     {
         while (copy.LogEndOffset < source.LogEndOffset)
         {
-            if (!TryAppend(source, copy, out int copied) || copied == 0)
-                return null;
+            if (!TryAppend(source, copy, out int copied) || copied == 0) return null;
         }
 
         LogDirectory target = logs.DirectoryOf(copy);

@@ -33,31 +33,26 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
     {
         get
         {
-            lock (_lock)
-                return _cache.Count;
+            lock (_lock) return _cache.Count;
         }
     }
 
     /// <summary>The number of partitions in all sessions, and the number of evictions so far.</summary>
     internal (long Partitions, long Evicted) Measure()
     {
-        lock (_lock)
-            return (_cache.PartitionCount, _cache.EvictedCount);
+        lock (_lock) return (_cache.PartitionCount, _cache.EvictedCount);
     }
 
     /// <summary>Opens, continues or closes a request's session and determines the partitions to read.</summary>
     public FetchPlan Plan(FetchRequest request, bool usesTopicIds, bool isFollower, long nowMs)
     {
-        if (request.SessionEpoch is not (SessionlessEpoch or FullFetchEpoch))
-            return Continue(request, usesTopicIds, nowMs);
+        if (request.SessionEpoch is not (SessionlessEpoch or FullFetchEpoch)) return Continue(request, usesTopicIds, nowMs);
 
         FetchedPartition[] requested = RequestedPartitions(request, usesTopicIds);
         lock (_lock)
         {
-            if (request.SessionId != NoSession)
-                _cache.Close(request.SessionId);
-            if (request.SessionEpoch == SessionlessEpoch || requested.Length == 0)
-                return new(ErrorCode.None, requested);
+            if (request.SessionId != NoSession) _cache.Close(request.SessionId);
+            if (request.SessionEpoch == SessionlessEpoch || requested.Length == 0) return new(ErrorCode.None, requested);
 
             FetchSession? session = _cache.TryOpen(NewId(), requested, isFollower, usesTopicIds, nowMs);
             return session is null
@@ -80,20 +75,17 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
 
         lock (session)
         {
-            if (session.NextEpoch != plan.Epoch)
-                return ErrorCode.InvalidFetchSessionEpoch;
+            if (session.NextEpoch != plan.Epoch) return ErrorCode.InvalidFetchSessionEpoch;
 
             for (int i = 0; i < reads.Length; i++)
             {
                 FetchedPartition partition = reads[i].Requested;
                 FetchedPartitionResult response = reads[i].Result;
                 isIncluded[i] = !plan.IsIncremental || partition.MustBeInResponse(response);
-                if (!isIncluded[i] || isTrial)
-                    continue;
+                if (!isIncluded[i] || isTrial) continue;
 
                 partition.MarkSent(response);
-                if (plan.IsIncremental && response.RecordsSizeBytes > 0)
-                    session.ReadLater(partition);
+                if (plan.IsIncremental && response.RecordsSizeBytes > 0) session.ReadLater(partition);
             }
         }
 
@@ -103,34 +95,27 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
     /// <summary>Closes the session that was just opened for a fetch whose response does not use it.</summary>
     public void Abandon(in FetchPlan plan)
     {
-        if (plan is not { Session: { } session, IsIncremental: false })
-            return;
+        if (plan is not { Session: { } session, IsIncremental: false }) return;
 
-        lock (_lock)
-            _cache.Close(session.Id);
+        lock (_lock) _cache.Close(session.Id);
     }
 
     private FetchPlan Continue(FetchRequest request, bool usesTopicIds, long nowMs)
     {
         FetchSession? session;
-        lock (_lock)
-            session = _cache.Find(request.SessionId);
-        if (session is null)
-            return new(ErrorCode.FetchSessionIdNotFound, []);
+        lock (_lock) session = _cache.Find(request.SessionId);
+        if (session is null) return new(ErrorCode.FetchSessionIdNotFound, []);
 
         FetchPlan plan;
         lock (session)
         {
             ErrorCode error = session.Check(request.SessionEpoch, usesTopicIds);
-            if (error != ErrorCode.None)
-                return new(error, []);
+            if (error != ErrorCode.None) return new(error, []);
 
-            foreach (FetchedPartition partition in RequestedPartitions(request, usesTopicIds))
-                session.AddOrUpdate(partition);
+            foreach (FetchedPartition partition in RequestedPartitions(request, usesTopicIds)) session.AddOrUpdate(partition);
             foreach (FetchRequest.ForgottenTopic topic in request.ForgottenTopicsData)
             {
-                foreach (int index in topic.Partitions)
-                    session.Forget(Key(usesTopicIds, topic.TopicId, topic.Topic, index));
+                foreach (int index in topic.Partitions) session.Forget(Key(usesTopicIds, topic.TopicId, topic.Topic, index));
             }
 
             session.Advance();
@@ -153,8 +138,7 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
     private static FetchedPartition[] RequestedPartitions(FetchRequest request, bool usesTopicIds)
     {
         int count = 0;
-        foreach (FetchRequest.FetchTopic topic in request.Topics)
-            count += topic.Partitions.Length;
+        foreach (FetchRequest.FetchTopic topic in request.Topics) count += topic.Partitions.Length;
 
         FetchedPartition[] requested = new FetchedPartition[count];
         int next = 0;
@@ -189,8 +173,7 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         {
             for (int j = 0; j < i; j++)
             {
-                if (requested[i].Key.Partition == requested[j].Key.Partition && requested[i].Key == requested[j].Key)
-                    return true;
+                if (requested[i].Key.Partition == requested[j].Key.Partition && requested[i].Key == requested[j].Key) return true;
             }
         }
 
@@ -205,9 +188,13 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         foreach (FetchedPartition partition in requested)
         {
             if (places.TryAdd(partition.Key, once.Count))
+            {
                 once.Add(partition);
+            }
             else
+            {
                 once[places[partition.Key]] = partition;
+            }
         }
 
         return [.. once];
@@ -221,8 +208,7 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         while (true)
         {
             int id = random.Next(1, int.MaxValue);
-            if (_cache.IsFree(id))
-                return id;
+            if (_cache.IsFree(id)) return id;
         }
     }
 }

@@ -64,8 +64,7 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
             _hasCaughtUp = Lag == 0;
         }
 
-        if (Partition.Throttled.HasFlag(ThrottledRoles.Follower))
-            throttle.Count(batches.Length);
+        if (Partition.Throttled.HasFlag(ThrottledRoles.Follower)) throttle.Count(batches.Length);
         reason = message;
         return error;
     }
@@ -92,9 +91,14 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
         FollowerPosition before = new(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch);
         long end = FollowerTruncation.EndInside(before, leaderStartOffset, leaderEndOffset, out bool truncatesFully);
         if (truncatesFully)
+        {
             log.TruncateFullyAndStartAt(end, nowMs);
+        }
         else
+        {
             log.TruncateTo(end, nowMs);
+        }
+
         return before == new FollowerPosition(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch)
             ? ErrorCode.OffsetOutOfRange : ErrorCode.None;
     });

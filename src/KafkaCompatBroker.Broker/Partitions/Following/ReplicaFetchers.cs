@@ -75,12 +75,10 @@ public sealed class ReplicaFetchers
     {
         lock (_lock)
         {
-            if (_isStopped || fetchersPerLeader == _fetchersPerLeader)
-                return;
+            if (_isStopped || fetchersPerLeader == _fetchersPerLeader) return;
 
             _fetchersPerLeader = fetchersPerLeader;
-            foreach ((FollowerCopy copy, _) in _followed.Values.ToArray())
-                Relocate(copy.Partition);
+            foreach ((FollowerCopy copy, _) in _followed.Values.ToArray()) Relocate(copy.Partition);
         }
     }
 
@@ -89,8 +87,7 @@ public sealed class ReplicaFetchers
     {
         lock (_lock)
         {
-            if (_isStopped || !_followed.TryGetValue(partition.Id, out var known) || FetcherOf(known.Copy) == known.Lane)
-                return;
+            if (_isStopped || !_followed.TryGetValue(partition.Id, out var known) || FetcherOf(known.Copy) == known.Lane) return;
             Unfollow(partition);
             Start(partition.Id, known.Copy.CloneForNewFetcher());
         }
@@ -102,8 +99,7 @@ public sealed class ReplicaFetchers
         lock (_lock)
         {
             TopicIdPartition id = new(partition.TopicId, partition.Name.Partition);
-            if (!_followed.Remove(id, out var known))
-                return;
+            if (!_followed.Remove(id, out var known)) return;
             known.Copy.Retire();
             known.Lane.Unfollow(id);
         }
@@ -112,8 +108,7 @@ public sealed class ReplicaFetchers
     /// <summary>The replicas that are being fetched, each with its fetcher.</summary>
     internal (FollowerCopy Copy, ReplicaFetcher Lane)[] Followed()
     {
-        lock (_lock)
-            return [.. _followed.Values];
+        lock (_lock) return [.. _followed.Values];
     }
 
     /// <summary>Completes when no fetcher writes to a log any more.</summary>
@@ -123,10 +118,8 @@ public sealed class ReplicaFetchers
         lock (_lock)
         {
             _isStopped = true;
-            foreach (ReplicaFetcher fetcher in _fetchers.Values)
-                stopping.Add(fetcher.StopAsync());
-            foreach (PeerConnections connection in _connections.Values)
-                connection.Dispose();
+            foreach (ReplicaFetcher fetcher in _fetchers.Values) stopping.Add(fetcher.StopAsync());
+            foreach (PeerConnections connection in _connections.Values) connection.Dispose();
         }
 
         await Task.WhenAll(stopping).ConfigureAwait(false);
@@ -144,8 +137,7 @@ public sealed class ReplicaFetchers
     private ReplicaFetcher FetcherOf(FollowerCopy copy)
     {
         (string directory, int index) = (copy.Partition.Log.LogDirectory, IndexOf(copy.Partition.Name));
-        if (_fetchers.TryGetValue((copy.LeaderId, directory, index), out ReplicaFetcher? fetcher))
-            return fetcher;
+        if (_fetchers.TryGetValue((copy.LeaderId, directory, index), out ReplicaFetcher? fetcher)) return fetcher;
 
         if (!_connections.TryGetValue((directory, index), out PeerConnections? connections))
         {

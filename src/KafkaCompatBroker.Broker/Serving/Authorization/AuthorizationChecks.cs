@@ -102,7 +102,10 @@ internal static class AuthorizationChecks
     {
         int bits = 0;
         foreach (AclOperation operation in operations)
+        {
             if (context.Authorizer.AllowsWithoutAudit(context, operation, type, name)) bits |= 1 << (int)operation;
+        }
+
         return bits;
     }
 

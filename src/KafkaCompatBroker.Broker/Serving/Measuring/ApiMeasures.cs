@@ -37,7 +37,9 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
             for (int place = 0; place < Places; place++)
             {
                 for (int version = 0; version < sums.Length; version++)
+                {
                     sums[version] += Interlocked.Read(ref _byVersion[(place * _placeLength) + version]);
+                }
             }
 
             return sums;
@@ -50,10 +52,8 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
         get
         {
             long none = 0;
-            for (int place = 0; place < Places; place++)
-                none += Interlocked.Read(ref _withoutError[place * CountsPerCacheLine]);
-            lock (_gate)
-                return new Dictionary<ErrorCode, long>(_errors) { [ErrorCode.None] = none };
+            for (int place = 0; place < Places; place++) none += Interlocked.Read(ref _withoutError[place * CountsPerCacheLine]);
+            lock (_gate) return new Dictionary<ErrorCode, long>(_errors) { [ErrorCode.None] = none };
         }
     }
 
@@ -65,22 +65,19 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
         int place = Environment.CurrentManagedThreadId & (Places - 1);
         Interlocked.Increment(ref _byVersion[(place * _placeLength) + version]);
         int none = response is IErrorResponse answer ? answer.CountErrors(this) : 1;
-        if (none > 0)
-            Interlocked.Add(ref _withoutError[place * CountsPerCacheLine], none);
+        if (none > 0) Interlocked.Add(ref _withoutError[place * CountsPerCacheLine], none);
     }
 
     public void Add(ErrorCode code)
     {
-        lock (_gate)
-            _errors[code] = _errors.GetValueOrDefault(code) + 1;
+        lock (_gate) _errors[code] = _errors.GetValueOrDefault(code) + 1;
     }
 
     /// <summary>Records the times of a sampled request, weighted by the number of requests it represents.</summary>
     public void Add(RequestTiming timing, int weight)
     {
         long span = RecentDurations.CurrentSpan;
-        for (int stage = 0; stage < Stages; stage++)
-            _durations[stage].Add(span, timing[(RequestStage)stage], weight);
+        for (int stage = 0; stage < Stages; stage++) _durations[stage].Add(span, timing[(RequestStage)stage], weight);
         Totals.Add(timing[RequestStage.Total], weight);
     }
 

@@ -19,8 +19,7 @@ internal sealed class DurationBuckets
     public void Add(TimeSpan duration, int weight)
     {
         int bucket = 0;
-        while (duration.TotalSeconds > BoundsSeconds[bucket])
-            bucket++;
+        while (duration.TotalSeconds > BoundsSeconds[bucket]) bucket++;
         Interlocked.Add(ref _counts[bucket], weight);
         Interlocked.Add(ref _sumMicroseconds, (long)(duration.TotalMicroseconds * weight));
     }

@@ -23,13 +23,11 @@ internal sealed class DurationHistogram
         Span<long> counts = stackalloc long[BucketCount];
         foreach (DurationHistogram histogram in histograms)
         {
-            for (int bucket = 0; bucket < BucketCount; bucket++)
-                counts[bucket] += Volatile.Read(ref histogram._counts[bucket]);
+            for (int bucket = 0; bucket < BucketCount; bucket++) counts[bucket] += Volatile.Read(ref histogram._counts[bucket]);
         }
 
         long all = 0;
-        foreach (long count in counts)
-            all += count;
+        foreach (long count in counts) all += count;
         double[] found = new double[shares.Length];
         long below = 0;
         int next = 0;
@@ -50,8 +48,7 @@ internal sealed class DurationHistogram
 
     private static int BucketOf(long microseconds)
     {
-        if (microseconds < BucketsPerDoubling)
-            return (int)Math.Max(0, microseconds);
+        if (microseconds < BucketsPerDoubling) return (int)Math.Max(0, microseconds);
         int doublings = BitOperations.Log2((ulong)microseconds) - BucketsPerDoublingLog2;
         int bucket = ((doublings + 1) * BucketsPerDoubling) + ((int)(microseconds >> doublings) & (BucketsPerDoubling - 1));
         return Math.Min(bucket, BucketCount - 1);
@@ -59,8 +56,7 @@ internal sealed class DurationHistogram
 
     private static double LowestOf(int bucket)
     {
-        if (bucket < BucketsPerDoubling)
-            return bucket;
+        if (bucket < BucketsPerDoubling) return bucket;
         int doublings = (bucket / BucketsPerDoubling) - 1;
         return (double)(BucketsPerDoubling + (bucket % BucketsPerDoubling)) * (1L << doublings);
     }

@@ -20,10 +20,8 @@ internal sealed class RecentDurations
         List<DurationHistogram> recent = [];
         foreach (Spans spans in together.Select(static durations => durations._spans))
         {
-            if (spans.Newest is not null && spans.Number >= span - 1)
-                recent.Add(spans.Newest);
-            if (spans.Before is not null && spans.Number >= span)
-                recent.Add(spans.Before);
+            if (spans.Newest is not null && spans.Number >= span - 1) recent.Add(spans.Newest);
+            if (spans.Before is not null && spans.Number >= span) recent.Add(spans.Before);
         }
 
         return DurationHistogram.Percentiles(recent, shares);
@@ -34,8 +32,7 @@ internal sealed class RecentDurations
     {
         // If two threads start a window at the same time, one of the samples may be lost.
         Spans spans = _spans;
-        if (spans.Number < span)
-            _spans = spans = new(span, new(), spans.Number == span - 1 ? spans.Newest : null);
+        if (spans.Number < span) _spans = spans = new(span, new(), spans.Number == span - 1 ? spans.Newest : null);
         spans.Newest!.Add(duration.Ticks / TimeSpan.TicksPerMicrosecond, weight);
     }
 

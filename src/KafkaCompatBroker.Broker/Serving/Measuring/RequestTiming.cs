@@ -46,8 +46,7 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
     {
         _responseReadyTicks = Stopwatch.GetTimestamp();
         (_measures, _context) = (measures, context);
-        if (trace is not null && response is IErrorResponse answer)
-            answer.CountErrors(this);
+        if (trace is not null && response is IErrorResponse answer) answer.CountErrors(this);
     }
 
     public void OnSending() => _sendingTicks = Stopwatch.GetTimestamp();
@@ -55,8 +54,7 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
     public void OnSent()
     {
         // The connection closed before the response was sent.
-        if (_sendingTicks == 0)
-            return;
+        if (_sendingTicks == 0) return;
 
         _sentTicks = Stopwatch.GetTimestamp();
         _measures!.Add(this, weight);

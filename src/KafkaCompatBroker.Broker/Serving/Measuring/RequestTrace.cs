@@ -31,8 +31,7 @@ internal sealed class RequestTrace(ActivitySource spans, TimeSpan? slow, TimePro
         // These requests wait by design, so their remote time does not make them slow.
         bool isMeantToWait = request.ApiKey is ApiKey.Fetch or ApiKey.ShareFetch or ApiKey.JoinGroup or ApiKey.SyncGroup;
         LogLevel level = (isMeantToWait ? total - timing[RequestStage.Remote] : total) >= slow ? LogLevel.Information : LogLevel.Debug;
-        if (!logger.IsEnabled(level))
-            return;
+        if (!logger.IsEnabled(level)) return;
 
 #pragma warning disable CA1873 // Guarded above, by a level that the analyzer cannot follow.
         BrokerLog.RequestCompleted(
@@ -53,8 +52,7 @@ internal sealed class RequestTrace(ActivitySource spans, TimeSpan? slow, TimePro
         string name = request.ApiKey.ToString();
         Activity? span = spans.StartActivity(
             name, ActivityKind.Server, default(ActivityContext), startTime: now - timing[RequestStage.Total]);
-        if (span is not { IsAllDataRequested: true })
-            return span;
+        if (span is not { IsAllDataRequested: true }) return span;
 
         span.SetEndTime(now.UtcDateTime)
             .SetTag("rpc.system", "kafka")
@@ -65,10 +63,8 @@ internal sealed class RequestTrace(ActivitySource spans, TimeSpan? slow, TimePro
             .SetTag("messaging.client.id", request.ClientId)
             .SetTag("client.address", request.ClientHost)
             .SetTag("user.name", request.Principal.Name);
-        foreach ((RequestStage stage, string tag) in Stages)
-            span.SetTag(tag, Ms(timing[stage]));
-        if (timing.Error != ErrorCode.None)
-            span.SetTag("error.type", timing.Error.WireName()).SetStatus(ActivityStatusCode.Error);
+        foreach ((RequestStage stage, string tag) in Stages) span.SetTag(tag, Ms(timing[stage]));
+        if (timing.Error != ErrorCode.None) span.SetTag("error.type", timing.Error.WireName()).SetStatus(ActivityStatusCode.Error);
         return span;
     }
 }

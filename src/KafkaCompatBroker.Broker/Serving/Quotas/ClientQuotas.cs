@@ -61,7 +61,9 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
         foreach (QuotaKind kind in Enum.GetValues<QuotaKind>())
         {
             if (term.Table.Find(kind, session.Principal.Name, clientId) is { } limit)
+            {
                 byKind[(int)kind] = new ClientLimit(limit.PerSecond, UsageOf(kind, limit.Share));
+            }
         }
 
         return session.Limits = new ClientLimits(term, session.Principal, clientId, byKind);
@@ -84,7 +86,10 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
         {
             long beforeMs = NowMs - ForgottenAfterMs;
             foreach (((QuotaKind, QuotaShare) key, QuotaUsage usage) in _usages)
+            {
                 if (usage.LastUsedMs < beforeMs) _usages.TryRemove(key, out _);
+            }
+
             _sweepAtCount = Math.Max(SweepCountMin, _usages.Count * 2);
             if (_term is { } term) _term = new QuotaTerm(term.Table);
         }

@@ -82,7 +82,10 @@ public sealed class RequestQuota
     internal void Settle(ApiKey key, IMessage? response)
     {
         if (key == ApiKey.Produce && _limits[QuotaKind.Produce] is { } limit)
+        {
             _throttleMs = limit.Usage.Charge(_requestBytes, limit.PerSecond, _quotas.NowMs);
+        }
+
         if (response is null) ExemptTime();
         ChargeTime();
         if (response is IThrottledResponse throttled)
@@ -98,7 +101,9 @@ public sealed class RequestQuota
     internal void Sent()
     {
         if (_respondingTicks != 0 && _limits[QuotaKind.Request] is { } limit)
+        {
             limit.Usage.Note(_quotas.Time.GetElapsedTime(_respondingTicks).TotalSeconds * Percent, _quotas.NowMs);
+        }
     }
 
     private void ChargeTime()

@@ -77,7 +77,9 @@ public sealed class PartitionsByTopic : IEquatable<PartitionsByTopic>
         for (int i = 0; i < _topics.Length; i++)
         {
             if (_topics[i].Topic != other._topics[i].Topic || !_topics[i].Partitions.AsSpan().SequenceEqual(other._topics[i].Partitions))
+            {
                 return false;
+            }
         }
 
         return true;
@@ -99,20 +101,31 @@ public sealed class PartitionsByTopic : IEquatable<PartitionsByTopic>
         for (int i = 1; i < topics.Count; i++)
         {
             if (topics[i].Topic == topics[last].Topic)
+            {
                 topics[last] = (topics[last].Topic, [.. topics[last].Partitions, .. topics[i].Partitions]);
-            else topics[++last] = topics[i];
+            }
+            else
+            {
+                topics[++last] = topics[i];
+            }
         }
 
         topics.RemoveRange(last + 1, topics.Count - last - 1);
         for (int i = 0; i < topics.Count; i++)
+        {
             if (!IsAscending(topics[i].Partitions)) topics[i] = (topics[i].Topic, [.. topics[i].Partitions.Distinct().Order()]);
+        }
+
         return new PartitionsByTopic([.. topics]);
     }
 
     private static bool IsAscending(int[] partitions)
     {
         for (int i = 1; i < partitions.Length; i++)
+        {
             if (partitions[i - 1] >= partitions[i]) return false;
+        }
+
         return true;
     }
 }

@@ -24,7 +24,9 @@ public sealed class SimpleAssignor : IShareAssignor
         Dictionary<(Uuid Topic, int Partition), int> owners = [];
         // Topics with few subscribers first: their partitions have the least choice.
         foreach ((Uuid topic, Share[] members) in subscribers.OrderBy(static entry => entry.Value.Length).ThenBy(static entry => entry.Key))
+        {
             foreach (int partition in group.Partitions(topic)) owners.Add((topic, partition), 0);
+        }
 
         Keep(shares, owners);
         foreach ((Uuid Topic, int Partition) partition in owners.Where(static entry => entry.Value == 0).Select(static entry => entry.Key)

@@ -53,7 +53,9 @@ internal sealed class UniformBalancing
 
         int unchanged = 0;
         for (int i = 0; i < PassesMax * topics.Length && unchanged < topics.Length; i++)
+        {
             unchanged = Balance(topics[i % topics.Length]) ? 0 : unchanged + 1;
+        }
 
         return Result();
     }
@@ -139,10 +141,16 @@ internal sealed class UniformBalancing
     {
         List<(Uuid, int)>[] assigned = [.. _members.Select(static _ => new List<(Uuid, int)>())];
         foreach ((Uuid topic, int[] owners) in _owners)
+        {
             for (int partition = 0; partition < owners.Length; partition++) assigned[owners[partition]].Add((topic, partition));
+        }
+
         Dictionary<string, PartitionsByTopic> result = new(StringComparer.Ordinal);
         for (int member = 0; member < _members.Length; member++)
+        {
             result.Add(_members[member].MemberId, PartitionsByTopic.Of(assigned[member]));
+        }
+
         return result;
     }
 }

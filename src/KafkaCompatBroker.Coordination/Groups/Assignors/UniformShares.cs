@@ -18,9 +18,14 @@ internal static class UniformShares
         int[] quota = new int[members.Length];
         Array.Fill(quota, share);
         for (int i = 0; i < members.Length && extra > 0; i++)
+        {
             if (kept[i].Count > share) (quota[i], extra) = (share + 1, extra - 1);
+        }
+
         for (int i = 0; i < members.Length && extra > 0; i++)
+        {
             if (quota[i] == share) (quota[i], extra) = (share + 1, extra - 1);
+        }
 
         for (int i = 0; i < members.Length; i++)
         {
@@ -66,7 +71,9 @@ internal static class UniformShares
         foreach (Uuid topic in topics)
         {
             for (int partition = 0; partition < taken[topic].Length; partition++)
+            {
                 if (!taken[topic][partition]) yield return (topic, partition);
+            }
         }
     }
 }

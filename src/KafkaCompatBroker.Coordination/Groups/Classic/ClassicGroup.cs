@@ -255,7 +255,10 @@ internal sealed class ClassicGroup : Group
         foreach (GroupMetadataValue.MemberMetadata stored in value.Members)
         {
             if (_replacement is not null && _replacement.Successor.MemberId == stored.MemberId)
+            {
                 Members.Replace(_replacement.Old, _replacement.Successor);
+            }
+
             if (Members.TryFind(stored.MemberId, out ClassicMember? member)) member.Assignment = stored.Assignment.ToArray();
         }
 

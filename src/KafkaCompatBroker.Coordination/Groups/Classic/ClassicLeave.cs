@@ -18,7 +18,10 @@ internal static class ClassicLeave
             .Select(
                 static entry => $"{entry.First.GroupInstanceId ?? entry.First.MemberId} (client reason: {entry.First.Reason ?? "none"})")];
         if (!group.IsEmpty && left.Length > 0)
+        {
             group.Rebalance.PrepareOrComplete(step, $"explicit LeaveGroup of {string.Join(", ", left)}");
+        }
+
         step.Respond(reply, new LeaveGroupResponse { Members = members });
     }
 

@@ -150,7 +150,10 @@ internal sealed class ClassicRebalance(ClassicGroup group)
         _joinDeadline?.Cancel();
         _initialDelay = null;
         foreach (ClassicMember member in Members.All.Where(member => member.Join is null && !member.IsStatic).ToArray())
+        {
             Remove(step, member);
+        }
+
         if (Members.Count > 0 && !Members.ElectJoinedLeader())
         {
             // Only static members are left and none has rejoined: wait until they do or their sessions expire.

@@ -92,7 +92,10 @@ internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext con
     public void Leave(ShardStep step, GroupClient client, LeaveGroupRequest request, Reply<LeaveGroupResponse> reply)
     {
         if (client.ApiVersion < FirstLeaveVersionWithBatch)
+        {
             request.Members = [new LeaveGroupRequest.MemberIdentity { MemberId = request.MemberId }];
+        }
+
         if (request.GroupId.Length == 0)
         {
             step.Respond(reply, new LeaveGroupResponse { ErrorCode = ErrorCode.InvalidGroupId });

@@ -33,7 +33,9 @@ internal static class ClassicSync
     {
         var assignments = new Dictionary<string, byte[]>(StringComparer.Ordinal);
         foreach (SyncGroupRequest.SyncGroupRequestAssignment assignment in request.Assignments)
+        {
             assignments[assignment.MemberId] = assignment.Assignment.ToArray();
+        }
 
         group.Write(step, assignments);
         foreach (ClassicMember member in group.Members.All)
@@ -55,7 +57,10 @@ internal static class ClassicSync
         if (error != ErrorCode.None) return error;
         if (request.GenerationId != group.Generation) return ErrorCode.IllegalGeneration;
         if (Differs(request.ProtocolType, group.Type) || Differs(request.ProtocolName, group.ProtocolName))
+        {
             return ErrorCode.InconsistentGroupProtocol;
+        }
+
         return group.State == ClassicGroupState.PreparingRebalance ? ErrorCode.RebalanceInProgress : ErrorCode.None;
     }
 

@@ -69,13 +69,18 @@ internal readonly record struct AsciiSet(UInt128 Bits)
 
         // Other scripts have no ASCII characters.
         if (name.Length > 2 && char.IsAsciiLetterUpper(name[0]) && name.All(static letter => char.IsAsciiLetter(letter) || letter == '_'))
+        {
             return Empty;
+        }
+
         if (name.Length is 0 or > 2 || !"CLMNPSZ".Contains(name[0])) return null;
         AsciiSet set = Empty;
         for (int i = 0; i < Size; i++)
         {
             if (Short(CharUnicodeInfo.GetUnicodeCategory((char)i)).StartsWith(name, StringComparison.Ordinal))
+            {
                 set |= new AsciiSet(UInt128.One << i);
+            }
         }
 
         return set;

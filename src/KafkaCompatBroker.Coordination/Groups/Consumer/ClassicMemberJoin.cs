@@ -82,7 +82,9 @@ internal static class ClassicMemberJoin
             ? (group.TargetEpoch, group.TargetOf(memberId, request.GroupInstanceId))
             : TargetAssignment.Update(update);
         if (!(becomesClassic && isBehind) && update.Reconcile(targetEpoch, target, hasNewSubscription, owned) is { } fenced)
+        {
             return fenced.Code;
+        }
 
         context.Timers.CancelJoin(group.GroupId, memberId);
         update.Commit();

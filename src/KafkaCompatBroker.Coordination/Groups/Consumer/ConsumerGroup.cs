@@ -104,12 +104,17 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
     {
         HashSet<string> topics = new(Counts.Names.Keys, StringComparer.Ordinal);
         foreach (string name in before?.TopicNames ?? [])
+        {
             if (Counts.Names.GetValueOrDefault(name) <= 1) topics.Remove(name);
+        }
+
         topics.UnionWith(after?.TopicNames ?? []);
         foreach ((string regex, ResolvedRegex resolved) in _resolved)
         {
             if (Counts.Regexes.GetValueOrDefault(regex) - (before?.TopicRegex == regex ? 1 : 0) + (after?.TopicRegex == regex ? 1 : 0) > 0)
+            {
                 topics.UnionWith(resolved.Topics);
+            }
         }
 
         return topics;
@@ -120,11 +125,16 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
     {
         HashSet<string> topics = new(Counts.Names.Keys, StringComparer.Ordinal);
         foreach ((string name, int count) in gone.SelectMany(static member => member.TopicNames).CountBy(static name => name))
+        {
             if (Counts.Names.GetValueOrDefault(name) <= count) topics.Remove(name);
+        }
 
         Dictionary<string, int> regexes = gone.CountBy(static member => member.TopicRegex).ToDictionary(StringComparer.Ordinal);
         foreach ((string regex, ResolvedRegex resolved) in _resolved)
+        {
             if (Counts.Regexes.GetValueOrDefault(regex) > regexes.GetValueOrDefault(regex)) topics.UnionWith(resolved.Topics);
+        }
+
         return topics;
     }
     /// <summary>True when the topic metadata must be refreshed before the next response.</summary>
@@ -192,7 +202,9 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
         {
             context.Timers.RenewSession(GroupId, member.MemberId, step.NowMs + context.SessionTimeoutMs(GroupId, member));
             if (member.State == MemberState.UnrevokedPartitions && !member.IsClassic)
+            {
                 context.Timers.AwaitRevocation(GroupId, member.MemberId, member.Epoch, step.NowMs + member.RebalanceTimeoutMs);
+            }
         }
     }
 
@@ -248,7 +260,9 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
         if (member.InstanceId is not null) _staticMembers[member.InstanceId] = member.MemberId;
         foreach (AssignedPartition partition in member.Assigned.All) _owners[(partition.Topic, partition.Partition)] = member.MemberId;
         foreach (AssignedPartition partition in member.PendingRevocation.All)
+        {
             _owners[(partition.Topic, partition.Partition)] = member.MemberId;
+        }
     }
 
     public void Remove(string memberId)
@@ -261,13 +275,17 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
     private void RemoveSubscriptions(ConsumerMember? member)
     {
         foreach (string name in member?.TopicNames ?? [])
+        {
             if (!Counts.Names.ContainsKey(name)) context.Subscribers.Remove(GroupId, name);
+        }
     }
     private void Forget(ConsumerMember member)
     {
         Counts.Remove(member);
         if (member.InstanceId is not null && _staticMembers.GetValueOrDefault(member.InstanceId) == member.MemberId)
+        {
             _staticMembers.Remove(member.InstanceId);
+        }
 
         // While a compacted log is read, another member may have got the partition already.
         Disown(member.MemberId, member.Assigned);
@@ -279,7 +297,9 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
         foreach (AssignedPartition partition in partitions.All)
         {
             if (_owners.GetValueOrDefault((partition.Topic, partition.Partition)) == memberId)
+            {
                 _owners.Remove((partition.Topic, partition.Partition));
+            }
         }
     }
 }

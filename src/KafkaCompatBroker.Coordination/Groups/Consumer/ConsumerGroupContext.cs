@@ -78,7 +78,9 @@ internal sealed class ConsumerGroupContext
         foreach (TopicImage topic in changed.Concat(changes.DeletedTopics.Values))
         {
             foreach (string groupId in Subscribers.Of(topic.Name))
+            {
                 if (Find(groupId) is { } group && group.IsSubscribedTo(topic.Name)) group.TopicChanged();
+            }
         }
     }
 

@@ -26,8 +26,13 @@ internal static class ConsumerGroupReplay
                 return true;
             case ConsumerGroupTargetAssignmentMetadataKey key:
                 if (record.Value is ConsumerGroupTargetAssignmentMetadataValue target)
+                {
                     Group(context, key.GroupId, true)!.SetTargetEpoch(target.AssignmentEpoch, target.AssignmentTimestamp);
-                else Group(context, key.GroupId, false)?.SetTargetEpoch(-1, 0);
+                }
+                else
+                {
+                    Group(context, key.GroupId, false)?.SetTargetEpoch(-1, 0);
+                }
                 return true;
             case ConsumerGroupTargetAssignmentMemberKey key:
                 Apply(context, key, record.Value as ConsumerGroupTargetAssignmentMemberValue);
@@ -155,7 +160,10 @@ internal static class ConsumerGroupReplay
         if (context.Table.TryFind(groupId, out Group? found) && found is ConsumerGroup group) return group;
         if (!create) return null;
         if (found is { IsEmpty: false })
+        {
             throw new InvalidOperationException($"The log has records of a consumer group for {groupId}, which is a group of another kind");
+        }
+
         ConsumerGroup created = new(context, groupId);
         context.Table.Put(created);
         return created;

@@ -37,7 +37,10 @@ internal static class ConsumerHeartbeat
         List<CoordinatorRecord> records = [];
         bool isJoining = request.MemberEpoch == 0;
         if (GroupUpgrade.TryGetOrCreate(context, step, request.GroupId, isJoining, records, out ConsumerGroup group) is { } refused)
+        {
             return refused;
+        }
+
         if (HeartbeatChecks.MaxSize(context, group, request.MemberId, request.InstanceId) is { } full) return full;
 
         string memberId = request.MemberId.Length > 0 ? request.MemberId : context.Table.NewId().ToString();
@@ -125,11 +128,13 @@ internal static class ConsumerHeartbeat
         ConsumerGroupContext context, ShardStep step, ConsumerGroupHeartbeatRequest request, out ConsumerGroupHeartbeatResponse? response)
     {
         response = null;
-        if (context.Find(request.GroupId) is not { } group)
-            return GroupError.NotFound(context.Table, request.GroupId, "consumer");
+        if (context.Find(request.GroupId) is not { } group) return GroupError.NotFound(context.Table, request.GroupId, "consumer");
         ConsumerMember? member = request.InstanceId is null ? group.Member(request.MemberId) : group.StaticMember(request.InstanceId);
         if (request.InstanceId is not null && HeartbeatChecks.Instance(member, request.MemberId, request.InstanceId) is { } fenced)
+        {
             return fenced;
+        }
+
         if (member is null) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
 
         if (request.MemberEpoch == ConsumerMember.StaticLeaveEpoch)

@@ -113,8 +113,13 @@ internal static class GroupDowngrade
         if (!context.Table.TryFind(groupId, out Group? found) || found is not ClassicGroup classic) return;
         classic.Loaded(later);
         foreach (ClassicMember vote in votes.All)
+        {
             if (classic.Members.TryFind(vote.MemberId, out ClassicMember? member)) classic.Members.SetProtocols(member, vote.Protocols);
+        }
+
         if (mustRebalance && classic.State == ClassicGroupState.Stable)
+        {
             classic.Rebalance.Prepare(later, "the group was downgraded to the classic protocol");
+        }
     }).Set(step.NowMs);
 }

@@ -44,15 +44,26 @@ internal static class GroupUpgrade
         ConsumerGroupContext context, ShardStep step, ClassicGroup classic, List<CoordinatorRecord> records, ConsumerGroup group)
     {
         if ((context.Table.Settings.ConsumerMigrationPolicy & GroupMigrationPolicy.Upgrade) == 0)
+        {
             return Refuse(group.GroupId, "online upgrade is disabled");
+        }
+
         if (classic.ProtocolType != ConsumerProtocol.Type)
+        {
             return Refuse(group.GroupId, "the group does not use the consumer embedded protocol");
+        }
+
         if (classic.Members.Count > context.Table.Settings.ConsumerMaxSize)
+        {
             return Refuse(group.GroupId, "the group size exceeds the consumer group maximum size");
+        }
 
         string protocol = classic.ProtocolName ?? classic.Members.SelectProtocol();
         foreach (ClassicMember member in classic.Members.All)
+        {
             if (TryConvert(context, classic, member, protocol, group) is { } reason) return Refuse(group.GroupId, reason);
+        }
+
         group.SetEpoch(classic.Generation, context.Hashes.OfGroup(group.SubscribedTopics(), context.Table.Image));
         group.SetTargetEpoch(classic.Generation, 0);
 

@@ -17,7 +17,10 @@ internal static class HeartbeatChecks
     {
         int epoch = request.MemberEpoch;
         if ((version >= FirstVersionWithClientIds || epoch is > 0 or ConsumerMember.LeavingEpoch) && IsBlank(request.MemberId))
+        {
             return Invalid("MemberId can't be empty.");
+        }
+
         if (IsBlank(request.GroupId)) return Invalid("GroupId can't be empty.");
         if (IsBlank(request.InstanceId)) return Invalid("InstanceId can't be empty.");
         if (IsBlank(request.RackId)) return Invalid("RackId can't be empty.");

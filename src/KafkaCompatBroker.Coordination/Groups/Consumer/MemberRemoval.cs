@@ -17,14 +17,18 @@ internal static class MemberRemoval
         }
 
         foreach (ConsumerMember member in members)
+        {
             foreach (CoordinatorRecord record in ConsumerGroupRecords.MemberTombstones(group.GroupId, member.MemberId)) step.Write(record);
+        }
 
         // A regular expression is deleted with its last subscriber.
         foreach (IGrouping<string, ConsumerMember> regex in members.Where(static member => member.HasRegex)
             .GroupBy(static member => member.TopicRegex, StringComparer.Ordinal))
         {
             if (group.Counts.Regexes.GetValueOrDefault(regex.Key) == regex.Count())
+            {
                 step.Write(ConsumerGroupRecords.RegexTombstone(group.GroupId, regex.Key));
+            }
         }
 
         long hash = context.Hashes.OfGroup(group.SubscribedTopicsWithout(members), context.Table.Image);

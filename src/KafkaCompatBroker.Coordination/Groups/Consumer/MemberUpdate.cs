@@ -76,8 +76,13 @@ internal sealed class MemberUpdate(
         Records.Add(ConsumerGroupRecords.Assignment(Group.GroupId, After));
         if (After.IsClassic) return null;
         if (After.State == MemberState.UnrevokedPartitions)
+        {
             Context.Timers.AwaitRevocation(Group.GroupId, After.MemberId, After.Epoch, Step.NowMs + After.RebalanceTimeoutMs);
-        else Context.Timers.CancelRevocation(Group.GroupId, After.MemberId);
+        }
+        else
+        {
+            Context.Timers.CancelRevocation(Group.GroupId, After.MemberId);
+        }
         return null;
     }
 

@@ -42,7 +42,9 @@ internal sealed class OwnedPartitions
         foreach ((Uuid topic, int[] partitions) in others.Topics)
         {
             foreach (int partition in partitions)
+            {
                 if (!Contains(topic, partition)) return false;
+            }
         }
 
         return true;
@@ -52,7 +54,10 @@ internal sealed class OwnedPartitions
     public bool Intersects(PartitionsByTopic others)
     {
         foreach (AssignedPartition partition in _partitions)
+        {
             if (others.Contains(partition.Topic, partition.Partition)) return true;
+        }
+
         return false;
     }
 
@@ -71,7 +76,10 @@ internal sealed class OwnedPartitions
     private static bool IsAscending(AssignedPartition[] partitions)
     {
         for (int i = 1; i < partitions.Length; i++)
+        {
             if (partitions[i - 1].CompareTo(partitions[i]) >= 0) return false;
+        }
+
         return true;
     }
 }

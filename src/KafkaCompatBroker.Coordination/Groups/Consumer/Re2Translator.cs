@@ -151,7 +151,10 @@ internal sealed class Re2Translator(string expression)
             int end = rest.IndexOf('>', StringComparison.Ordinal);
             string name = end < 0 ? "" : rest[skip..end];
             if (name.Length == 0 || !name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'))
+            {
                 throw new FormatException("invalid named capture");
+            }
+
             _at += end + 1;
             return true;
         }
@@ -280,7 +283,10 @@ internal sealed class Re2Translator(string expression)
         if (end < 0 || end > expression.Length) throw new FormatException("invalid escape sequence");
         string digits = expression[(isBraced ? _at + 1 : _at)..end];
         if (digits.Length == 0 || digits.Length > Radix || !digits.All(char.IsAsciiHexDigit))
+        {
             throw new FormatException("invalid escape sequence");
+        }
+
         _at = isBraced ? end + 1 : end;
         long value = Convert.ToInt64(digits, HexRadix);
         return value <= CodePointMax ? (int)value : throw new FormatException("invalid escape sequence");
@@ -327,7 +333,10 @@ internal sealed class Re2Translator(string expression)
             if (owner.Next == '\\' && owner._at + 1 < owner.Text.Length && owner.ClassEscape() is { } escaped) return escaped;
             int first = Character();
             if (owner._at + 1 >= owner.Text.Length || owner.Next != '-' || owner.Text[owner._at + 1] == ']')
+            {
                 return AsciiSet.Range(first, first);
+            }
+
             owner._at++;
             int last = Character();
             return last < first ? throw new FormatException("invalid character class range") : AsciiSet.Range(first, last);

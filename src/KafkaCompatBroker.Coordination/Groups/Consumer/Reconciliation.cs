@@ -89,7 +89,9 @@ internal sealed class Reconciliation(
         OwnedPartitions revoked = OwnedPartitions.Of(
             member.Assigned.All.Where(partition => !wanted.Contains(partition.Topic, partition.Partition)));
         if (!revoked.IsEmpty && Owns(revoked))
+        {
             return member.MoveTo(epoch) with { State = MemberState.UnrevokedPartitions, Assigned = kept, PendingRevocation = revoked };
+        }
 
         List<AssignedPartition> assigned = [.. kept.All];
         bool mustWait = false;
@@ -99,8 +101,13 @@ internal sealed class Reconciliation(
             {
                 if (kept.Contains(topic, partition)) continue;
                 if (group.IsFree(topic, partition) || member.PendingRevocation.Contains(topic, partition))
+                {
                     assigned.Add(new AssignedPartition(topic, partition, targetEpoch));
-                else mustWait = true;
+                }
+                else
+                {
+                    mustWait = true;
+                }
             }
         }
 

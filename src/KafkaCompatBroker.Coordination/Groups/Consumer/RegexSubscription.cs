@@ -32,7 +32,10 @@ internal static class RegexSubscription
         {
             change = RegexChange.Unresolved;
             if (before.HasRegex && group.Counts.Regexes.GetValueOrDefault(before.TopicRegex) == 1)
+            {
                 update.Records.Add(ConsumerGroupRecords.RegexTombstone(group.GroupId, before.TopicRegex));
+            }
+
             if (!after.HasRegex || group.Resolved.ContainsKey(after.TopicRegex)) change = RegexChange.Resolved;
             if (after.HasRegex && !group.Counts.Regexes.ContainsKey(after.TopicRegex))
             {
@@ -48,7 +51,10 @@ internal static class RegexSubscription
         }
 
         if ((isNew || group.Counts.Regexes.Count > 0) && !update.Context.IsResolving(group.GroupId) && IsDue(update, isNew))
+        {
             update.Context.ResolveSoon(update.Step, group.GroupId, update.MaySee);
+        }
+
         return null;
     }
 
@@ -57,7 +63,10 @@ internal static class RegexSubscription
         ConsumerGroup group = update.Group;
         HashSet<string> regexes = new(group.Counts.Regexes.Keys, StringComparer.Ordinal);
         if (update.Before.HasRegex && group.Counts.Regexes.GetValueOrDefault(update.Before.TopicRegex) <= 1)
+        {
             regexes.Remove(update.Before.TopicRegex);
+        }
+
         if (update.After.HasRegex) regexes.Add(update.After.TopicRegex);
         if (regexes.Count == 0) return false;
         if (group.Resolved.Count == 0) return true;

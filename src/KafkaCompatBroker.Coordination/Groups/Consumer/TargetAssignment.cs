@@ -32,7 +32,9 @@ internal static class TargetAssignment
         {
             PartitionsByTopic target = targets[memberId];
             if (!target.Equals(group.Targets.GetValueOrDefault(memberId)))
+            {
                 update.Records.Add(ConsumerGroupRecords.Target(group.GroupId, memberId, target));
+            }
         }
 
         update.Records.Add(ConsumerGroupRecords.TargetEpoch(group.GroupId, update.Epoch, update.Step.WallClockMs));

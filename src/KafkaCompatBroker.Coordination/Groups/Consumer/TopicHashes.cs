@@ -24,7 +24,10 @@ internal sealed class TopicHashes
     {
         List<byte> bytes = [];
         foreach (string name in topics.Order(StringComparer.Ordinal))
+        {
             if (image.Topic(name) is { } topic) Append(bytes, (long)OfTopic(topic, image));
+        }
+
         return bytes.Count == 0 ? 0 : (long)XxHash3.HashToUInt64(CollectionsMarshal.AsSpan(bytes));
     }
 

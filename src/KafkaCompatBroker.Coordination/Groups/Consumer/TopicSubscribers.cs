@@ -15,7 +15,10 @@ internal sealed class TopicSubscribers
         foreach (string topic in topics)
         {
             if (!_byName.TryGetValue(topic, out HashSet<string>? groups))
+            {
                 _byName.Add(topic, groups = new HashSet<string>(1, StringComparer.Ordinal));
+            }
+
             groups.Add(groupId);
         }
     }

@@ -19,7 +19,10 @@ internal sealed class GroupOffsets
     public void Put(TopicPartition partition, CommittedOffset offset)
     {
         if (!_topics.TryGetValue(partition.Topic, out Dictionary<int, CommittedOffset>? partitions))
+        {
             _topics.Add(partition.Topic, partitions = new Dictionary<int, CommittedOffset>(1));
+        }
+
         partitions[partition.Partition] = offset;
     }
 

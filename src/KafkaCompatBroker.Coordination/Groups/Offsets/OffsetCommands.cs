@@ -48,7 +48,9 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
             static topic => topic.Partitions,
             static (topic, partition) => (topic.TopicId, new TopicPartition(topic.Name, partition.PartitionIndex))));
         if (error == ErrorCode.StaleMemberEpoch && client.ApiVersion < FirstTransactionalVersionWithEpochs)
+        {
             error = ErrorCode.IllegalGeneration;
+        }
 
         step.MarkTransactional(request.ProducerId, request.ProducerEpoch);
         step.Respond(reply, new TxnOffsetCommitResponse

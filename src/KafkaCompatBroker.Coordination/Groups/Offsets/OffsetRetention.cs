@@ -58,7 +58,9 @@ internal sealed class OffsetRetention
             {
                 var partition = new TopicPartition(topic.Name, index);
                 if (offset.IsOf(topic.Id) && _offsets.Find(groupId, partition) is null)
+                {
                     step.Write(OffsetRecords.Tombstone(groupId, partition));
+                }
             }
         }
     }
@@ -86,8 +88,13 @@ internal sealed class OffsetRetention
             {
                 var partition = new TopicPartition(topic, index);
                 if (!isSubscribed && IsExpired(step, group, offset) && !_offsets.IsPending(group.GroupId, partition))
+                {
                     step.Write(OffsetRecords.Tombstone(group.GroupId, partition));
-                else isLeftWithout = false;
+                }
+                else
+                {
+                    isLeftWithout = false;
+                }
             }
         }
 

@@ -27,7 +27,9 @@ internal sealed class OffsetTable
         foreach ((string topic, Dictionary<int, CommittedOffset> partitions) in ofGroup.Topics)
         {
             foreach ((int partition, CommittedOffset committed) in partitions)
+            {
                 positions[count++] = new(topic, partition, committed.Offset);
+            }
         }
 
         return positions;
@@ -69,7 +71,10 @@ internal sealed class OffsetTable
         }
 
         if (!_pending.TryGetValue(producerId, out Dictionary<string, GroupOffsets>? groups))
+        {
             _pending.Add(producerId, groups = new(StringComparer.Ordinal));
+        }
+
         if (!groups.TryGetValue(groupId, out GroupOffsets? offsets))
         {
             groups.Add(groupId, offsets = new GroupOffsets());
@@ -120,7 +125,9 @@ internal sealed class OffsetTable
                 // The order of the records decides, not that of the markers, because compaction would also keep the later record.
                 var partition = new TopicPartition(topic, index);
                 if (Find(groupId, partition) is not { } present || present.RecordOffset < offset.RecordOffset)
+                {
                     PutCommitted(groupId, partition, offset);
+                }
             }
         }
     }
@@ -131,7 +138,10 @@ internal sealed class OffsetTable
         if (!offsets.Topics.ContainsKey(partition.Topic))
         {
             if (!_readers.TryGetValue(partition.Topic, out Readers? readers))
+            {
                 _readers.Add(partition.Topic, readers = new Readers(partition.Topic, new HashSet<string>(1, StringComparer.Ordinal)));
+            }
+
             readers.GroupIds.Add(groupId);
             partition = partition with { Topic = readers.Topic };
         }
@@ -152,7 +162,9 @@ internal sealed class OffsetTable
     private void Leave(string topic, string groupId)
     {
         if (_readers.TryGetValue(topic, out Readers? readers) && readers.GroupIds.Remove(groupId) && readers.GroupIds.Count == 0)
+        {
             _readers.Remove(topic);
+        }
     }
 
     /// <summary>The groups with offsets of a topic, and one string of its name for all of them.</summary>

@@ -140,7 +140,9 @@ internal sealed class ShareGroup : Group
             DeletingTopics = [.. State.DeletingTopics.Where(topic => !changes.DeletedTopics.ContainsKey(topic.TopicId))],
         };
         if (TopicCount(left) < TopicCount(State))
+        {
             step.Write(new CoordinatorRecord(new ShareGroupStatePartitionMetadataKey { GroupId = GroupId }, left));
+        }
     }
 
     /// <inheritdoc/>

@@ -47,8 +47,7 @@ internal static class ShareOffsets
 
     private static SharePartitions? Check(ShareGroups context, string groupId)
     {
-        if (context.Find(groupId) is { } group)
-            return group.IsEmpty ? null : SharePartitions.Refused(ErrorCode.NonEmptyGroup);
+        if (context.Find(groupId) is { } group) return group.IsEmpty ? null : SharePartitions.Refused(ErrorCode.NonEmptyGroup);
         GroupError error = GroupError.NotFound(context.Table, groupId, "share");
         return SharePartitions.Refused(error.Code, error.Message);
     }

@@ -24,7 +24,10 @@ internal static class ShareUpdate
                 .Select(context.Table.Image.Topic).OfType<TopicImage>()];
             long hash = context.Hashes.OfGroup(topics.Select(static topic => topic.Name), context.Table.Image);
             if (hasNewNames || hash != group.MetadataHash || (group.TargetEpoch >= epoch && HasUnassigned(group, topics)))
+            {
                 step.Write(ShareRecords.Epoch(group.GroupId, ++epoch, hash));
+            }
+
             group.MetadataSeen(epoch);
             ShareInitialization.Begin(context, step, group, epoch, topics);
         }
@@ -74,7 +77,9 @@ internal static class ShareUpdate
         foreach (ShareMember member in members)
         {
             if (!targets[member.MemberId].Equals(group.TargetOf(member.MemberId)))
+            {
                 step.Write(ShareRecords.Target(group.GroupId, member.MemberId, targets[member.MemberId]));
+            }
         }
 
         step.Write(ShareRecords.TargetEpoch(group.GroupId, epoch, step.WallClockMs));

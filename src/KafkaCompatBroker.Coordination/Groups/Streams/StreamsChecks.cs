@@ -14,7 +14,10 @@ internal static class StreamsChecks
     {
         StreamsGroupHeartbeatRequest.Subtopology[] parts = request.Topology?.Subtopologies ?? [];
         if (Array.Exists(parts, static part => part.SourceTopicRegex.Length > 0))
+        {
             return Invalid("Regular expressions for source topics are not supported yet.");
+        }
+
         if (IsBlank(request.MemberId)) return Invalid("MemberId can't be empty.");
         if (IsBlank(request.GroupId)) return Invalid("GroupId can't be empty.");
         if (IsBlank(request.InstanceId)) return Invalid("InstanceId can't be empty.");
@@ -65,7 +68,10 @@ internal static class StreamsChecks
         foreach (AssignedTask task in owned.Active.All.Concat(owned.Standby.All).Concat(owned.Warmup.All))
         {
             if (!topology.Parts.TryGetValue(task.Subtopology, out ResolvedSubtopology? part))
+            {
                 return Invalid($"Subtopology {task.Subtopology} does not exist in the topology.");
+            }
+
             if (task.Partition < 0 || task.Partition >= part.TaskCount)
             {
                 return Invalid($"Task {task.Partition} for subtopology {task.Subtopology} is invalid. Number of tasks for this "

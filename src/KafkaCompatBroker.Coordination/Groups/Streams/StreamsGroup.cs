@@ -96,7 +96,10 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
     public bool IsHeldInSameProcess(AssignedTask task, StreamsMember member)
     {
         foreach (StreamsMember other in _members.Values)
+        {
             if (other.ProcessId == member.ProcessId && other.MemberId != member.MemberId && other.Holds(task)) return true;
+        }
+
         return false;
     }
 
@@ -117,7 +120,9 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
         _members[member.MemberId] = member;
         if (member.InstanceId is not null) _staticMembers[member.InstanceId] = member.MemberId;
         foreach (AssignedTask task in member.Assigned.Active.All.Concat(member.PendingRevocation.Active.All))
+        {
             _owners[(task.Subtopology, task.Partition)] = member.MemberId;
+        }
     }
 
     public void Remove(string memberId)
@@ -187,7 +192,9 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
         {
             context.RenewSession(step, GroupId, member.MemberId);
             if (member.State == StreamsMemberState.UnrevokedTasks)
+            {
                 context.Timers.AwaitRevocation(GroupId, member.MemberId, member.Epoch, step.NowMs + member.RebalanceTimeoutMs);
+            }
         }
     }
 
@@ -201,13 +208,17 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
     private void Forget(StreamsMember member)
     {
         if (member.InstanceId is not null && _staticMembers.GetValueOrDefault(member.InstanceId) == member.MemberId)
+        {
             _staticMembers.Remove(member.InstanceId);
+        }
 
         // While a compacted log is read, another member may have got the task already.
         foreach (AssignedTask task in member.Assigned.Active.All.Concat(member.PendingRevocation.Active.All))
         {
             if (_owners.GetValueOrDefault((task.Subtopology, task.Partition)) == member.MemberId)
+            {
                 _owners.Remove((task.Subtopology, task.Partition));
+            }
         }
     }
 }

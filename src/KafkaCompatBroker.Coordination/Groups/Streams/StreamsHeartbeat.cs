@@ -65,11 +65,18 @@ internal static class StreamsHeartbeat
         context.Table.TryFind(request.GroupId, out Group? found);
         group = found as StreamsGroup ?? new StreamsGroup(context, request.GroupId);
         if (found is null && request.MemberEpoch != 0)
+        {
             return new GroupError(ErrorCode.GroupIdNotFound, $"Streams group {request.GroupId} not found.");
+        }
+
         if (found is ClassicGroup { Members.Count: 0 } && request.MemberEpoch == 0)
+        {
             records.Add(CoordinatorRecord.Tombstone(new GroupMetadataKey { Group = request.GroupId }));
+        }
         else if (found is not (null or StreamsGroup))
+        {
             return GroupError.NotFound(context.Table, request.GroupId, StreamsGroup.Type);
+        }
 
         int most = context.Table.Settings.StreamsMaxSize;
         return group.Members.Count < most || (group.Member(request.MemberId) ?? group.StaticMember(request.InstanceId)) is not null
@@ -95,7 +102,10 @@ internal static class StreamsHeartbeat
         // The same member joins again when the response to its join was lost.
         if (request.InstanceId is null || current is null
             || (current.MemberId == memberId && current.Epoch != StreamsMember.StaticLeaveEpoch))
+        {
             return null;
+        }
+
         if (current.Epoch != StreamsMember.StaticLeaveEpoch)
         {
             return new GroupError(
@@ -140,10 +150,16 @@ internal static class StreamsHeartbeat
     {
         response = null;
         if (context.Find(request.GroupId) is not { } group)
+        {
             return GroupError.NotFound(context.Table, request.GroupId, StreamsGroup.Type);
+        }
+
         StreamsMember? member = request.InstanceId is null ? group.Member(request.MemberId) : group.StaticMember(request.InstanceId);
         if (request.InstanceId is not null && StreamsChecks.Instance(member, request.MemberId, request.InstanceId) is { } fenced)
+        {
             return fenced;
+        }
+
         if (member is null) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
 
         if (request.ShutdownApplication) group.SoftState.ShutdownRequester = member.MemberId;

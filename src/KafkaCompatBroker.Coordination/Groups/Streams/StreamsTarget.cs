@@ -30,7 +30,9 @@ internal static class StreamsTarget
         foreach (string memberId in members.Select(static member => member.MemberId).Order(StringComparer.Ordinal))
         {
             if (targets[memberId] != group.Target(memberId))
+            {
                 records.Add(StreamsRecords.Target(group.GroupId, memberId, targets[memberId]));
+            }
         }
 
         records.Add(StreamsRecords.TargetEpoch(group.GroupId, epoch, step.WallClockMs));

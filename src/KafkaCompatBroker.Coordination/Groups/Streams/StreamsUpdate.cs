@@ -57,7 +57,10 @@ internal sealed class StreamsUpdate(
         if (_topology is null)
         {
             if (given is null)
+            {
                 return new GroupError(ErrorCode.InvalidRequest, "The group has no topology; its members have to join again.");
+            }
+
             _topology = StreamsTopology.Of(given);
             records.Add(StreamsRecords.Topology(group.GroupId, _topology));
         }
@@ -144,8 +147,13 @@ internal sealed class StreamsUpdate(
         After = next;
         records.Add(StreamsRecords.Assignment(group.GroupId, After));
         if (After.State == StreamsMemberState.UnrevokedTasks)
+        {
             context.Timers.AwaitRevocation(group.GroupId, After.MemberId, After.Epoch, step.NowMs + After.RebalanceTimeoutMs);
-        else context.Timers.CancelRevocation(group.GroupId, After.MemberId);
+        }
+        else
+        {
+            context.Timers.CancelRevocation(group.GroupId, After.MemberId);
+        }
         return null;
     }
 

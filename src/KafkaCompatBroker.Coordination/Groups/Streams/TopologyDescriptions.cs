@@ -37,14 +37,22 @@ internal static class TopologyDescriptions
         if (context.Find(request.GroupId) is not { } group) return GroupError.NotFound(context.Table, request.GroupId, StreamsGroup.Type);
         if (group.Member(request.MemberId) is null) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
         if (group.Topology?.Epoch is var epoch && epoch != request.TopologyEpoch)
+        {
             return Invalid($"Topology epoch {request.TopologyEpoch} does not match the group's current topology epoch {epoch}.");
+        }
+
         if (request.Size(0) > BytesMax) return Invalid($"A topology description may have {BytesMax} bytes.");
 
         TopologyDescriptionData given = request.TopologyDescription;
         foreach (TopologyDescriptionNode node in given.Subtopologies.SelectMany(static part => part.Nodes))
+        {
             if (node.NodeType is < Source or > Sink) return Invalid($"Unknown topology node type: {node.NodeType}");
+        }
+
         if (Array.Exists(given.GlobalStores, static store => store.Source.NodeType != Source || store.Processor.NodeType != Processor))
+        {
             return Invalid("Global store must be composed of a source and a processor node.");
+        }
 
         group.SoftState.Description = new()
         {

@@ -55,15 +55,23 @@ internal sealed class TopologyResolver
         string[] missing = [.. _topology.Subtopologies.SelectMany(static part => part.SourceTopics)
             .Where(name => _image.Topic(name) is null).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
         if (missing.Length > 0)
+        {
             return ResolvedTopology.Failed(StreamsStatus.MissingSourceTopics, $"Source topics {Summary(missing)} are missing.");
+        }
+
         if ((CountRepartitionTopics() ?? CheckParts()) is { } fault)
+        {
             return ResolvedTopology.Failed(StreamsStatus.IncorrectlyPartitionedTopics, fault, isPermanent: true);
+        }
+
         if (EqualizeJoined() is { } problem) return Unequal(problem);
         foreach (Subtopology part in _topology.Subtopologies)
         {
             int tasks = TaskCount(part);
             foreach (string changelog in part.StateChangelogTopics.Select(static topic => topic.Name).Except(part.Sources()))
+            {
                 _counts[changelog] = Math.Max(tasks, _counts.GetValueOrDefault(changelog));
+            }
         }
 
         foreach ((string name, int count) in _counts.OrderBy(static topic => topic.Key, StringComparer.Ordinal))

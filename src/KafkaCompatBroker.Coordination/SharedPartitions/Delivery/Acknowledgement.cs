@@ -15,12 +15,9 @@ public readonly record struct Acknowledgement(long First, long Last, sbyte[] Typ
         long before = -1;
         foreach ((long first, long last, sbyte[] types) in all)
         {
-            if (first < 0 || first > last || first < before || last == long.MaxValue || types.Length == 0)
-                return false;
-            if (types.Length > 1 && types.Length != last - first + 1)
-                return false;
-            if (Array.Exists(types, type => type < 0 || type > highest))
-                return false;
+            if (first < 0 || first > last || first < before || last == long.MaxValue || types.Length == 0) return false;
+            if (types.Length > 1 && types.Length != last - first + 1) return false;
+            if (Array.Exists(types, type => type < 0 || type > highest)) return false;
             before = last;
         }
 

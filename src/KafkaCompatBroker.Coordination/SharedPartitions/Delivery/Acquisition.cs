@@ -76,7 +76,9 @@ internal sealed class Acquisition(
     {
         bool isSuspect = false;
         foreach (DeliveryRange range in ranges.Touching(first, last))
+        {
             isSuspect |= range.State == DeliveryState.Available && range.DeliveryCount >= limits.SuspectAfter;
+        }
 
         // Records that may be poison are delivered without any others.
         long most = isSuspect && _acquired.Count > 0 ? 0 : demand.IsStrict ? _left : long.MaxValue;
@@ -109,8 +111,12 @@ internal sealed class Acquisition(
         range.DeliveryCount++;
         (range.State, range.Owner, range.LockEndMs) = (DeliveryState.Acquired, demand.Member, nowMs + limits.LockMs);
         if (mayJoin && _acquired[^1] is var before && before.Last + 1 == range.First && before.DeliveryCount == range.DeliveryCount)
+        {
             _acquired[^1] = before with { Last = range.Last };
+        }
         else
+        {
             _acquired.Add(new(range.First, range.Last, range.DeliveryCount));
+        }
     }
 }

@@ -22,7 +22,10 @@ internal sealed class DeliveryRanges(long startOffset)
     public DeliveryRange? NextAvailable(long from)
     {
         foreach (DeliveryRange range in All[IndexOf(from)..])
+        {
             if (range.State == DeliveryState.Available) return range;
+        }
+
         return null;
     }
 
@@ -31,7 +34,10 @@ internal sealed class DeliveryRanges(long startOffset)
     {
         long count = 0;
         foreach (DeliveryRange range in All)
+        {
             if (counts(range)) count += range.Length;
+        }
+
         return count;
     }
 

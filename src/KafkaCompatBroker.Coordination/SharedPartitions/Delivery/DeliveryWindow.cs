@@ -56,7 +56,10 @@ public sealed class DeliveryWindow
         {
             long endMs = long.MaxValue;
             foreach (DeliveryRange range in _ranges.All)
+            {
                 if (range.State == DeliveryState.Acquired && range.Next is null) endMs = Math.Min(endMs, range.LockEndMs);
+            }
+
             return endMs;
         }
     }
@@ -148,7 +151,10 @@ public sealed class DeliveryWindow
     public DeliveryChange Release(string member, in DeliveryLimits limits)
     {
         foreach (DeliveryRange range in _ranges.All)
+        {
             if (range.Owner == member) range.LockEndMs = ExpiredLockMs;
+        }
+
         return Expire(ExpiredLockMs, limits);
     }
 
@@ -178,7 +184,9 @@ public sealed class DeliveryWindow
             // The reason is not persisted, so a new leader infers it from the delivery count.
             bool isRejected = range.IsRejected || range.DeliveryCount < limits.Deliveries;
             for (long offset = range.First; offset <= range.Last && deadLetters.Count < most; offset++)
+            {
                 deadLetters.Add(new(offset, range.DeliveryCount, isRejected));
+            }
         }
 
         return deadLetters;
@@ -217,7 +225,10 @@ public sealed class DeliveryWindow
     {
         if (one.Last < StartOffset) return null;
         if (RangeCount == 0)
+        {
             return Refuse(ErrorCode.InvalidRecordState, "Batch record not found. The request batch offsets are not found in the cache.");
+        }
+
         if (one.Last >= EndOffset)
         {
             return Refuse(
@@ -226,7 +237,10 @@ public sealed class DeliveryWindow
         }
 
         if (!limits.AllowsRenewal && one.Types.Contains((sbyte)AcknowledgeType.Renew))
+        {
             return Refuse(ErrorCode.InvalidRecordState, "Renewing acquisition locks is not enabled for the group.");
+        }
+
         foreach (DeliveryRange range in _ranges.Touching(one.First, one.Last))
         {
             if (range.State == DeliveryState.Missing) continue;

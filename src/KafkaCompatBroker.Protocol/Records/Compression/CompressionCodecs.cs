@@ -40,8 +40,7 @@ public static class CompressionCodecs
         for (int count; (count = decompressor.Read(compressed, output.GetSpan(4096))) > 0;)
         {
             output.Advance(count);
-            if (output.WrittenCount > bytesMax)
-                throw new RecordFormatException($"Expands to more than {bytesMax} bytes.");
+            if (output.WrittenCount > bytesMax) throw new RecordFormatException($"Expands to more than {bytesMax} bytes.");
         }
 
         return output.WrittenSpan.ToArray();

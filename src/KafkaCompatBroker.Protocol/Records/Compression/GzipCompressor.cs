@@ -30,8 +30,7 @@ internal sealed class GzipCompressor : Compressor
     public override void Finish()
     {
         _gzip.Dispose();
-        if (_isEmpty)
-            _output.Write(EmptyMember);
+        if (_isEmpty) _output.Write(EmptyMember);
     }
 
     protected override void Dispose(bool disposing) => _gzip.Dispose();

@@ -13,8 +13,7 @@ internal sealed class GzipDecompressor : Decompressor
 
     public override unsafe int Read(ReadOnlySpan<byte> source, Span<byte> destination)
     {
-        if (!_started && source.IsEmpty)
-            throw new RecordFormatException("The gzip stream ends early.");
+        if (!_started && source.IsEmpty) throw new RecordFormatException("The gzip stream ends early.");
         _started = true;
         fixed (byte* start = source)
         {

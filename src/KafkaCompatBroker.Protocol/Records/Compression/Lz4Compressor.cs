@@ -35,15 +35,13 @@ internal sealed class Lz4Compressor : Compressor
             bytes[..count].CopyTo(_block.AsSpan(_filled));
             _filled += count;
             bytes = bytes[count..];
-            if (_filled == Lz4Frame.BlockOf64KiB)
-                WriteBlock();
+            if (_filled == Lz4Frame.BlockOf64KiB) WriteBlock();
         }
     }
 
     public override void Finish()
     {
-        if (_filled > 0)
-            WriteBlock();
+        if (_filled > 0) WriteBlock();
         BinaryPrimitives.WriteUInt32LittleEndian(_output.GetSpan(4), 0);
         _output.Advance(4);
     }
@@ -71,9 +69,7 @@ internal sealed class Lz4Compressor : Compressor
     /// <summary>The bytes written, or 0 when the block would not become smaller.</summary>
     private unsafe int Compress(Span<byte> destination)
     {
-        if (_filled < SmallestBlock)
-            return 0;
-        fixed (byte* from = _block, to = destination)
-            return _blocks.Compress(from, to, _filled, _filled - 1, _level);
+        if (_filled < SmallestBlock) return 0;
+        fixed (byte* from = _block, to = destination) return _blocks.Compress(from, to, _filled, _filled - 1, _level);
     }
 }

@@ -31,28 +31,21 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
 
     public override int Read(ReadOnlySpan<byte> source, Span<byte> destination)
     {
-        if (_blockBytesMax == 0)
-            ReadHeader(source);
+        if (_blockBytesMax == 0) ReadHeader(source);
         while (true)
         {
-            if (_blockStart < _blockEnd)
-                return CopyFromBlock(destination);
-            if (_storedLeft > 0)
-                return CopyStored(source, destination);
-            if (_ended)
-                return 0;
-            if (ReadBlock(source, destination) is > 0 and var count)
-                return count;
+            if (_blockStart < _blockEnd) return CopyFromBlock(destination);
+            if (_storedLeft > 0) return CopyStored(source, destination);
+            if (_ended) return 0;
+            if (ReadBlock(source, destination) is > 0 and var count) return count;
         }
     }
 
     protected override void Dispose(bool disposing)
     {
-        if (!_inUse)
-            return;
+        if (!_inUse) return;
         _inUse = false;
-        if (_block is { } block)
-            ArrayPool<byte>.Shared.Return(block);
+        if (_block is { } block) ArrayPool<byte>.Shared.Return(block);
         _block = null;
         pool.TryReturn(this);
     }
@@ -71,15 +64,16 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
         source.Slice(_position, count).CopyTo(destination);
         _position += count;
         _storedLeft -= count;
-        if (_storedLeft == 0 && _hasBlockChecksums)
-            _position += sizeof(uint);
+        if (_storedLeft == 0 && _hasBlockChecksums) _position += sizeof(uint);
         return count;
     }
 
     private void ReadHeader(ReadOnlySpan<byte> source)
     {
         if (BinaryPrimitives.ReadUInt32LittleEndian(Take(source, 4)) != Lz4Frame.Magic)
+        {
             throw new RecordFormatException("Not an LZ4 frame.");
+        }
 
         int start = _position;
         var flags = Take(source, 2);
@@ -88,7 +82,10 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
         byte checksum = Take(source, 1)[0];
         // Kafka wrote a wrong header checksum in messages of magic 0, so it is not verified there (KAFKA-3160, KIP-57).
         if (_checksHeader && checksum != Lz4Frame.DescriptorChecksum(source.Slice(start, descriptorSize)))
+        {
             throw new RecordFormatException("The checksum of the LZ4 frame header is wrong.");
+        }
+
         _blockBytesMax = blockBytesMax;
     }
 
@@ -103,14 +100,15 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
             return 0;
         }
 
-        if (size > _blockBytesMax)
-            throw new RecordFormatException("An LZ4 block is larger than its frame allows.");
+        if (size > _blockBytesMax) throw new RecordFormatException("An LZ4 block is larger than its frame allows.");
 
         var block = Take(source, (int)size);
         if (_hasBlockChecksums)
         {
             if (BinaryPrimitives.ReadUInt32LittleEndian(Take(source, sizeof(uint))) != XxHash32.HashToUInt32(block))
+            {
                 throw new RecordFormatException("The checksum of an LZ4 block is wrong.");
+            }
         }
 
         if ((head & Lz4Frame.StoredBlockFlag) != 0)
@@ -120,8 +118,7 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
             return 0;
         }
 
-        if (destination.Length >= _blockBytesMax)
-            return Expand(block, destination);
+        if (destination.Length >= _blockBytesMax) return Expand(block, destination);
 
         _block ??= ArrayPool<byte>.Shared.Rent(_blockBytesMax);
         _blockStart = 0;
@@ -132,15 +129,13 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
     private unsafe int Expand(ReadOnlySpan<byte> block, Span<byte> destination)
     {
         int written;
-        fixed (byte* from = block, to = destination)
-            written = blocks.Decompress(from, to, block.Length, _blockBytesMax);
+        fixed (byte* from = block, to = destination) written = blocks.Decompress(from, to, block.Length, _blockBytesMax);
         return written >= 0 ? written : throw new RecordFormatException("An LZ4 block is malformed.");
     }
 
     private ReadOnlySpan<byte> Take(ReadOnlySpan<byte> source, int count)
     {
-        if (source.Length - _position < count)
-            throw new RecordFormatException("The LZ4 frame ends early.");
+        if (source.Length - _position < count) throw new RecordFormatException("The LZ4 frame ends early.");
         var taken = source.Slice(_position, count);
         _position += count;
         return taken;

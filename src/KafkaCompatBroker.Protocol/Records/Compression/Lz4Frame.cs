@@ -23,11 +23,19 @@ internal static class Lz4Frame
     internal static int ReadDescriptor(byte flags, byte blockSize, out int blockBytesMax, out bool hasBlockChecksums)
     {
         if ((flags & VersionMask) != Version1 || (flags & ReservedFlags) != 0)
+        {
             throw new RecordFormatException("The LZ4 frame is of an unknown version.");
+        }
+
         if ((flags & IndependentBlocksFlag) == 0)
+        {
             throw new RecordFormatException("The LZ4 frame has linked blocks, which Kafka does not allow.");
+        }
+
         if ((blockSize & ReservedBlockSizeBits) != 0 || blockSize >> 4 < 4)
+        {
             throw new RecordFormatException("The LZ4 frame has an unknown block size.");
+        }
 
         blockBytesMax = 1 << (8 + (2 * (blockSize >> 4)));
         hasBlockChecksums = (flags & BlockChecksumFlag) != 0;

@@ -33,8 +33,7 @@ internal static class NativeCodecLibrary
     {
         foreach (string name in names)
         {
-            if (NativeLibrary.TryLoad(name, typeof(NativeCodecLibrary).Assembly, null, out nint handle))
-                return handle;
+            if (NativeLibrary.TryLoad(name, typeof(NativeCodecLibrary).Assembly, null, out nint handle)) return handle;
         }
 
         return 0;

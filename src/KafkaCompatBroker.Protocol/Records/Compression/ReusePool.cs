@@ -13,8 +13,7 @@ internal sealed class ReusePool<T>
     {
         for (int index = 0; index < _idle.Length; index++)
         {
-            if (_idle[index] is not null && Interlocked.Exchange(ref _idle[index], null) is { } taken)
-                return taken;
+            if (_idle[index] is not null && Interlocked.Exchange(ref _idle[index], null) is { } taken) return taken;
         }
 
         return null;
@@ -24,8 +23,7 @@ internal sealed class ReusePool<T>
     {
         for (int index = 0; index < _idle.Length; index++)
         {
-            if (_idle[index] is null && Interlocked.CompareExchange(ref _idle[index], item, null) is null)
-                return true;
+            if (_idle[index] is null && Interlocked.CompareExchange(ref _idle[index], item, null) is null) return true;
         }
 
         return false;

@@ -21,11 +21,9 @@ internal static class SnappyBlock
         for (int index = 0; index < Math.Min(block.Length, 5); index++)
         {
             length |= (ulong)(block[index] & 0x7F) << (7 * index);
-            if (block[index] >= 0x80)
-                continue;
+            if (block[index] >= 0x80) continue;
             prefixSize = index + 1;
-            if (length > (ulong)block.Length * ExpansionMax || length > (ulong)Array.MaxLength)
-                break;
+            if (length > (ulong)block.Length * ExpansionMax || length > (ulong)Array.MaxLength) break;
             return (int)length;
         }
 
@@ -65,16 +63,14 @@ internal static class SnappyBlock
             }
 
             elements = elements[tagSize..];
-            if (length > destination.Length - written)
-                throw Malformed();
+            if (length > destination.Length - written) throw Malformed();
             if ((tag & 3) != 0)
             {
                 CopyBack(destination, written, offset, length);
             }
             else
             {
-                if (length > elements.Length)
-                    throw Malformed();
+                if (length > elements.Length) throw Malformed();
                 elements[..length].CopyTo(destination[written..]);
                 elements = elements[length..];
             }
@@ -82,8 +78,7 @@ internal static class SnappyBlock
             written += length;
         }
 
-        if (written != destination.Length)
-            throw Malformed();
+        if (written != destination.Length) throw Malformed();
     }
 
     /// <summary>
@@ -126,18 +121,15 @@ internal static class SnappyBlock
         int code = elements[0] >> 2;
         int extra = Math.Max(code - 59, 0);
         uint value = extra == 0 ? (uint)code : 0;
-        for (int index = 0; index < extra; index++)
-            value |= (uint)ByteAt(elements, 1 + index) << (8 * index);
-        if (value >= int.MaxValue)
-            throw Malformed();
+        for (int index = 0; index < extra; index++) value |= (uint)ByteAt(elements, 1 + index) << (8 * index);
+        if (value >= int.MaxValue) throw Malformed();
         length = (int)value + 1;
         return 1 + extra;
     }
 
     private static void CopyBack(Span<byte> destination, int written, int offset, int length)
     {
-        if (offset <= 0 || offset > written)
-            throw Malformed();
+        if (offset <= 0 || offset > written) throw Malformed();
         // A copy may reach into what it writes itself: then it repeats, and every step doubles what can be copied at once.
         int from = written - offset;
         while (length > 0)

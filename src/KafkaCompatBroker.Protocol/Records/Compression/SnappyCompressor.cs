@@ -29,15 +29,13 @@ internal sealed class SnappyCompressor : Compressor
             bytes[..count].CopyTo(_block.AsSpan(_filled));
             _filled += count;
             bytes = bytes[count..];
-            if (_filled == SnappyFraming.BlockBytes)
-                WriteBlock();
+            if (_filled == SnappyFraming.BlockBytes) WriteBlock();
         }
     }
 
     public override void Finish()
     {
-        if (_filled > 0)
-            WriteBlock();
+        if (_filled > 0) WriteBlock();
     }
 
     protected override void Dispose(bool disposing)

@@ -24,20 +24,16 @@ internal sealed class SnappyDecompressor(ReusePool<SnappyDecompressor> pool) : D
     {
         if (_position == 0)
         {
-            if (source.IsEmpty)
-                throw new RecordFormatException("There are no Snappy bytes.");
+            if (source.IsEmpty) throw new RecordFormatException("There are no Snappy bytes.");
             _isFramed = source.Length >= SnappyFraming.HeaderSize && source.StartsWith(SnappyFraming.Magic);
         }
 
         while (_blockStart == _blockEnd)
         {
-            if (_position == source.Length)
-                return 0;
+            if (_position == source.Length) return 0;
             var block = _isFramed ? NextBlock(source) : source;
-            if (!_isFramed)
-                _position = source.Length;
-            if (!block.IsEmpty && Expand(block, destination) is > 0 and var count)
-                return count;
+            if (!_isFramed) _position = source.Length;
+            if (!block.IsEmpty && Expand(block, destination) is > 0 and var count) return count;
         }
 
         return CopyFromBlock(destination);
@@ -45,8 +41,7 @@ internal sealed class SnappyDecompressor(ReusePool<SnappyDecompressor> pool) : D
 
     protected override void Dispose(bool disposing)
     {
-        if (!_inUse)
-            return;
+        if (!_inUse) return;
         _inUse = false;
         ReturnBlock();
         pool.TryReturn(this);
@@ -77,8 +72,7 @@ internal sealed class SnappyDecompressor(ReusePool<SnappyDecompressor> pool) : D
         }
 
         int size = rest.Length >= 4 ? BinaryPrimitives.ReadInt32BigEndian(rest) : -1;
-        if (size < 0 || size > rest.Length - 4)
-            throw new RecordFormatException("A Snappy block is longer than what is left.");
+        if (size < 0 || size > rest.Length - 4) throw new RecordFormatException("A Snappy block is longer than what is left.");
         _position += 4 + size;
         return rest.Slice(4, size);
     }
@@ -107,8 +101,7 @@ internal sealed class SnappyDecompressor(ReusePool<SnappyDecompressor> pool) : D
 
     private void ReturnBlock()
     {
-        if (_block is { } block)
-            ArrayPool<byte>.Shared.Return(block);
+        if (_block is { } block) ArrayPool<byte>.Shared.Return(block);
         _block = null;
     }
 }

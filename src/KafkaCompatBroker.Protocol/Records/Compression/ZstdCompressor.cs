@@ -29,8 +29,7 @@ internal sealed class ZstdCompressor(IBufferWriter<byte> output, int level, bool
                 {
                     var step = new ZstdBuffer { Start = to, Size = (nuint)span.Length };
                     left = _context.Compress(&step, &input, endDirective);
-                    if (Methods.ZSTD_isError(left))
-                        throw new InvalidOperationException(Methods.ZSTD_getErrorName(left));
+                    if (Methods.ZSTD_isError(left)) throw new InvalidOperationException(Methods.ZSTD_getErrorName(left));
                     output.Advance((int)step.Position);
                 }
             }

@@ -16,12 +16,15 @@ internal sealed unsafe class ZstdDecompressionContext : SafeHandle
     {
         _isNative = isNative;
         SetHandle(isNative ? ZstdNative.CreateDecompression() : (nint)Methods.ZSTD_createDCtx());
-        if (IsInvalid)
-            throw new InsufficientMemoryException("No memory for a zstd context.");
+        if (IsInvalid) throw new InsufficientMemoryException("No memory for a zstd context.");
         if (isNative)
+        {
             ZstdNative.SetDecompressionParameter(this, ZstdNative.WindowLogMaxParameter, WindowLogMax);
+        }
         else
+        {
             Methods.ZSTD_DCtx_setParameter(Managed, (ZSTD_dParameter)ZstdNative.WindowLogMaxParameter, WindowLogMax);
+        }
     }
 
     public override bool IsInvalid => handle == 0;
@@ -35,9 +38,13 @@ internal sealed unsafe class ZstdDecompressionContext : SafeHandle
     public void Reset()
     {
         if (_isNative)
+        {
             ZstdNative.ResetDecompression(this, ZstdNative.ResetSession);
+        }
         else
+        {
             Methods.ZSTD_DCtx_reset(Managed, (ZSTD_ResetDirective)ZstdNative.ResetSession);
+        }
     }
 
     /// <summary>ZSTD_decompressStream.</summary>
@@ -59,12 +66,15 @@ internal sealed unsafe class ZstdCompressionContext : SafeHandle
     {
         _isNative = isNative;
         SetHandle(isNative ? ZstdNative.CreateCompression() : (nint)Methods.ZSTD_createCCtx());
-        if (IsInvalid)
-            throw new InsufficientMemoryException("No memory for a zstd context.");
+        if (IsInvalid) throw new InsufficientMemoryException("No memory for a zstd context.");
         if (isNative)
+        {
             ZstdNative.SetCompressionParameter(this, ZstdNative.CompressionLevelParameter, level);
+        }
         else
+        {
             Methods.ZSTD_CCtx_setParameter(Managed, (ZSTD_cParameter)ZstdNative.CompressionLevelParameter, level);
+        }
     }
 
     public override bool IsInvalid => handle == 0;

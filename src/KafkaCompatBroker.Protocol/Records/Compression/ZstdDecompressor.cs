@@ -29,15 +29,19 @@ internal sealed class ZstdDecompressor(ReusePool<ZstdDecompressor> pool, bool is
             var output = new ZstdBuffer { Start = to, Size = (nuint)destination.Length };
             while (output.Position == 0)
             {
-                if (input.Position == input.Size && !_inFrame)
-                    return 0;
+                if (input.Position == input.Size && !_inFrame) return 0;
                 nuint before = input.Position;
                 nuint wanted = _context.Decompress(&output, &input);
                 if (Methods.ZSTD_isError(wanted))
+                {
                     throw new RecordFormatException($"Not zstd: {Methods.ZSTD_getErrorName(wanted)}.");
+                }
+
                 _inFrame = wanted != 0;
                 if (_inFrame && output.Position == 0 && input.Position == before)
+                {
                     throw new RecordFormatException("The zstd frame ends early.");
+                }
             }
 
             _position = input.Position;
@@ -47,10 +51,8 @@ internal sealed class ZstdDecompressor(ReusePool<ZstdDecompressor> pool, bool is
 
     protected override void Dispose(bool disposing)
     {
-        if (!_inUse)
-            return;
+        if (!_inUse) return;
         _inUse = false;
-        if (_context.Size > IdleBytesMax || !pool.TryReturn(this))
-            _context.Dispose();
+        if (_context.Size > IdleBytesMax || !pool.TryReturn(this)) _context.Dispose();
     }
 }

@@ -28,7 +28,9 @@ public sealed class AssignorTests
             AssertComplete(vector.Group, actual);
             Assert.True(Unevenness(actual) <= Unevenness(vector.Result));
             if (Unevenness(actual) == Unevenness(vector.Result))
+            {
                 Assert.True(Kept(vector.Group, actual) >= Kept(vector.Group, vector.Result));
+            }
         }
     }
 

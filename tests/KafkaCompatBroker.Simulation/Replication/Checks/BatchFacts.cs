@@ -27,7 +27,10 @@ internal sealed record BatchFacts(long Offset, long NextOffset, int Epoch, uint 
     {
         List<BatchFacts> found = [];
         for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok; bytes = bytes[batch.SizeInBytes..])
+        {
             found.Add(batch.IsCrcValid() ? Of(batch, name) : throw new InvariantViolation("Read", $"{name}: damage at {batch.BaseOffset}"));
+        }
+
         return found;
     }
 

@@ -48,8 +48,13 @@ internal sealed class CommittedBatches(TopicPartition name)
         _lastRecords[batch.ProducerId] = batch;
         bool goesOn = before?.ProducerEpoch == batch.ProducerEpoch;
         if (before is not null && goesOn == last!.Marker.HasValue)
+        {
             throw new InvariantViolation("OneTransactionAnEpoch", $"{name} has {batch} after {last}");
+        }
+
         if (batch.Sequence >= 0 && batch.Sequence != (goesOn ? before!.LastSequence + 1 : 0))
+        {
             throw new InvariantViolation("ExactlyOnce", $"{name} has {batch} after {before}");
+        }
     }
 }

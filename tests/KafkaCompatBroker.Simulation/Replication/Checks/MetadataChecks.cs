@@ -65,7 +65,10 @@ internal sealed class MetadataChecks(ClusterHistory history)
     {
         bool isElection = now.Leader != old.Leader;
         if (now.PartitionEpoch <= old.PartitionEpoch || now.LeaderEpoch < old.LeaderEpoch + (isElection ? 1 : 0))
+        {
             throw new InvariantViolation("EpochsGrow", $"{name} goes from {Picture(old)} to {Picture(now)}");
+        }
+
         history.Note(Situation.Reassigned, old.IsReassigning && !now.IsReassigning);
         history.Note(Situation.EligibleReplicaElected, old.EligibleLeaderReplicas.Contains(now.Leader));
         history.Note(Situation.LastKnownLeaderElected, old.LastKnownElr.Contains(now.Leader) && !MayLead(old, now.Leader));
@@ -81,7 +84,9 @@ internal sealed class MetadataChecks(ClusterHistory history)
             bool wasEligible = before.Topic(name.Topic)!.Partitions[name.Partition].EligibleLeaderReplicas.Contains(now.Id);
             history.Note(Situation.EligibleReplicaDoubted, wasEligible && !vouches);
             if (MayLead(Placement(name), now.Id) ? !vouches : vouches && wasEligible)
+            {
                 throw new InvariantViolation("LastReplica", $"{now.Id} vouches: {vouches}; {name} is {Picture(Placement(name))}");
+            }
         }
     }
 

@@ -30,7 +30,9 @@ internal sealed class PromiseChecks(ClusterHistory history)
         Count++;
         if (history.Swarm.Settings.ElectsUnclean) return;
         if (history.Replicas.Committed(name).All.FindLast(batch => batch.Value == value && (offset < 0 || batch.Offset == offset)) is null)
+        {
             throw new InvariantViolation("AcknowledgedIsCommitted", $"{name} has not committed value {value} (offset {offset})");
+        }
     }
 
     public AttemptedTransaction Begin()
@@ -52,7 +54,9 @@ internal sealed class PromiseChecks(ClusterHistory history)
     public void Owns(string member, int epoch, int partition)
     {
         if (!_owners.TryAdd((epoch, partition), member) && _owners[(epoch, partition)] != member)
+        {
             throw new InvariantViolation("OneOwner", $"partition {partition} has two in epoch {epoch}");
+        }
     }
 
     /// <summary>Each transaction is visible as a whole or not at all, as acknowledged to its producer.</summary>
@@ -65,7 +69,9 @@ internal sealed class PromiseChecks(ClusterHistory history)
             int seen = transaction.Writes.Count(write => visible.Contains(write.Value));
             bool isCommitted = transaction.WantsCommit && (transaction.IsAcknowledged || seen > 0);
             if (seen != (isCommitted ? transaction.Writes.Count : 0))
+            {
                 throw new InvariantViolation("Atomic", $"{seen} of {string.Join(' ', transaction.Writes)} seen; commit: {isCommitted}");
+            }
         }
     }
 }

@@ -27,7 +27,10 @@ internal sealed class ReplicaChecks(ClusterHistory history)
             if (broker.Logs.Find(name) is not { } log) continue;
             long stable = log.LastStableOffset;
             if (stable < log.LogStartOffset || stable > log.HighWatermark || log.HighWatermark > log.LogEndOffset)
+            {
                 throw new InvariantViolation("OffsetsInOrder", Picture(broker, log));
+            }
+
             (long HighWatermark, int Truncations) seen = _seen.GetValueOrDefault(log);
             if (MayLose || seen == (log.HighWatermark, log.Truncations)) continue;
             _seen[log] = (log.HighWatermark, log.Truncations);
@@ -35,7 +38,10 @@ internal sealed class ReplicaChecks(ClusterHistory history)
             CommittedBatches committed = Committed(name);
             long known = committed.End;
             foreach (BatchFacts batch in BatchFacts.In(log, Math.Max(seen.HighWatermark, log.LogStartOffset), log.HighWatermark))
+            {
                 committed.Confirm(broker.Id, batch);
+            }
+
             if (committed.End > known && history.Swarm.Settings.Flushes) CheckDurable(name);
             if (committed.End > known || seen.Truncations != log.Truncations) CheckCandidates(name);
         }
@@ -52,17 +58,24 @@ internal sealed class ReplicaChecks(ClusterHistory history)
         foreach (int id in (int[])[.. placement.Isr, .. placement.EligibleLeaderReplicas])
         {
             if (history.Metadata.Registered(id) is { } broker && !Holds(broker.Logs.Find(name), committed))
+            {
                 throw new InvariantViolation("CandidateComplete", $"{name} is committed to {committed.End}, but not on {id}");
+            }
         }
 
         // The next power loss must leave a replica that has all committed batches.
         int candidates = placement.Isr.Length + placement.EligibleLeaderReplicas.Length;
         if (candidates < history.Swarm.Settings.MinInSync && !history.Metadata.HasDoubted)
+        {
             throw new InvariantViolation("EnoughCandidates", $"{name} has {candidates}, although no broker has lost anything");
+        }
+
         if (history.Serving(placement.Leader) is not { } leader || leader.Find(name) is not { } partition) return;
         PartitionView view = partition.View(placement.LeaderEpoch, mustLead: true, ReadLimit.LogEnd);
         if (view.Error == ErrorCode.None && !placement.Isr.All(id => view.InSync.Contains(id) || leader.Proposer.IsProposed(partition, id)))
+        {
             throw new InvariantViolation("QuorumSuperset", $"the leader of {name} waits for {string.Join(',', view.InSync)} only");
+        }
     }
 
     /// <summary>A broker has loaded its logs.</summary>
@@ -88,7 +101,10 @@ internal sealed class ReplicaChecks(ClusterHistory history)
             foreach (int id in placement.Replicas)
             {
                 if (history.Serving(id) is not { IsStopping: false } broker || broker.Find(name)?.Log is not { } log)
+                {
                     return $"{name} is not served by {id}";
+                }
+
                 if (log.LogEndOffset != end || log.LastStableOffset != end) return Picture(broker, log);
             }
         }
@@ -117,7 +133,9 @@ internal sealed class ReplicaChecks(ClusterHistory history)
         foreach (int id in history.Metadata.Placement(name).Isr)
         {
             if (history.Metadata.Registered(id)?.Logs.Find(name)?.RecoveryPoint < Committed(name).End)
+            {
                 throw new InvariantViolation("Durable", $"{name} is committed to {Committed(name).End}, but not synced on {id}");
+            }
         }
     }
 

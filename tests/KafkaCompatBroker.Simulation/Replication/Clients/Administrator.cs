@@ -40,7 +40,9 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
         await RefreshAsync();
         TopicPartition name = Random.Pick(History.Partitions);
         if (LeaderOf(name)?.Find(name) is { } partition)
+        {
             partition.DeleteRecordsBefore(partition.HighWatermark - Random.Next(4), out _, out _);
+        }
     }
 
     /// <summary>What the coordinator has in memory is what the committed log says.</summary>

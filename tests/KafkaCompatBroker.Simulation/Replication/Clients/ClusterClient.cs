@@ -32,7 +32,9 @@ internal abstract class ClusterClient(ClusterHistory history) : Actor(history, O
         foreach (TopicPartition name in History.Partitions)
         {
             if (broker.Host.Placement(name.Topic, name.Partition) is { } told && told.LeaderEpoch >= (PlacementOf(name)?.LeaderEpoch ?? 0))
+            {
                 _placements[name] = told;
+            }
         }
     }
 

@@ -30,7 +30,9 @@ internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition n
         foreach ((BatchFacts batch, bool isSkipped) in _ofTransactions)
         {
             if (_log.OutcomeOf(batch) != !isSkipped)
+            {
                 throw new InvariantViolation("ReadCommitted", $"{name} {(isSkipped ? "hides" : "shows")} {batch}");
+            }
         }
     }
 
@@ -40,7 +42,10 @@ internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition n
         History.Note(Situation.HighWatermarkBehindEpochStart, latest?.ErrorCode == ErrorCode.OffsetNotAvailable);
         if (latest?.ErrorCode != ErrorCode.None) return;
         if (latest.Offset < _highWatermark || latest.Offset > _log.End)
+        {
             throw new InvariantViolation("HighWatermark", $"{name} ends at {latest.Offset}, not within {_highWatermark} and {_log.End}");
+        }
+
         _highWatermark = latest.Offset;
     }
 
@@ -67,7 +72,10 @@ internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition n
         FetchResponse? response = await CallAsync(source, broker => broker.Requests.FetchAsync(request));
         if (response is not { Responses: [{ Partitions: [var answer] }] }) return;
         if (answer.ErrorCode == ErrorCode.None && source!.Host.Placement(name.Topic, name.Partition)?.LeaderEpoch < placement.LeaderEpoch)
+        {
             throw new InvariantViolation("KnownEpoch", $"{source.Id} serves {name} in epoch {placement.LeaderEpoch} before it knows that");
+        }
+
         if (answer.ErrorCode == ErrorCode.None) Take(answer);
         if (answer.ErrorCode != ErrorCode.OffsetOutOfRange || source!.Id != placement.Leader) return;
         if (!History.Swarm.DeletesRecords) throw new InvariantViolation("ConsistentRead", $"{name} has no offset {_position} any more");
@@ -82,7 +90,10 @@ internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition n
         foreach (BatchFacts batch in BatchFacts.In((response.Records ?? default).Span, name))
         {
             if (batch != _log.At(_position))
+            {
                 throw new InvariantViolation("ConsistentRead", $"{name} shows {batch} at {_position}; committed is {_log.At(_position)}");
+            }
+
             _position = batch.NextOffset;
             if (batch.Marker == false) aborted.RemoveAll(Covers);
             if (!batch.IsTransactional || batch.Marker is not null) continue;

@@ -97,7 +97,9 @@ internal sealed class PipeliningProducer(ClusterHistory history, TopicPartition 
     {
         byte[] batch = BatchOf(History.NextNumber(), Random.Next(1, 4), new RecordBatchOptions());
         foreach (BrokerMachine machine in History.Machines)
+        {
             _ = CallAsync(History.Serving(machine.Id), broker => broker.Requests.ProduceAsync(name, batch, acks: 1));
+        }
     }
 
     /// <returns>Whether a response arrived.</returns>

@@ -89,7 +89,10 @@ internal sealed class BrokerCoordinators
     private async Task<ProducerResult?> AdmitAsync(ProducerClaim claim, TopicPartition name, bool addsPartition)
     {
         if (addsPartition)
+        {
             return await Transactions.CallAsync<ProducerResult>((shard, step, reply) => shard.AddPartitions(step, claim, [name], 2, reply));
+        }
+
         VerificationResult? response =
             await Transactions.CallAsync<VerificationResult>((shard, step, reply) => shard.Verify(step, claim, [name], reply));
         return response is null ? null : new ProducerResult(response.Missing.Count > 0 ? ErrorCode.TransactionAbortable : response.Error);
@@ -119,8 +122,7 @@ internal sealed class BrokerCoordinators
             }
         }
 
-        while (await Transactions.CallAsync<ProducerResult>(Complete) is null && IsCoordinator)
-            await _broker.SleepAsync(100);
+        while (await Transactions.CallAsync<ProducerResult>(Complete) is null && IsCoordinator) await _broker.SleepAsync(100);
 
         void Complete(TransactionShard shard, ShardStep step, Reply<ProducerResult> reply) =>
             shard.MarkersWritten(step, producer, markers.DecidedMs, reply);

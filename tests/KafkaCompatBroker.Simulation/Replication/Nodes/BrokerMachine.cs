@@ -54,7 +54,10 @@ internal sealed class BrokerMachine : Actor
 
         // A broker that has truncated committed records for an unclean leader treats that as data loss.
         if (named != (_owedEpoch ?? named) && !(named < 0 && History.Swarm.Settings.ElectsUnclean))
+        {
             throw new InvariantViolation("PreviousEpoch", $"broker {Id} names {named} instead of {_owedEpoch}");
+        }
+
         History.Note(_wasStopped ? Situation.VouchedAfterStop : Situation.VouchedAfterKill, named >= 0);
         _wasStopped = false;
         History.Replicas.Recovered(_last);

@@ -113,7 +113,10 @@ internal sealed class BrokerProcess : Actor
         {
             History.Note(Situation.SyncFailed);
             if (!Machine.Disk.FailsToSync && !Machine.Disk.Failures.HasDeviceFailed)
+            {
                 Fail(new InvariantViolation("OnlyDevicesFail", $"{Logs.Directories[0].Failure}"));
+            }
+
             After(0, () => Machine.LosePower(Random.Next(1_000)));
         };
         Spawn(FollowMetadataAsync);

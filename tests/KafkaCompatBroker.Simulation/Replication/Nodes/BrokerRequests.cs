@@ -39,7 +39,10 @@ internal sealed class BrokerRequests(BrokerProcess broker)
         RequestContext context = Context(ApiKey.Fetch, 17, connectionId, closed);
         FetchResponse response = await _fetches.HandleAsync(context, request, closed);
         foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
+        {
             foreach (FetchResponse.PartitionData partition in topic.Partitions) partition.Records = partition.Records?.ToArray();
+        }
+
         context.DisposeLeases();
         return response;
     }

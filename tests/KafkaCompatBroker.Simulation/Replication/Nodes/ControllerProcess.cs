@@ -83,7 +83,10 @@ internal sealed class ControllerProcess : Actor
     {
         IReadOnlyList<IMessage> records = _controller.FenceEarly(broker, epoch, NowMs).Records;
         if (records.OfType<PartitionChangeRecord>().Any(static change => change.Leader == PartitionImage.NoLeader))
+        {
             throw new InvariantViolation("EarlyFencingIsHarmless", $"a partition has no leader without broker {broker}");
+        }
+
         Propose(records, isAtomic: false);
     }));
 
@@ -175,17 +178,26 @@ internal sealed class ControllerProcess : Actor
     private void Send(RaftMessage message)
     {
         if (message is RaftFetchResponse { ReadFrom: { } offset } fetch)
+        {
             message = fetch with { ReadFrom = null, Entries = Disk.Read(offset, Random.Next(1, 6)) };
+        }
+
         if (message is not RaftResponse response)
+        {
             Spawn(() => AskAsync(message));
+        }
         else if (_asked.Remove(response.CorrelationId, out TaskCompletionSource<RaftResponse?>? asked))
+        {
             asked.SetResult(response);
+        }
     }
 
     private async Task AskAsync(RaftMessage request)
     {
         if (await CallAsync(History.Quorum[request.Destination], voter => voter.AnswerAsync(request)) is { } response)
+        {
             _raft.Step(response with { CorrelationId = request.CorrelationId }, NowMs);
+        }
     }
 
     private Task<RaftResponse?> AnswerAsync(RaftMessage request)

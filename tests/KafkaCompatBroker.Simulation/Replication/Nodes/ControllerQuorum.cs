@@ -21,14 +21,19 @@ internal sealed class ControllerQuorum(ClusterHistory history)
     public void StartAll()
     {
         foreach (int id in Ids.Where(id => this[id] is not { IsAlive: true }))
+        {
             _running[id - FirstId] = new ControllerProcess(history, id, this[id]?.Disk ?? new());
+        }
     }
 
     /// <summary>Picks a controller that considers itself active, rightly or not.</summary>
     public ControllerProcess? Guess(SimulatedRandom random)
     {
         for (int first = random.Next(_running.Length), at = 0; at < _running.Length; at++)
+        {
             if (_running[(first + at) % _running.Length] is { IsAlive: true, IsActive: true } controller) return controller;
+        }
+
         return null;
     }
 

@@ -37,7 +37,9 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
             }
 
             if (partition is not null)
+            {
                 _fetches.Follow(_copies[name] = new(partition, leader, placement!.LeaderEpoch, broker.Host.Throttles.Followers));
+            }
         }
 
         if (!_isRunning && _fetches.Count > 0) broker.Spawn(RunAsync);
@@ -51,7 +53,9 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
             // With flush.messages it is the sync that hangs, and the product has to hold the next fetch back.
             bool hangs = broker.Machine.IsStalled || (broker.Machine.IsDiskFrozen && !broker.History.Swarm.Settings.Flushes);
             if (hangs || _fetches.Next(broker.Epoch, broker.WallMs) is not { } request || !await FetchAsync(request))
+            {
                 await broker.SleepAsync(BackoffMs);
+            }
         }
 
         _isRunning = false;
@@ -74,7 +78,9 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         foreach (FollowerStep step in steps)
         {
             if (await TakeAsync(step, (FollowerCopy)step.Replica) != ErrorCode.None && step.Kind != FollowerStepKind.Rest)
+            {
                 _fetches.BackOff(step.Replica, broker.WallMs);
+            }
         }
 
         return !mustPause;

@@ -25,7 +25,10 @@ internal sealed class BatchesRead
         while (RecordBatchView.TryRead(records[position..], out RecordBatchView batch) == RecordBatchStatus.Ok)
         {
             while (nextAborted < aborted?.Length && aborted[nextAborted].FirstOffset <= batch.LastOffset)
+            {
                 abortedProducers.Add(aborted[nextAborted++].ProducerId);
+            }
+
             // A commit or abort marker ends the producer's transaction. Members receive markers and acknowledge them as gaps.
             if (batch.IsControl) abortedProducers.Remove(batch.ProducerId);
             bool isAborted = batch.IsTransactional && abortedProducers.Contains(batch.ProducerId);

@@ -46,7 +46,10 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
         MetadataImage image = context.Cluster.Image;
         string prefix = context.Cluster.BrokerValues().Text("errors.deadletterqueue.topic.name.prefix") ?? "";
         if (!name.StartsWith(prefix, StringComparison.Ordinal) || name.StartsWith("__", StringComparison.Ordinal))
+        {
             return new(ErrorCode.InvalidConfig, $"its name has to begin with '{prefix}', and not with '__'");
+        }
+
         if (image.Topic(name) is not { } topic) return await CreateAsync(name).ConfigureAwait(false);
         ConfigValues values = context.Cluster.Configs.TopicValues(
             image.ConfigsOf(new(ConfigResourceType.Topic, name)), image.DynamicConfigsOf(context.Cluster.NodeId));
@@ -65,7 +68,10 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
     private async Task<Outcome> CreateAsync(string name)
     {
         if (!context.Cluster.BrokerValues().Boolean("errors.deadletterqueue.auto.create.topics.enable"))
+        {
             return new(ErrorCode.InvalidConfig, "it does not exist, and errors.deadletterqueue.auto.create.topics.enable is false");
+        }
+
         CreateTopicsRequest.CreatableTopic topic = new()
         {
             Name = name,

@@ -41,7 +41,10 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
             if (before is null)
             {
                 if (_sessionCount >= context.Cluster.BrokerValues().Int("group.share.max.share.sessions"))
+                {
                     return ErrorCode.ShareSessionLimitReached;
+                }
+
                 _sessionCount++;
             }
 
@@ -156,8 +159,7 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
     /// <summary>Removes a stale window; the next fetch loads a new one.</summary>
     internal void Forget(SharedPartition partition)
     {
-        lock (_lock)
-            Remove(partition);
+        lock (_lock) Remove(partition);
     }
 
     /// <summary>Removes a window if it is idle and its group has no session.</summary>
@@ -166,14 +168,15 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
         lock (_lock)
         {
             if (_groups.TryGetValue(partition.Key.GroupId, out SharedGroup? group) && group.Sessions.Count == 0 && partition.IsIdle)
+            {
                 Remove(partition);
+            }
         }
     }
 
     private SharedPartition? Find(SharePartitionKey key)
     {
-        lock (_lock)
-            return _groups.GetValueOrDefault(key.GroupId)?.Partitions.GetValueOrDefault((key.TopicId, key.Partition));
+        lock (_lock) return _groups.GetValueOrDefault(key.GroupId)?.Partitions.GetValueOrDefault((key.TopicId, key.Partition));
     }
 
     private SharedPartition Window(SharePartitionKey key, Partition replica, int leaderEpoch, ShareGroupSettings settings)

@@ -60,7 +60,9 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
 
             // Persist the start offset. Otherwise the next leader would start later and skip the records in between.
             if (error == ErrorCode.None && beginning != ShareGroupSettings.Start)
+            {
                 error = (await delivery.States.WriteAsync(key, ToWrite(startOffset, -1, [])).ConfigureAwait(false)).Error;
+            }
         }
 
         if (error != ErrorCode.None)
@@ -75,7 +77,9 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         lock (_lock)
         {
             if (_error == ErrorCode.None)
+            {
                 _window = new(startOffset, state.Batches.Select(batch => batch with { LastOffset = Math.Min(batch.LastOffset, last) }));
+            }
         }
 
         OnWindowChanged();
@@ -131,8 +135,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
     /// <summary>Registers a fetch, to wake it when there may be records for it.</summary>
     public void Join(ShareFetchOperation fetch)
     {
-        lock (_lock)
-            _waiting.Add(fetch);
+        lock (_lock) _waiting.Add(fetch);
     }
 
     public void Leave(ShareFetchOperation fetch)

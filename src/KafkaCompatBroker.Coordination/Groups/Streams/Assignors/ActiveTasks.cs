@@ -22,7 +22,9 @@ internal sealed class ActiveTasks
     {
         Dictionary<AssignedTask, AssignorWorker> owners = [];
         foreach (AssignorWorker worker in _workers)
+        {
             foreach (AssignedTask task in worker.Member.Present.Active.All) owners[task] = worker;
+        }
 
         AssignedTask[] open = [.. _tasks.Where(task => !owners.TryGetValue(task, out AssignorWorker? owner) || !TryGive(owner, task))];
         if (open.Length > 0) GiveToLeastBusy(GiveToWhereStateIs(open));
