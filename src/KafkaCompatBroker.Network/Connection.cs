@@ -40,8 +40,8 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         _services = services;
         _handler = handler;
         _transport = transport;
-        _frames = new FrameReader(origin.Listener.FrameBytesMax ?? services.Options.FrameBytesMax, services.Memory, handler);
-        _responses = new ResponseQueue(transport, this, services.SendBuffers);
+        _frames = new FrameReader(origin.Listener.FrameBytesMax ?? services.Options.FrameBytesMax, services.Memory.Requests, handler);
+        _responses = new ResponseQueue(transport, this, services.Memory.SendBuffers);
         if (origin.Unauthenticated is { } others) Authentication = new ConnectionAuthentication(this, others, _frames, services);
     }
 
@@ -426,7 +426,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
             }
         }
         _services.Metrics.ReadPauses.Add(1);
-        if (cause == PauseCause.Memory) _services.Memory.Enqueue(this);
+        if (cause == PauseCause.Memory) _services.Memory.Requests.Enqueue(this);
         return true;
     }
 

@@ -52,7 +52,7 @@ public sealed class ConnectionAuthentication
     {
         long nowMs = _services.NowMs();
         Volatile.Write(ref _expiresMs, lifetimeMs > 0 ? nowMs + Math.Min(lifetimeMs, long.MaxValue - nowMs) : long.MaxValue);
-        _frames.Budget = _services.Memory;
+        _frames.Budget = _services.Memory.Requests;
         _frames.FrameBytesMax = _usualFrameBytesMax;
         _frames.FrameBytesMin = 1;
         End();

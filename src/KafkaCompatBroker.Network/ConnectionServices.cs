@@ -2,11 +2,10 @@ namespace KafkaCompatBroker.Network;
 
 /// <summary>What all connections of one broker share.</summary>
 internal sealed record ConnectionServices(
-    NetworkOptions Options,
-    MemoryBudget Memory,
-    OutgoingBatchPool SendBuffers,
-    ReadinessLoops Loops,
-    ReadinessLoops ControllerLoops,
-    NetworkMetrics Metrics,
-    ConnectionEvents Events,
-    Func<long> NowMs);
+    NetworkOptions Options, ConnectionMemory Memory, NetworkLoops Loops, NetworkMetrics Metrics, ConnectionEvents Events, Func<long> NowMs);
+
+/// <summary>The budget for received requests, and the buffers for responses.</summary>
+internal sealed record ConnectionMemory(MemoryBudget Requests, OutgoingBatchPool SendBuffers);
+
+/// <summary>The threads that wait for sockets. The controller's listeners have their own, so clients cannot delay the quorum.</summary>
+internal sealed record NetworkLoops(ReadinessLoops Clients, ReadinessLoops Controller);

@@ -36,9 +36,9 @@ public sealed class NetworkServer : IAsyncDisposable
         var metrics = new NetworkMetrics(meter);
         var events = new ConnectionEvents(_limits, metrics, logger, NowMs);
         _services = new ConnectionServices(
-            options, new MemoryBudget(options.RequestMemoryBytesMax), new OutgoingBatchPool(),
-            new ReadinessLoops("network", Environment.ProcessorCount), new ReadinessLoops("controller", ControllerThreads), metrics,
-            events, NowMs);
+            options, new(new MemoryBudget(options.RequestMemoryBytesMax), new OutgoingBatchPool()),
+            new(new ReadinessLoops("network", Environment.ProcessorCount), new ReadinessLoops("controller", ControllerThreads)),
+            metrics, events, NowMs);
         _limits.Released += RetryAccepts;
         long idleMs = options.IdleMsMax < 0 ? long.MaxValue : options.IdleMsMax;
         var interval = TimeSpan.FromMilliseconds(Math.Clamp(idleMs / 4, 10, options.WatchIntervalMs));
@@ -51,12 +51,12 @@ public sealed class NetworkServer : IAsyncDisposable
     public int ConnectionCount => _services.Events.OpenCount;
 
     /// <summary>How long each network thread has worked, in ticks of <see cref="Stopwatch"/>; empty where .NET's threads serve.</summary>
-    public IReadOnlyList<long> BusyTicks => NativeEpoll.IsSupported ? _services.Loops.BusyTicks : [];
+    public IReadOnlyList<long> BusyTicks => NativeEpoll.IsSupported ? _services.Loops.Clients.BusyTicks : [];
 
     /// <summary>The current load of each network thread.</summary>
-    public ThreadLoad[] Threads => NativeEpoll.IsSupported ? [.. _services.Loops.Loads, .. _services.ControllerLoops.Loads] : [];
+    public ThreadLoad[] Threads => NativeEpoll.IsSupported ? [.. _services.Loops.Clients.Loads, .. _services.Loops.Controller.Loads] : [];
 
-    internal long ReceiveMemoryUsedBytes => _services.Memory.UsedBytes;
+    internal long ReceiveMemoryUsedBytes => _services.Memory.Requests.UsedBytes;
 
     /// <summary>Checks whether a listener could be bound now. Blocks while its host name is resolved.</summary>
     /// <returns>Null when it could, else the reason.</returns>
@@ -107,7 +107,7 @@ public sealed class NetworkServer : IAsyncDisposable
     /// Replaces network threads that have been busy for this long, so that their other connections are served. Call it when handlers are
     /// known to be blocked. Without epoll, .NET's thread pool does this.
     /// </summary>
-    public void ReplaceBlockedThreads(TimeSpan longerThan) => _services.Loops.ReplaceBlockedThreads(longerThan);
+    public void ReplaceBlockedThreads(TimeSpan longerThan) => _services.Loops.Clients.ReplaceBlockedThreads(longerThan);
 
     /// <summary>Closes the connections of clients and brokers that have requests in service now, unless those complete in time.</summary>
     public async Task CloseBlockedAsync(TimeSpan grace)
@@ -147,8 +147,8 @@ public sealed class NetworkServer : IAsyncDisposable
         {
             foreach (Connection connection in _services.Events.Open) connection.Close(CloseReason.Shutdown);
         }
-        _services.Loops.Stop();
-        _services.ControllerLoops.Stop();
+        _services.Loops.Clients.Stop();
+        _services.Loops.Controller.Stop();
         await _timer.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -177,7 +177,7 @@ public sealed class NetworkServer : IAsyncDisposable
             FreeUnread(nowMs);
         }
         if (_limits.Excess is > 0 and var excess) MakeRoom(excess);
-        _services.Memory.WakeAll();
+        _services.Memory.Requests.WakeAll();
         RetryAccepts();
         Volatile.Write(ref _isChecking, 0);
     }

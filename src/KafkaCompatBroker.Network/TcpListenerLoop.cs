@@ -229,7 +229,7 @@ public sealed class TcpListenerLoop
 
     // Votes and heartbeats of brokers never queue behind the requests of clients.
     private ITransport Plaintext(Socket socket) => NativeEpoll.IsSupported
-        ? new EpollTransport(socket, _listener.IsOfController ? _services.ControllerLoops : _services.Loops)
+        ? new EpollTransport(socket, _listener.IsOfController ? _services.Loops.Controller : _services.Loops.Clients)
         : new PlaintextTransport(socket);
 
     private void Configure(Socket socket)
