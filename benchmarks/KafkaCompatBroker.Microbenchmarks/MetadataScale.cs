@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Files;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,7 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Metrics;
 

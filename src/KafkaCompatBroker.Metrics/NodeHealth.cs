@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Metrics;
 

@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Metrics;
 

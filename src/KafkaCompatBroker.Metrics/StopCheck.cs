@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Metrics;
 

@@ -10,7 +10,6 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Membership;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
@@ -23,6 +22,7 @@ using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Storage;
@@ -279,7 +279,7 @@ public sealed class BrokerServer : IAsyncDisposable
     private MetadataLog OpenMetadataLog(NodeDirectories directories) => OpenOrFailStartup(() =>
     {
         MetadataLogOptions options = MetadataLogOptions.From(_config.Values, directories.Metadata.Id);
-        return MetadataLog.Open(options, directories.Logs, directories.Metadata, _time, _loggers.CreateLogger<MetadataLog>());
+        return MetadataLog.Open(options, directories.Logs, directories.Metadata, _time, _loggers.CreateLogger(MetadataLog.LogCategory));
     });
 
     private static T OpenOrFailStartup<T>(Func<T> open)

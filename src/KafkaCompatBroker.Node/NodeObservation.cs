@@ -6,7 +6,6 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Repair;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Measuring;
 using KafkaCompatBroker.Client.Peers;
@@ -15,6 +14,7 @@ using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Quorum;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;

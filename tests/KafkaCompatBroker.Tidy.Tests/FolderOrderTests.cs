@@ -9,7 +9,7 @@ public sealed class FolderOrderTests
     {
         ["Broker"] =
         [
-            "Logging", "Timing", "Quorum", "Image", "Serving", "Controller", "Partitions", "Coordinators", "Membership", "Handlers",
+            "Logging", "Timing", "Image", "Serving", "Controller", "Partitions", "Coordinators", "Membership", "Handlers",
         ],
         ["Coordination"] =
         [

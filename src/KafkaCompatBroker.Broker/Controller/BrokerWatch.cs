@@ -1,11 +1,11 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Quorum;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 using Microsoft.Extensions.Logging;
 

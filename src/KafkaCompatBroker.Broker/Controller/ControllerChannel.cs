@@ -1,8 +1,8 @@
 using System.Net;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Broker.Controller;
 

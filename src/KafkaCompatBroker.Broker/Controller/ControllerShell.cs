@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Broker.Controller;
 

@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Broker.Image;
 

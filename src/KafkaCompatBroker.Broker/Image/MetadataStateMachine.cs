@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Image;

@@ -1,7 +1,7 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Broker.Serving;
 

@@ -41,7 +41,7 @@ public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
         Add(new HandlerEntry<TRequest, TResponse>(handler, false));
 
     /// <summary>Serves an API as long as this node is the active controller.</summary>
-    /// <param name="handler">Throws <see cref="Quorum.NotLeaderException"/> when it is not.</param>
+    /// <param name="handler">Throws <see cref="KafkaCompatBroker.Quorum.NotLeaderException"/> when it is not.</param>
     /// <param name="refusal">Builds the NOT_CONTROLLER response.</param>
     public HandlerTable AddActive<TRequest, TResponse>(
         IRequestHandler<TRequest, TResponse> handler, Func<TRequest, ErrorCode, string, TResponse> refusal)

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Controller;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Tests.Metadata;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Testing;
 

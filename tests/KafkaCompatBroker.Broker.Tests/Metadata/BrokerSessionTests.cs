@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Membership;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Configs;
@@ -10,6 +9,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;

@@ -1,13 +1,13 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Handlers;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 

@@ -114,7 +114,7 @@ public class DescribeHandlersTests
         HandlerTable controllers = active.AddTo(
             fixture.Handlers.AddToController(new HandlerTable(ApiListeners.Controller, Authorizer.Off), fixture.Controller));
         using var channel = new ControllerChannel(
-            new Broker.Quorum.QuorumEndpoints(Raft.VoterSet.Empty, [], "CONTROLLER", NodeSecurity.None, link: null), 1, "test",
+            new KafkaCompatBroker.Quorum.QuorumEndpoints(Raft.VoterSet.Empty, [], "CONTROLLER", NodeSecurity.None, link: null), 1, "test",
             TimeProvider.System);
         HandlerTable brokers = ControllerHandlers.Forward(
             fixture.Handlers.AddToBroker(new HandlerTable(ApiListeners.Broker, Authorizer.Off)), channel, controllers, TimeSpan.Zero);

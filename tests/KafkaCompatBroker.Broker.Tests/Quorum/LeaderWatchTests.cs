@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Tests.Quorum;

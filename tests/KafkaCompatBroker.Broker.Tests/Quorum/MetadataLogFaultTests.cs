@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Tests.Formatting;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Quorum;

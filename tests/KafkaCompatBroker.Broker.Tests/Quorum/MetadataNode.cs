@@ -1,8 +1,8 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Tools.Formatting;

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Files;

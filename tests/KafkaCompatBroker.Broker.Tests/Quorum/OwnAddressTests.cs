@@ -1,5 +1,5 @@
 using System.Net;
-using KafkaCompatBroker.Broker.Quorum;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Security;
 

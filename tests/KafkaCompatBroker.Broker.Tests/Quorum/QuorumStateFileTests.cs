@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Tests.Formatting;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;

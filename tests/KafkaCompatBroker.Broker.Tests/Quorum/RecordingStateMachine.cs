@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Tests.Quorum;

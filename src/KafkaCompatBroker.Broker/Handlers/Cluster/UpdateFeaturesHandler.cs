@@ -1,10 +1,10 @@
 using KafkaCompatBroker.Broker.Controller;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;

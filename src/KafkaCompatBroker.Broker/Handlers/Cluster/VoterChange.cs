@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;

@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;

@@ -1,12 +1,12 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Controller;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;

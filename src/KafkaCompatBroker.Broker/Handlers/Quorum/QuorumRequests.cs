@@ -1,7 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Quorum;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;

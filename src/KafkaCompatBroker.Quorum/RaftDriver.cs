@@ -1,0 +1,451 @@
+using System.Collections.Concurrent;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Metadata;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Quorum;
+
+/// <summary>
+/// The single thread that runs this node's Raft core. It takes proposals from an inbox, executes what the core decides, and passes
+/// committed records to the state machine. It writes and syncs before it sends any message. All waiting proposals share one sync. After a
+/// full disk it restarts from the state on disk; any other failure stops the node.
+/// </summary>
+internal sealed class RaftDriver
+{
+    private const long FullDiskRetryMs = 1_000;
+    private const long HandOverMs = 2_000;
+
+    private readonly MetadataLogOptions _options;
+    private readonly MetadataLogFiles _files;
+    private readonly IMetadataStateMachine _machine;
+    private readonly Action<Exception> _failed;
+    private readonly ILogger _logger;
+    private readonly ConcurrentQueue<Action> _inbox = new();
+    private readonly AutoResetEvent _wake = new(false);
+    private readonly Lock _gate = new();
+    private readonly CommittedFeed _feed;
+    private readonly SnapshotKeeper _keeper;
+    private readonly LeaderWatch _leaderWatch;
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _leading = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Thread _thread;
+    private readonly QuorumClock _clock;
+    // Requests from other nodes that have no response yet.
+    private readonly Dictionary<long, (TaskCompletionSource<RaftResponse> Answer, int BytesMax)> _pendingRequests = [];
+    // Voters to which EndQuorumEpoch was delivered, or that could not be reached.
+    private readonly HashSet<int> _notifiedVoters = [];
+    private long _lastCorrelationId;
+    private VoterSet? _known;
+    private RaftNode? _node;
+    private Leadership? _unannounced;
+    private long _retryMs;
+    private long _initialHighWatermark = -1;
+    private long _cleanMs;
+    private volatile bool _isStopping;
+    private volatile bool _hasEnded;
+
+    public RaftDriver(
+        MetadataLogOptions options, MetadataLogFiles files, IMetadataStateMachine machine, Action<Exception> failed, QuorumClock clock,
+        ILogger logger)
+    {
+        (_options, _files, _machine, _failed, _clock, _logger) = (options, files, machine, failed, clock, logger);
+        _feed = new CommittedFeed(files.Log, machine);
+        _leaderWatch = new LeaderWatch(options.Raft.Local.Id);
+        Measures = new QuorumMeasures(options.Raft.Local);
+        _keeper = new SnapshotKeeper(options, files.Snapshots, files.Log, logger);
+        _thread = new Thread(Run) { Name = "raft-driver", IsBackground = true };
+    }
+
+    /// <summary>The connections to the other nodes; null if there are none.</summary>
+    public RaftTransport? Transport { get; init; }
+
+    public QuorumMeasures Measures { get; }
+
+    /// <inheritdoc cref="RaftNode.InitialHighWatermark"/>
+    public long? InitialHighWatermark => Volatile.Read(ref _initialHighWatermark) is >= 0 and var offset ? offset : null;
+
+    /// <summary>The leader and its epoch, as this node sees them. Thread-safe.</summary>
+    public Leadership Leadership
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _node is { } node ? new Leadership(node.Epoch, node.LeaderId) : new Leadership(0, QuorumStateRecord.NoLeader);
+            }
+        }
+    }
+
+    /// <summary>Completes when this node leads and has applied everything that was committed before.</summary>
+    public Task Leading => _leading.Task;
+
+    /// <summary>Completes when this node has joined the quorum; faults if the state on its disk does not allow that.</summary>
+    public Task Started => _started.Task;
+
+    public void Start() => _thread.Start();
+
+    public void Append(WaitingAppend append)
+    {
+        Post(() => Propose(append));
+        // The driver's thread has ended, so no other thread would complete this append.
+        if (_hasEnded) Drain();
+    }
+
+    /// <summary>Handles a request from another node. A fetch waits if there are no records yet. Thread-safe.</summary>
+    /// <param name="request">Creates the request with the given correlation id.</param>
+    /// <param name="bytesMax">The maximum number of bytes that the other node accepts.</param>
+    public Task<RaftResponse> HandleRequestAsync(Func<long, RaftMessage> request, int bytesMax)
+    {
+        var response = new TaskCompletionSource<RaftResponse>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Post(() => HandleRequest(request, response, bytesMax));
+        if (_hasEnded) Drain();
+        return response.Task;
+    }
+
+    /// <summary>The quorum as this node sees it; any thread.</summary>
+    public QuorumDescription? Describe()
+    {
+        lock (_gate) return _node is { Role: RoleKind.Leader } node ? node.Describe(_clock.NowMs) : null;
+    }
+
+    /// <summary>Raises kraft.version as the leader; completes when that is appended. Any thread.</summary>
+    public Task<KRaftVersionOutcome> UpgradeAsync(short kraftVersion, bool onlyCheck)
+    {
+        var outcome = new TaskCompletionSource<KRaftVersionOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Post(() =>
+        {
+            lock (_gate)
+            {
+                outcome.SetResult(
+                    _node?.UpgradeKRaftVersion(kraftVersion, onlyCheck, _clock.NowMs)
+                    ?? new KRaftVersionOutcome(RaftError.NotLeaderOrFollower));
+            }
+        });
+        if (_hasEnded) Drain();
+        return outcome.Task;
+    }
+
+    public bool AreVotersRecorded
+    {
+        get
+        {
+            lock (_gate) return _node?.AreVotersRecorded ?? false;
+        }
+    }
+
+    /// <summary>Stops the thread, after it has processed the inbox and handed over leadership.</summary>
+    public void Stop()
+    {
+        _isStopping = true;
+        _wake.Set();
+        if (_thread.IsAlive) _thread.Join();
+        _keeper.Writing.Wait();
+    }
+
+    private void Post(Action action)
+    {
+        _inbox.Enqueue(action);
+        _wake.Set();
+    }
+
+    private void Run()
+    {
+        try
+        {
+            if (_files.Snapshots.Newest is { Id.Offset: > 0 } snapshot) _feed.Load(snapshot);
+            _files.Snapshots.ForgetContents();
+            _cleanMs = _clock.NowMs + _options.CleanIntervalMs;
+            while (!_isStopping || !_inbox.IsEmpty) Turn(_isStopping ? 0 : WaitMs());
+            HandOver();
+            _feed.FailProposed(new NotLeaderException("The node is stopping."));
+            FailPendingRequests();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or QuorumException or FormatException
+            or WireFormatException or RecordFormatException)
+        {
+            // Partly completed work must not be acknowledged: the node restarts from its disk. A broken invariant ends the process.
+            QuorumLog.MetadataLogFailed(_logger, failure);
+            _isStopping = true;
+            _failed(failure);
+            _feed.FailProposed(new NotLeaderException("The metadata log failed.", failure));
+            FailPendingRequests();
+            _started.TrySetException(failure);
+            _leading.TrySetException(failure);
+        }
+        _hasEnded = true;
+        Drain();
+    }
+
+    private void Drain()
+    {
+        while (_inbox.TryDequeue(out var action)) action();
+    }
+
+    /// <summary>Notifies the other voters that this leader resigns, so that they need not wait for the fetch timeout.</summary>
+    private void HandOver()
+    {
+        if (_node is not { Role: RoleKind.Leader } node || node.Voters.Ids.All(id => id == _options.Raft.Local.Id)) return;
+        var untilMs = _clock.NowMs + HandOverMs;
+        Post(() => Resign(node));
+        do
+        {
+            Turn((int)Math.Min(WaitMs(), untilMs - _clock.NowMs));
+        }
+        while (_node is { Role: RoleKind.Resigned }
+            && node.Voters.Ids.Any(id => id != _options.Raft.Local.Id && !_notifiedVoters.Contains(id))
+            && _clock.NowMs < untilMs)
+            ;
+    }
+
+    private void Resign(RaftNode node)
+    {
+        lock (_gate) node.Resign(node.Epoch, _clock.NowMs);
+    }
+
+    private void Turn(int waitMs)
+    {
+        if (waitMs > 0) _wake.WaitOne(waitMs);
+        try
+        {
+            if (_node is null && _clock.NowMs >= _retryMs) StartNode();
+            Drain();
+            if (_node is { } node)
+            {
+                lock (_gate) node.Tick(_clock.NowMs);
+                ProcessAllReady(node);
+            }
+        }
+        catch (DiskFullException full)
+        {
+            StartOverLater(full);
+        }
+        if (_node is not null) Maintain(_node);
+    }
+
+    private void StartNode()
+    {
+        var disk = _files.Log.Load();
+        if (disk.StartOffset > (disk.LatestSnapshot?.Offset ?? 0))
+        {
+            throw new QuorumException($"The metadata log begins at {disk.StartOffset}, and no good snapshot holds what was below.");
+        }
+
+        var recorded = disk.RecordedVoters is [.., var last] ? last.Voters : null;
+        var options = Transport is { } transport && _options.Raft.Endpoints.Count > 0
+            ? _options.Raft with { Endpoints = transport.CompleteOwnEndpoints(recorded) } : _options.Raft;
+        var node = new RaftNode(options, disk, _files.QuorumState.Read(), _options.StaticVoters, new Random(), _clock.NowMs);
+        if (!_options.IsController && node.Voters.Contains(_options.Raft.Local))
+        {
+            throw new QuorumException(
+                $"Node {_options.Raft.Local.Id} is a voter of the metadata quorum but does not have the controller role.");
+        }
+
+        if (!node.Voters.Contains(_options.Raft.Local) && node.Voters.Ids.All(id => id == _options.Raft.Local.Id)
+            && _options.Raft.BootstrapIds.Count == 0)
+        {
+            throw new QuorumException(
+                "No voter of the metadata quorum is known that this node could ask: format it with --standalone or --initial-controllers, "
+                + "or set controller.quorum.bootstrap.servers.");
+        }
+
+        lock (_gate) _node = node;
+        _started.TrySetResult();
+    }
+
+    private void Propose(WaitingAppend append)
+    {
+        if (_isStopping || _node is not { Role: RoleKind.Leader } node || node.Epoch != append.Epoch)
+        {
+            append.Fail(new NotLeaderException("This node is not the active controller."));
+            return;
+        }
+        foreach (var batch in append.Batches)
+        {
+            long? offset;
+            lock (_gate) offset = node.Propose(batch.Records.Count, batch.Bytes);
+            _feed.Proposed(offset!.Value, node.Epoch, batch, ReferenceEquals(batch, append.Batches[^1]) ? append : null);
+        }
+    }
+
+    private void HandleRequest(Func<long, RaftMessage> request, TaskCompletionSource<RaftResponse> response, int bytesMax)
+    {
+        var incoming = request(++_lastCorrelationId);
+        if (_hasEnded || _node is not { } node)
+        {
+            response.TrySetException(new NotLeaderException("The metadata log is not running."));
+            return;
+        }
+        if (ForeignRequests.Refuse(incoming, node) is { } refusal)
+        {
+            response.TrySetResult(refusal);
+            return;
+        }
+        _pendingRequests[incoming.CorrelationId] = (response, bytesMax);
+        lock (_gate) node.Step(incoming, _clock.NowMs);
+    }
+
+    private void FailPendingRequests()
+    {
+        foreach (var (response, _) in _pendingRequests.Values) response.TrySetException(new NotLeaderException("The node is stopping."));
+        _pendingRequests.Clear();
+    }
+
+    private void ProcessAllReady(RaftNode node)
+    {
+        while (node.HasReady)
+        {
+            (Ready Ready, long EndOffset) taken;
+            lock (_gate) taken = (node.TakeReady(), node.EndOffset);
+            if (_initialHighWatermark < 0 && node.InitialHighWatermark is { } initial) Volatile.Write(ref _initialHighWatermark, initial);
+            ProcessReady(node, taken.Ready, taken.EndOffset);
+            lock (_gate) node.Advance(taken.Ready, _clock.NowMs);
+            foreach (var chunk in taken.Ready.SnapshotChunks) StoreSnapshotChunk(node, chunk);
+        }
+    }
+
+    private void StartOverLater(DiskFullException full)
+    {
+        QuorumLog.MetadataLogFull(_logger, full.Message);
+        _retryMs = _clock.NowMs + FullDiskRetryMs;
+        if (_node is not { } node) return;
+        lock (_gate) _node = null;
+        _feed.FailProposed(new NotLeaderException("The disk of the metadata log is full.", full));
+        _machine.LeadershipChanged(new Leadership(node.Epoch, QuorumStateRecord.NoLeader));
+    }
+
+    private void ProcessReady(RaftNode node, Ready ready, long endOffset)
+    {
+        if (Measures.Note(node, ready) is { } role) QuorumLog.QuorumRole(_logger, role, node.Epoch);
+        if (ready.QuorumState is { } state) _files.QuorumState.Write(state, node.AreVotersRecorded ? null : _options.StaticVoters);
+        if (ready.ResetTo is { } snapshot) StartAfter(snapshot);
+        if (ready.TruncateTo is { } cut) _files.Log.TruncateTo(cut);
+        if (ready.Entries.Count > 0)
+        {
+            _files.Log.Append(ready.Entries);
+            _files.Log.Flush();
+        }
+        if (_files.Log.EndOffset != endOffset)
+        {
+            throw new InvalidOperationException($"The metadata log ends at {_files.Log.EndOffset}, the core says {endOffset}.");
+        }
+
+        if (Transport is { } transport && !ReferenceEquals(node.Voters, _known)) transport.Endpoints.Learn(_known = node.Voters);
+        foreach (var message in ready.Messages) Send(message);
+        if (ready.Leadership is { } leadership)
+        {
+            _unannounced = leadership;
+            // Another leader may have overwritten the proposed records.
+            _feed.FailProposed(new NotLeaderException("This node ceased to be the active controller."));
+        }
+        if (ready.HighWatermark is { } highWatermark)
+        {
+            _files.Log.HighWatermarkMoved(highWatermark);
+            _feed.AdvanceTo(highWatermark);
+            Measures.Applied(_clock.NowMs - _feed.TimestampMs);
+        }
+        AnnounceLeadership();
+    }
+
+    private void Send(RaftMessage message)
+    {
+        switch (message)
+        {
+            case RaftResponse response:
+                if (_pendingRequests.Remove(response.CorrelationId, out var incoming))
+                {
+                    incoming.Answer.TrySetResult(_files.WithBytes(response, incoming.BytesMax, _options));
+                }
+
+                break;
+            case var request when Transport is { } transport:
+                transport.Send(request, received => Post(() => Receive(request, received)));
+                break;
+            default:
+                throw new InvalidOperationException($"A quorum of one has no other node to send {message.GetType().Name} to.");
+        }
+    }
+
+    /// <summary>Replaces the log with a snapshot from the leader, and deletes older snapshots.</summary>
+    private void StartAfter(LogPosition id)
+    {
+        _files.Log.ResetTo(id.Offset);
+        foreach (var older in _files.Snapshots.Ids.Where(known => known.Offset < id.Offset).ToList()) _files.Snapshots.Delete(older);
+        if (_feed.Applied < id.Offset) _feed.Load(_files.Snapshots.Read(id));
+        QuorumLog.SnapshotLoaded(_logger, SnapshotName.Of(id));
+    }
+
+    private void StoreSnapshotChunk(RaftNode node, SnapshotChunk chunk)
+    {
+        _files.Snapshots.WriteChunk(chunk);
+        if (!chunk.IsLast) return;
+        var installed = _files.Snapshots.Install(chunk.Snapshot);
+        lock (_gate)
+        {
+            if (installed is null) node.SnapshotRefused(_clock.NowMs);
+            else node.SnapshotInstalled(installed.Id, installed.Voters, _clock.NowMs);
+        }
+    }
+
+    private void Receive(RaftMessage request, RaftMessage response)
+    {
+        // Do not wait for an unreachable voter: it has stopped too, or will notice by itself.
+        if (request is RaftEndQuorumEpochRequest) _notifiedVoters.Add(request.Destination);
+        if (_node is not { } node) return;
+        var endEpoch = request is RaftFetchRequest fetch ? _leaderWatch.Note(fetch, response, node, _clock.NowMs) : null;
+        lock (_gate)
+        {
+            node.Step(response, _clock.NowMs);
+            if (endEpoch is not null) node.Step(endEpoch, _clock.NowMs);
+        }
+    }
+
+    /// <summary>
+    /// Announces another node's leadership at once. This node's own is announced when the first batch of its epoch, and so everything
+    /// before it, has been applied.
+    /// </summary>
+    private void AnnounceLeadership()
+    {
+        if (_unannounced is not { } leadership) return;
+        var isOwn = leadership.LeaderId == _options.Raft.Local.Id;
+        if (isOwn && _feed.Epoch != leadership.Epoch) return;
+        _unannounced = null;
+        QuorumLog.QuorumLeadership(_logger, leadership.Epoch, leadership.LeaderId);
+        // The previous leader died inside a transaction (KIP-868). Abort it, so that this leader's records do not become part of it.
+        if (isOwn && _feed.IsInTransaction) Propose(WaitingAppend.AbortTransaction(leadership.Epoch, _clock.NowMs));
+        _machine.LeadershipChanged(leadership);
+        if (isOwn) _leading.TrySetResult();
+    }
+
+    private void Maintain(RaftNode node)
+    {
+        var nowMs = _clock.NowMs;
+        if (_feed.Applied == node.HighWatermark)
+        {
+            _keeper.WriteIfDue(node, _feed, _machine, nowMs, (id, failure) => Post(() => SnapshotWritten(id, failure)));
+        }
+
+        if (nowMs < _cleanMs) return;
+        _cleanMs = nowMs + _options.CleanIntervalMs;
+        lock (_gate) _keeper.Clean(node, nowMs);
+    }
+
+    private void SnapshotWritten(LogPosition id, Exception? failure)
+    {
+        lock (_gate)
+        {
+            _keeper.Written(_node, id, failure);
+            if (_node is { } node) _keeper.Clean(node, _clock.NowMs);
+        }
+    }
+
+    private int WaitMs()
+    {
+        var nextMs = _node is { } node ? Math.Min(_cleanMs, node.DeadlineMs) : _retryMs;
+        var nowMs = _clock.NowMs;
+        // Compare before subtracting: a deadline may be long.MinValue, and the subtraction would overflow.
+        return nextMs <= nowMs ? 0 : (int)Math.Min(nextMs - nowMs, int.MaxValue);
+    }
+}

@@ -1,0 +1,178 @@
+using System.Net;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Raft;
+
+namespace KafkaCompatBroker.Quorum;
+
+/// <summary>
+/// Sends this node's requests to the other quorum nodes, over one connection to each, opened on demand. Every request gets a response,
+/// which is a Disconnected error if none was received. The driver's thread calls Send; responses arrive on other threads.
+/// </summary>
+public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, int nodeId, RaftTransportOptions options) : IDisposable
+{
+    private const short FirstVersionWithPreVote = 2;
+
+    private readonly Dictionary<DnsEndPoint, NodeConnection> _connections = [];
+    private readonly TimeSpan _requestTimeout = TimeSpan.FromMilliseconds(options.RequestTimeoutMs);
+
+    public QuorumEndpoints Endpoints { get; } = endpoints;
+
+    internal PeerTraffic Traffic { get; } = new();
+
+    /// <summary>
+    /// This node's advertised endpoints; set before the first request. A host that is not configured is empty until the node joins the
+    /// quorum.
+    /// </summary>
+    public IReadOnlyList<VoterEndpoint> OwnEndpoints { get; set; } = [];
+
+    /// <summary>Fills in the hosts that are not configured, and returns the endpoints.</summary>
+    /// <param name="recorded">The voters in the log; null if it has none.</param>
+    internal IReadOnlyList<VoterEndpoint> CompleteOwnEndpoints(VoterSet? recorded) =>
+        OwnEndpoints = OwnAddress.Complete(
+            OwnEndpoints, recorded?.Voters.FirstOrDefault(voter => voter.Key.Id == nodeId)?.Endpoints ?? [], Endpoints.BootstrapServers);
+
+    internal void Send(RaftMessage request, Action<RaftMessage> response)
+    {
+        if ((Named(request) ?? Endpoints.Find(request.Destination) ?? Substitute(request)) is not { } address)
+        {
+            response(DisconnectedResponse(request));
+            return;
+        }
+        if (!_connections.TryGetValue(address, out var connection) || connection.IsBroken)
+        {
+            connection?.Dispose();
+            _connections[address] = connection = new(address, $"raft-client-{nodeId}", Endpoints.Security) { Link = Endpoints.Link };
+            connection.Traffic = Traffic;
+        }
+        _ = SendAsync(connection, request, response);
+    }
+
+    public void Dispose()
+    {
+        foreach (var connection in _connections.Values) connection.Dispose();
+    }
+
+    /// <summary>The response that the core gets when none was received.</summary>
+    internal static RaftResponse DisconnectedResponse(RaftMessage request)
+    {
+        const RaftError Error = RaftError.Disconnected;
+        const int NoLeader = QuorumStateRecord.NoLeader;
+        (long id, int source, int destination) = request;
+        return request switch
+        {
+            RaftFetchRequest => new RaftFetchResponse(id, destination, source, Error, 0, NoLeader),
+            RaftFetchSnapshotRequest => new RaftFetchSnapshotResponse(id, destination, source, Error, 0, NoLeader),
+            RaftVoteRequest => new RaftVoteResponse(id, destination, source, Error, 0, NoLeader, false),
+            RaftBeginQuorumEpochRequest => new RaftBeginQuorumEpochResponse(id, destination, source, Error, 0, NoLeader),
+            RaftEndQuorumEpochRequest => new RaftEndQuorumEpochResponse(id, destination, source, Error, 0, NoLeader),
+            AddVoterRequest => new AddVoterResponse(id, destination, source, Error, 0, NoLeader),
+            RemoveVoterRequest => new RemoveVoterResponse(id, destination, source, Error, 0, NoLeader),
+            UpdateVoterRequest => new UpdateVoterResponse(id, destination, source, Error, 0, NoLeader),
+            KRaftVersionRequest => new KRaftVersionResponse(id, destination, source, Error, 0, 0),
+            _ => throw new ArgumentException($"{request.GetType().Name} is not a request.", nameof(request)),
+        };
+    }
+
+    private DnsEndPoint? Named(RaftMessage request) =>
+        request is KRaftVersionRequest versionRequest ? Endpoints.Choose(versionRequest.Endpoints) : null;
+
+    // After a start the leader's id may be known but not its endpoint. A bootstrap server gets the fetch instead and returns that endpoint.
+    private DnsEndPoint? Substitute(RaftMessage request) => request is RaftFetchRequest ? Endpoints.NextBootstrap() : null;
+
+    private async Task SendAsync(NodeConnection connection, RaftMessage request, Action<RaftMessage> response)
+    {
+        RaftResponse? received = null;
+        try
+        {
+            received = await CallAsync(connection, request).ConfigureAwait(false);
+        }
+        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException)
+        {
+            // The core retries after its backoff. Close the connection, because a response to another request may still be in flight on it.
+            connection.Dispose();
+        }
+        response(received ?? DisconnectedResponse(request));
+    }
+
+    private async Task<RaftResponse?> CallAsync(NodeConnection connection, RaftMessage request) => request switch
+    {
+        RaftFetchRequest fetch => await FetchAsync(connection, fetch).ConfigureAwait(false),
+        RaftFetchSnapshotRequest fetch => await FetchSnapshotAsync(connection, fetch).ConfigureAwait(false),
+        RaftVoteRequest vote => await VoteAsync(connection, vote).ConfigureAwait(false),
+        RaftBeginQuorumEpochRequest begin => await BeginAsync(connection, begin).ConfigureAwait(false),
+        RaftEndQuorumEpochRequest end => await EndAsync(connection, end).ConfigureAwait(false),
+        AddVoterRequest add => VoterMessages.FromWire(
+            await connection.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(
+                VoterMessages.ToWire(add, clusterId, options.RequestTimeoutMs), _requestTimeout).ConfigureAwait(false), add),
+        RemoveVoterRequest remove => VoterMessages.FromWire(
+            await connection.CallAsync<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(
+                VoterMessages.ToWire(remove, clusterId), _requestTimeout).ConfigureAwait(false), remove),
+        UpdateVoterRequest update => VoterMessages.FromWire(
+            await connection.CallAsync<UpdateRaftVoterRequest, UpdateRaftVoterResponse>(
+                VoterMessages.ToWire(update, clusterId), _requestTimeout).ConfigureAwait(false), update),
+        KRaftVersionRequest version => await RequestVersionAsync(connection, version).ConfigureAwait(false),
+        _ => null,
+    };
+
+    private async Task<RaftResponse?> FetchAsync(NodeConnection connection, RaftFetchRequest request)
+    {
+        var response = await connection.CallAsync<FetchRequest, FetchResponse>(
+            version => FetchMessages.ToWire(request, version, clusterId, options.FetchBytesMax), _requestTimeout).ConfigureAwait(false);
+        foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
+        return FetchMessages.FromWire(response, request);
+    }
+
+    private async Task<RaftResponse?> FetchSnapshotAsync(NodeConnection connection, RaftFetchSnapshotRequest request)
+    {
+        var response = await connection.CallAsync<FetchSnapshotRequest, FetchSnapshotResponse>(
+            SnapshotMessages.ToWire(request, clusterId, options.SnapshotBytesMax), _requestTimeout).ConfigureAwait(false);
+        foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
+        return SnapshotMessages.FromWire(response, request);
+    }
+
+    private async Task<RaftResponse?> VoteAsync(NodeConnection connection, RaftVoteRequest request)
+    {
+        // A controller that does not support pre-vote (KIP-996) counts as granting it, and gets the normal Vote request afterwards.
+        if (request.PreVote
+            && await connection.VersionOfAsync(ApiKey.Vote, _requestTimeout).ConfigureAwait(false) < FirstVersionWithPreVote)
+        {
+            return new RaftVoteResponse(
+                request.CorrelationId, request.Destination, request.Source, RaftError.None, request.Epoch, QuorumStateRecord.NoLeader,
+                Granted: true);
+        }
+
+        var response = await connection.CallAsync<VoteRequest, VoteResponse>(
+            ElectionMessages.ToWire(request, clusterId), _requestTimeout).ConfigureAwait(false);
+        foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
+        return ElectionMessages.FromWire(response, request);
+    }
+
+    private async Task<RaftResponse?> BeginAsync(NodeConnection connection, RaftBeginQuorumEpochRequest request)
+    {
+        var response = await connection.CallAsync<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
+            ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).ConfigureAwait(false);
+        foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
+        return ElectionMessages.FromWire(response, request);
+    }
+
+    private async Task<RaftResponse?> EndAsync(NodeConnection connection, RaftEndQuorumEpochRequest request)
+    {
+        var response = await connection.CallAsync<EndQuorumEpochRequest, EndQuorumEpochResponse>(
+            ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).ConfigureAwait(false);
+        foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
+        return ElectionMessages.FromWire(response, request);
+    }
+
+    private async Task<RaftResponse?> RequestVersionAsync(NodeConnection connection, KRaftVersionRequest request)
+    {
+        var response = await connection.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
+            NodeConnection.CreateApiVersionsRequest(), _requestTimeout).ConfigureAwait(false);
+        if (response.ErrorCode != ErrorCode.None) return null;
+        var feature = response.SupportedFeatures.FirstOrDefault(static key => key.Name == FeatureNames.KRaftVersion);
+        return new KRaftVersionResponse(
+            request.CorrelationId, request.Destination, request.Source, RaftError.None, feature?.MinVersion ?? 0, feature?.MaxVersion ?? 0);
+    }
+}

@@ -1,0 +1,96 @@
+using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Storage.Metadata;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Quorum;
+
+/// <summary>
+/// Decides when a snapshot is due, writes it in the background, and deletes the snapshots and segments that newer snapshots have replaced.
+/// Everything but the writing happens on the driver's thread.
+/// </summary>
+internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore snapshots, RaftLogAdapter log, ILogger logger)
+{
+    private readonly Dictionary<LogPosition, long?> _timestamps = [];
+    private Task _writing = Task.CompletedTask;
+    private long _lastMs = long.MinValue;
+
+    /// <summary>The snapshot that is being written, if any.</summary>
+    public Task Writing => _writing;
+
+    /// <summary>Begins a snapshot when one is due.</summary>
+    /// <param name="node">The core, whose high watermark the feed has reached.</param>
+    /// <param name="feed">Says how much has been applied.</param>
+    /// <param name="machine">Provides the state.</param>
+    /// <param name="nowMs">The time.</param>
+    /// <param name="done">Called on another thread with the outcome; must post it to the driver's thread.</param>
+    public void WriteIfDue(
+        RaftNode node, CommittedFeed feed, IMetadataStateMachine machine, long nowMs, Action<LogPosition, Exception?> done)
+    {
+        if (_lastMs == long.MinValue) _lastMs = nowMs;
+        if (!_writing.IsCompleted || feed.IsInTransaction || feed.BytesSinceSnapshot == 0) return;
+        var isDueByTime = options.SnapshotIntervalMs > 0 && nowMs - _lastMs >= options.SnapshotIntervalMs;
+        if (!isDueByTime && feed.BytesSinceSnapshot < options.SnapshotBytes) return;
+        var (id, voters) = node.SnapshotIdentity(feed.Applied);
+        _lastMs = nowMs;
+        feed.SnapshotTaken();
+        if (snapshots.Ids.Contains(id)) return;
+        var timestampMs = feed.TimestampMs;
+        var kraftVersion = node.AreVotersRecorded ? MetadataBatches.DynamicVotersVersion : (short)0;
+        var records = machine.SnapshotRecords();
+        _writing = Task.Run(() =>
+        {
+            Exception? failure = null;
+            try
+            {
+                snapshots.Write(id, timestampMs, kraftVersion, voters, records);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                failure = e;
+            }
+            done(id, failure);
+        });
+    }
+
+    /// <summary>Handles the outcome of writing a snapshot.</summary>
+    public void Written(RaftNode? node, LogPosition id, Exception? failure)
+    {
+        if (failure is not null)
+        {
+            // The log still has all records; the next snapshot is attempted when it is due.
+            QuorumLog.SnapshotFailed(logger, failure, SnapshotName.Of(id));
+            return;
+        }
+        snapshots.Added(id);
+        node?.SnapshotTaken(id);
+        QuorumLog.SnapshotWritten(logger, SnapshotName.Of(id));
+    }
+
+    /// <summary>
+    /// Deletes the oldest snapshot, and the log below the next one, while the retention time or size is exceeded. The newest snapshot is
+    /// kept.
+    /// </summary>
+    public void Clean(RaftNode node, long nowMs)
+    {
+        log.Tick();
+        while (snapshots.Ids.Take(2).ToArray() is [var oldest, var next] && IsSuperfluous(oldest, nowMs))
+        {
+            snapshots.Delete(oldest);
+            log.DeleteBelow(next.Offset);
+            node.LogStartRaised(next);
+            QuorumLog.SnapshotDeleted(logger, SnapshotName.Of(oldest), next.Offset);
+        }
+    }
+
+    private bool IsSuperfluous(LogPosition oldest, long nowMs)
+    {
+        if (options.RetentionBytes >= 0 && log.SizeBytes + snapshots.Ids.Sum(snapshots.SizeBytes) > options.RetentionBytes) return true;
+        if (options.RetentionMs < 0) return false;
+        if (!_timestamps.TryGetValue(oldest, out var timestampMs))
+        {
+            _timestamps[oldest] = timestampMs = snapshots.LastContainedTimestampMs(oldest);
+        }
+
+        return timestampMs is { } known && nowMs - known > options.RetentionMs;
+    }
+}
