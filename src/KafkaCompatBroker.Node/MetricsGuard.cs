@@ -43,7 +43,8 @@ internal sealed partial class MetricsGuard
     }
 
     private static HttpResponse Unauthorized => HttpResponse.Of(401, "Metrics need the password, token or certificate of a Kafka user.\n")
-        with { Headers = ["WWW-Authenticate: Basic realm=\"Kafka\", charset=\"UTF-8\""] };
+        with
+    { Headers = ["WWW-Authenticate: Basic realm=\"Kafka\", charset=\"UTF-8\""] };
 
     /// <inheritdoc cref="HttpGuard"/>
     public Task<HttpResponse?> CheckAsync(HttpRequest request, CancellationToken cancellation) =>

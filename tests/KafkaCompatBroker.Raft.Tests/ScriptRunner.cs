@@ -97,7 +97,8 @@ internal sealed class ScriptRunner(string name)
                 $"{Quorum.Nodes[Id(words[1])].Disk.QuorumState?.LeaderEpoch} "
                 + $"{Quorum.Nodes[Id(words[1])].Disk.QuorumState?.LeaderId}"); break;
             case "voters": Expect(string.Join(' ', words[2..]), string.Join(' ', Node(words[1]).Voters.Ids)); break;
-            case "answers": Expect(
+            case "answers":
+                Expect(
                 string.Join(' ', words[1..]), string.Join(' ', Quorum.Responses.Select(response => response.Error))); break;
             case "log-start": Expect(Id(words[2]), Quorum.Nodes[Id(words[1])].Disk.StartOffset); break;
             case "port":

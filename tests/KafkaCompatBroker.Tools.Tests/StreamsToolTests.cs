@@ -42,4 +42,5 @@ public sealed class StreamsToolTests(ToolCluster cluster)
         Assert.Equal(1, Assert.Single(GroupOffsets.Of(client, "words")).Value);
         Assert.EndsWith("internal topics of the streams groups ('words') was successful.\n", await cluster.RunAsync(Delete));
         await UntilAsync(() => cluster.RunAsync($"topics --list --topic {input},{store}"), left => left == $"{input}\n");
-    }}
+    }
+}

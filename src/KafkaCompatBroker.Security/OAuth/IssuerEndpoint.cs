@@ -67,7 +67,8 @@ internal sealed class IssuerEndpoint
             UseProxy = false,
         };
         using HttpClient client = new(
-            handler) { Timeout = _connectTimeout + _readTimeout, MaxResponseContentBufferSize = ResponseBytesMax };
+            handler)
+        { Timeout = _connectTimeout + _readTimeout, MaxResponseContentBufferSize = ResponseBytesMax };
         for (long pauseMs = Math.Max(1, BackoffMs), leftMs = BackoffMsMax; ; leftMs -= pauseMs, pauseMs *= 2)
         {
             try

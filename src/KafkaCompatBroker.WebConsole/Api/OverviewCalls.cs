@@ -42,11 +42,11 @@ internal static class OverviewCalls
             // Log lines may name any topic, group or user, so only users who could grant themselves every right see them.
             ["warnings"] = !snapshot.AuthorizedOperations.Has(AclOperation.Alter) ? null
                 : call.Node.Warnings.Lines.ToJson(static line => new JsonObject
-            {
-                ["at"] = line.AtMs,
-                ["level"] = line.Level == LogLevel.Warning ? "WARN" : "ERROR",
-                ["text"] = line.Text,
-            }),
+                {
+                    ["at"] = line.AtMs,
+                    ["level"] = line.Level == LogLevel.Warning ? "WARN" : "ERROR",
+                    ["text"] = line.Text,
+                }),
         };
     }
 

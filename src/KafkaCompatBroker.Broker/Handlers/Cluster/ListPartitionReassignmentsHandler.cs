@@ -21,14 +21,14 @@ public sealed class ListPartitionReassignmentsHandler(ClusterView cluster)
 
     private static ListPartitionReassignmentsResponse Refuse(
         ListPartitionReassignmentsRequest request, ErrorCode code, string text) => new()
-    {
-        ErrorCode = code,
-        ErrorMessage = text,
-        Topics = [.. (request.Topics ?? []).Select(static topic => new ListPartitionReassignmentsResponse.OngoingTopicReassignment
+        {
+            ErrorCode = code,
+            ErrorMessage = text,
+            Topics = [.. (request.Topics ?? []).Select(static topic => new ListPartitionReassignmentsResponse.OngoingTopicReassignment
         {
             Name = topic.Name,
             Partitions = [.. topic.PartitionIndexes.Select(static index =>
                 new ListPartitionReassignmentsResponse.OngoingPartitionReassignment { PartitionIndex = index })],
         })],
-    };
+        };
 }

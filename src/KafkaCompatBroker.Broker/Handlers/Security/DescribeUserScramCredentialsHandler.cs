@@ -61,12 +61,12 @@ public sealed class DescribeUserScramCredentialsHandler(ClusterView cluster)
 
     private static DescribeUserScramCredentialsResponse Refuse(
         DescribeUserScramCredentialsRequest request, ErrorCode code, string text) => new()
-    {
-        ErrorCode = code,
-        ErrorMessage = null,
-        Results = [.. (request.Users ?? []).Select(_ => new DescribeUserScramCredentialsResult
+        {
+            ErrorCode = code,
+            ErrorMessage = null,
+            Results = [.. (request.Users ?? []).Select(_ => new DescribeUserScramCredentialsResult
         {
             ErrorCode = code, ErrorMessage = null,
         })],
-    };
+        };
 }

@@ -47,8 +47,8 @@ public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
 
     private static ReadShareGroupStateSummaryResponse Refuse(
         ReadShareGroupStateSummaryRequest request, ErrorCode code, string text) => new()
-    {
-        Results = [.. request.Topics.Select(topic => new ReadShareGroupStateSummaryResponse.ReadStateSummaryResult
+        {
+            Results = [.. request.Topics.Select(topic => new ReadShareGroupStateSummaryResponse.ReadStateSummaryResult
         {
             TopicId = topic.TopicId,
             Partitions = [.. topic.Partitions.Select(partition => new ReadShareGroupStateSummaryResponse.PartitionResult
@@ -56,5 +56,5 @@ public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
                 Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
             })],
         })],
-    };
+        };
 }

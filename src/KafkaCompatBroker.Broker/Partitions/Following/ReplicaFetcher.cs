@@ -177,8 +177,11 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
     /// responds to both in order. Any failure here also fails the other fetch and is handled there.
     /// </summary>
     private Task<FetchResponse> InterruptAsync() => peers.CallAsync<FetchRequest, FetchResponse>(
-        leaderId, new() { ReplicaState = new() { ReplicaId = context.Limits.BrokerId, ReplicaEpoch = context.BrokerEpoch() },
-        SessionEpoch = -1 },
+        leaderId, new()
+        {
+            ReplicaState = new() { ReplicaId = context.Limits.BrokerId, ReplicaEpoch = context.BrokerEpoch() },
+            SessionEpoch = -1
+        },
         context.Timeout);
 
     private async Task ApplyStepAsync(FollowerStep step)
