@@ -81,7 +81,10 @@ public sealed class LibraryTests
 
         double records = 0;
         foreach (MetricPoint point in Assert.Single(metrics, metric => metric.Name == "kafka.message.count").GetMetricPoints())
+        {
             records += point.GetSumDouble();
+        }
+
         Assert.Equal(2, records);
         await host.StopAsync();
     }
