@@ -14,6 +14,7 @@ internal sealed class ReplicaRepair(
     Partition partition, ReplicaWithdrawals withdrawals, int brokerId, long timeoutMs, TimeProvider time, ILogger logger)
 {
     private readonly RepairSchedule _schedule = new(MonotonicMs(time), timeoutMs);
+    private readonly HashSet<(long Offset, string Brokers)> _loggedWaits = [];
     private string? _lastWarning;
 
     public Partition Partition => partition;
@@ -125,7 +126,7 @@ internal sealed class ReplicaRepair(
         if (_schedule.MayGiveUp(otherReplicas, copy.Unavailable.Count, MonotonicMs(time))) return true;
 
         string brokers = string.Join(", ", copy.Unavailable.Order().Select(static source => $"broker {source.BrokerId} ({source.Error})"));
-        if (brokers.Length > 0 && IsNewWarning(brokers)) RepairLog.Waiting(logger, partition.Name, copy.Offset, brokers);
+        if (brokers.Length > 0 && _loggedWaits.Add((copy.Offset, brokers))) RepairLog.Waiting(logger, partition.Name, copy.Offset, brokers);
         return false;
     }
 
