@@ -5,18 +5,25 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Controller;
 
 /// <summary>
-/// Indexes the topics whose names contain a dot or an underscore by the form in which they collide. It is updated with the image, so that
-/// creating a topic does not scan all topics.
+/// Indexes topics by the form in which their names collide. It is updated with the image, so that creating a topic does not scan all
+/// topics.
 /// </summary>
-internal sealed class CollidingNames
+/// <param name="keyOf">The form that colliding names share; null for a name that cannot collide.</param>
+internal sealed class CollidingNames(Func<string, string?> keyOf)
 {
     private readonly Dictionary<string, List<string>> _byKey = new(StringComparer.Ordinal);
+
+    /// <summary>Names that differ only in dots and underscores have the same metrics.</summary>
+    public static CollidingNames InMetrics() =>
+        new(static name => TopicName.HasCollisionCharacters(name) ? TopicName.CollisionKey(name) : null);
+
+    /// <summary>Names that differ only in case have the same directories on some file systems.</summary>
+    public static CollidingNames InDirectories(TopicNameRules rules) => new(name => rules.IgnoresCase ? name.ToUpperInvariant() : null);
 
     /// <summary>Another topic that the name would collide with.</summary>
     public bool TryFind(string name, [NotNullWhen(true)] out string? other)
     {
-        other = TopicName.HasCollisionCharacters(name) && _byKey.TryGetValue(TopicName.CollisionKey(name), out List<string>? names)
-            ? names[0] : null;
+        other = keyOf(name) is { } key && _byKey.TryGetValue(key, out List<string>? names) ? names[0] : null;
         return other is not null;
     }
 
@@ -36,16 +43,15 @@ internal sealed class CollidingNames
 
     private void Add(string name)
     {
-        if (!TopicName.HasCollisionCharacters(name)) return;
-        string key = TopicName.CollisionKey(name);
+        if (keyOf(name) is not { } key) return;
         if (_byKey.TryGetValue(key, out List<string>? names)) names.Add(name);
         else _byKey[key] = [name];
     }
 
     private void Remove(string name)
     {
-        if (!TopicName.HasCollisionCharacters(name) || !_byKey.TryGetValue(TopicName.CollisionKey(name), out List<string>? names)) return;
+        if (keyOf(name) is not { } key || !_byKey.TryGetValue(key, out List<string>? names)) return;
         names.Remove(name);
-        if (names.Count == 0) _byKey.Remove(TopicName.CollisionKey(name));
+        if (names.Count == 0) _byKey.Remove(key);
     }
 }

@@ -5,7 +5,8 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordination.Controller;
 
 /// <summary>The inputs of a decision: the current image, this node's settings, and the source of new topic ids.</summary>
-internal sealed record ControllerContext(MetadataImage Image, ControllerSettings Settings, Func<Uuid> NewTopicId, CollidingNames Names)
+internal sealed record ControllerContext(
+    MetadataImage Image, ControllerSettings Settings, Func<Uuid> NewTopicId, CollidingNames Names, CollidingNames DirectoryNames)
 {
     /// <summary>This node's properties; also the defaults of topics.</summary>
     public ConfigResolver Resolver => Settings.Resolver;

@@ -33,6 +33,9 @@ public sealed class ControllerSettings
     /// <summary>Incarnation id of this process; zero for a node that is only a controller.</summary>
     public Uuid IncarnationId { get; init; }
 
+    /// <summary>Which topic names this node's directories can store; the brokers are assumed to have the same kind.</summary>
+    public TopicNameRules NameRules { get; init; } = TopicNameRules.Unrestricted;
+
     public string ClusterId { get; }
 
     public ConfigResolver Resolver { get; }

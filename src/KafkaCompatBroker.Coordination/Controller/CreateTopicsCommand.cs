@@ -17,6 +17,7 @@ internal static class CreateTopicsCommand
         var results = new List<CreatableTopicResult>(request.Topics.Length);
         var records = new List<IMessage>();
         Dictionary<string, int> mentions = CountMentions(request.Topics);
+        HashSet<string> created = new(StringComparer.OrdinalIgnoreCase);
         bool isTooLarge = TotalPartitions(context, request.Topics) > ReplicaPlacement.PartitionsMax;
         foreach (CreatableTopic topic in request.Topics)
         {
@@ -30,9 +31,14 @@ internal static class CreateTopicsCommand
                 results.Add(
                     Failed(topic, new CommandError(ErrorCode.PolicyViolation, "Excessively large number of partitions per request.")));
             }
+            else if (context.Settings.NameRules.IgnoresCase && created.TryGetValue(topic.Name, out string? other))
+            {
+                results.Add(Failed(topic, InvalidName(TopicNameRules.CaseCollision(topic.Name, other))));
+            }
             else
             {
                 results.Add(DecideOne(context, topic, quota, records));
+                if (results[^1].ErrorCode == ErrorCode.None) created.Add(topic.Name);
             }
         }
 
@@ -90,12 +96,14 @@ internal static class CreateTopicsCommand
             return new CommandError(ErrorCode.InvalidRequest, $"Creation of internal topic {name} is prohibited.");
         }
 
-        if (TopicName.FindProblem(name) is { } problem) return new CommandError(ErrorCode.InvalidTopicException, problem);
+        if (TopicName.FindProblem(name) is { } problem) return InvalidName(problem);
         if (context.Image.Topic(name) is not null) return new CommandError(ErrorCode.TopicAlreadyExists, $"Topic '{name}' already exists.");
-        return context.Names.TryFind(name, out string? other)
-            ? new CommandError(ErrorCode.InvalidTopicException, $"Topic '{name}' collides with existing topic: {other}")
-            : null;
+        if (context.Names.TryFind(name, out string? other)) return InvalidName($"Topic '{name}' collides with existing topic: {other}");
+        if (context.DirectoryNames.TryFind(name, out other)) return InvalidName(TopicNameRules.CaseCollision(name, other));
+        return context.Settings.NameRules.FindProblem(name) is { } unstorable ? InvalidName(unstorable) : null;
     }
+
+    private static CommandError InvalidName(string message) => new(ErrorCode.InvalidTopicException, message);
 
     private static CommandError? CheckConfigs(ControllerContext context, CreatableTopic topic, out Dictionary<string, string> configs)
     {

@@ -15,7 +15,8 @@ public sealed class MetadataController
     private readonly ControllerSettings _settings;
     private readonly Func<Uuid> _newTopicId;
 
-    private readonly CollidingNames _names = new();
+    private readonly CollidingNames _names = CollidingNames.InMetrics();
+    private readonly CollidingNames _directoryNames;
 
     private readonly BrokerSessions _sessions;
 
@@ -24,6 +25,7 @@ public sealed class MetadataController
     public MetadataController(ControllerSettings settings, Func<Uuid> newTopicId)
     {
         _settings = settings;
+        _directoryNames = CollidingNames.InDirectories(settings.NameRules);
         _newTopicId = newTopicId;
         _sessions = new BrokerSessions(settings.SessionTimeoutMs);
     }
@@ -31,7 +33,7 @@ public sealed class MetadataController
     /// <summary>The state after the last record applied.</summary>
     public MetadataImage Image { get; private set; } = MetadataImage.Empty;
 
-    private ControllerContext Context => new(Image, _settings, _newTopicId, _names);
+    private ControllerContext Context => new(Image, _settings, _newTopicId, _names, _directoryNames);
 
     /// <summary>Applies one committed record.</summary>
     public void Apply(IMessage record) => Apply([record], Image.Offset + 1, Image.Epoch);
@@ -249,6 +251,7 @@ public sealed class MetadataController
     public void SetImage(MetadataImage image, MetadataChanges changes)
     {
         _names.Changed(Image, image, changes);
+        _directoryNames.Changed(Image, image, changes);
         Image = image;
     }
 

@@ -17,9 +17,17 @@ internal sealed class ControllerFixture
 
     public ControllerFixture(
         int brokers = 1, short metadataVersion = FeatureCatalog.HighestMetadataVersion, params (string Name, string Value)[] properties)
+        : this(TopicNameRules.Unrestricted, brokers, metadataVersion, properties)
+    {
+    }
+
+    public ControllerFixture(
+        TopicNameRules nameRules, int brokers = 1, short metadataVersion = FeatureCatalog.HighestMetadataVersion,
+        params (string Name, string Value)[] properties)
     {
         var resolver = new ConfigResolver(properties.ToDictionary(p => p.Name, p => p.Value));
-        Controller = new MetadataController(new ControllerSettings(1, ClusterId, resolver), () => new Uuid(7, ++_ids));
+        Controller = new MetadataController(
+            new ControllerSettings(1, ClusterId, resolver) { NameRules = nameRules }, () => new Uuid(7, ++_ids));
         Commit(Controller.Activate(BootstrapRecords.For(metadataVersion)));
         for (int id = 1; id <= brokers; id++) Start(id, rack: brokers > 1 ? $"rack-{id % 2}" : null);
     }
