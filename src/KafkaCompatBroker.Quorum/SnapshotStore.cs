@@ -86,7 +86,7 @@ internal sealed class SnapshotStore
     public (long SizeBytes, byte[] Bytes)? ReadPiece(LogPosition id, long position, int bytesMax)
     {
         if (!_ids.Contains(id)) return null;
-        using var file = File.OpenHandle(PathOf(id));
+        using var file = SharedFile.OpenRead(PathOf(id));
         var size = RandomAccess.GetLength(file);
         var bytes = new byte[Math.Clamp(size - position, 0, bytesMax)];
         return (size, bytes[..RandomAccess.Read(file, bytes, position)]);

@@ -43,6 +43,7 @@ public sealed class FutureLogs
     public PartitionLog Begin(PartitionLog source, LogDirectory directory, long nowMs)
     {
         Drop(source.TopicPartition);
+        directory.RequireNameFor(source.TopicPartition);
         _housekeeping.Forget(directory, source.TopicPartition);
         string name = SegmentName.MarkedDirectory(
             source.TopicPartition.Topic, source.TopicPartition.Partition, Guid.NewGuid(), SegmentName.FutureDirectorySuffix);
@@ -77,6 +78,7 @@ public sealed class FutureLogs
         copy.Close(clean: true);
         string path = Path.Combine(directory.Path, source.TopicPartition.ToString());
         _deletions.Free(path);
+        directory.RequireNameFor(source.TopicPartition);
         directory.Store.Rename(copy.DirectoryPath, path);
         directory.Store.SyncDirectory(directory.Path);
         var checkpoint = new LogCheckpoint(CleanShutdown: true, source.LogEndOffset, source.LogStartOffset, source.HighWatermark);

@@ -38,8 +38,16 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
         directory.Attempt("delete log", () => directory.Store.SyncDirectory(directory.Path));
     }
 
-    /// <summary>Ensures that no log pending deletion still occupies this path.</summary>
+    /// <summary>Ensures that no log pending deletion still occupies this path, even on a file system that ignores case.</summary>
     public void Free(string path)
+    {
+        foreach ((string waiting, _) in _waiting)
+        {
+            if (waiting.Equals(path, StringComparison.OrdinalIgnoreCase)) Finish(waiting);
+        }
+    }
+
+    private void Finish(string path)
     {
         if (!_waiting.TryGetValue(path, out Departure? departure))
         {

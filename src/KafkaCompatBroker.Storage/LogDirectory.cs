@@ -16,6 +16,7 @@ public sealed class LogDirectory : IDisposable
     private readonly Dictionary<string, Dictionary<(string Topic, int Partition), long>> _written = [];
     private readonly DiskProbe _probe;
     private IDisposable? _lock;
+    private TopicNameRules? _nameRules;
     private long _closedEpoch = -1;
 
     internal LogDirectory(IFileStore store, IStorageLane lane, ILogger logger, long? reserveBytes)
@@ -58,6 +59,9 @@ public sealed class LogDirectory : IDisposable
     /// </summary>
     public long PreviousBrokerEpoch { get; private set; } = -1;
 
+    /// <summary>Which topic names the directory can store. The first use creates and deletes files in it.</summary>
+    public TopicNameRules NameRules => IsOffline ? TopicNameRules.Unrestricted : _nameRules ??= NameProbe.RulesOf(Store);
+
     internal LogEnvironment Environment { get; }
 
     internal Dictionary<(string Topic, int Partition), long> RecoveryPoints { get; private set; } = [];
@@ -76,6 +80,20 @@ public sealed class LogDirectory : IDisposable
     {
         meta.Write(Store, writtenAt);
         Meta = meta;
+    }
+
+    /// <summary>Checks that a partition can get a directory of its own. A controller on another file system may allow any name.</summary>
+    /// <exception cref="StorageException">It cannot; the log directory stays online.</exception>
+    internal void RequireNameFor(TopicPartition topicPartition)
+    {
+        string name = topicPartition.ToString();
+        string? problem = TopicNameRules.IsPortable(topicPartition.Topic) ? null : NameRules.FindProblem(topicPartition.Topic);
+        if (problem is null && Store.DirectoryExists(System.IO.Path.Combine(Path, name)) && !Store.DirectoryNames(Path).Contains(name))
+        {
+            problem = $"The directory {name} belongs to another topic, because the file system ignores case.";
+        }
+
+        if (problem is not null) throw new StorageException(Path, $"create log {name}", new IOException(problem));
     }
 
     /// <summary>Whether the volume has more free space than its reserve, and than a few batches would take.</summary>

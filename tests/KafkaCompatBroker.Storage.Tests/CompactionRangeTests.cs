@@ -66,7 +66,7 @@ public class CompactionRangeTests
         FaultyFileStore? full = null;
         using var store = LogStore.Open(
             new LogStoreOptions { Directories = [first.Path, second.Path] }, TimeProvider.System, NullLogger.Instance,
-            path => path == first.Path ? full = new FaultyFileStore(path) : new LocalFileStore(path));
+            path => path == first.Path ? full = new FaultyFileStore(path) : TestFileStores.Open(path));
         store.Load(_ => Config);
         PartitionLog[] logs =
             [.. new[] { 0, 0, 1 }.Select((directory, at) =>

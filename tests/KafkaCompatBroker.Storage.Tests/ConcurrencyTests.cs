@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
@@ -16,7 +15,7 @@ public class ConcurrencyTests
             TestLog.Config() with { SegmentBytes = 40_000, IndexIntervalBytes = 500, RetentionBytes = 200_000, FileDeleteDelayMs = 0 };
         var options =
             new LogStoreOptions { Directories = [home.Path], IdleMs = 0, HousekeepingMs = 0, RetentionCheckMs = 0, InitialTaskDelayMs = 0 };
-        using var store = LogStore.Open(options, TimeProvider.System, NullLogger.Instance);
+        using var store = TestLog.OpenStore(options);
         store.Load(_ => config);
         PartitionLog log = store.GetOrCreate(TestLog.Partition, TestLog.TopicId, config);
         long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();

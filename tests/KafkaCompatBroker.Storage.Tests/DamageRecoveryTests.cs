@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Protocol.Records;
-using Microsoft.Extensions.Logging.Abstractions;
 using static KafkaCompatBroker.Storage.Tests.DamagedLogs;
 
 namespace KafkaCompatBroker.Storage.Tests;
@@ -143,7 +142,7 @@ public class DamageRecoveryTests
     {
         using var home = new TestDirectory();
         Write(home.Path, OneSegment, clean: true);
-        using LogStore store = LogStore.Open(new LogStoreOptions { Directories = [home.Path] }, TimeProvider.System, NullLogger.Instance);
+        using LogStore store = TestLog.OpenStore(new LogStoreOptions { Directories = [home.Path] });
         using PartitionLog metadata = store.OpenMetadataLog(store.Directories[0], OneSegment);
         metadata.AppendFromLeader(Batches.Assigned(Batches.Of("record"), 0, 1), TestLog.NowMs);
         metadata.Flush();

@@ -30,7 +30,7 @@ public class DurabilityTests
         using var home = new TestDirectory();
         var lane = new ManualLane();
         LogConfig config = TestLog.Config() with { SegmentBytes = 300 };
-        using PartitionLog log = Open(home.Path, lane, config, new LocalFileStore(home.Path));
+        using PartitionLog log = Open(home.Path, lane, config, TestFileStores.Open(home.Path));
         for (int at = 0; at < 12; at++)
         {
             log.Append(Batches.Of($"value-{at}"), new AppendContext(0, Policies.AppendOrigin.Client, TestLog.NowMs));

@@ -62,7 +62,7 @@ public class FaultTests
         var options = new LogStoreOptions { Directories = [first.Path, second.Path] };
         using var store = LogStore.Open(
             options, TimeProvider.System, NullLogger.Instance, path => path == first.Path
-            ? broken = new FaultyFileStore(path) : new LocalFileStore(path));
+            ? broken = new FaultyFileStore(path) : TestFileStores.Open(path));
         store.Load(_ => TestLog.Config());
         LogConfig durable = TestLog.Config() with { FlushMessages = 1 };
         PartitionLog bad = store.GetOrCreate(new TopicPartition("bad", 0), TestLog.TopicId, durable, store.Directories[0]);
@@ -95,7 +95,7 @@ public class FaultTests
         var options = new LogStoreOptions { Directories = [first.Path, second.Path] };
         using var store = LogStore.Open(
             options, TimeProvider.System, NullLogger.Instance, path => path == first.Path
-            ? gone = new FaultyFileStore(path) : new LocalFileStore(path));
+            ? gone = new FaultyFileStore(path) : TestFileStores.Open(path));
         store.Load(_ => TestLog.Config());
         PartitionLog bad = store.GetOrCreate(new TopicPartition("bad", 0), TestLog.TopicId, TestLog.Config(), store.Directories[0]);
         PartitionLog good = store.GetOrCreate(new TopicPartition("good", 0), TestLog.TopicId, TestLog.Config(), store.Directories[1]);
@@ -154,7 +154,7 @@ public class FaultTests
         };
         using var store = LogStore.Open(
             new LogStoreOptions { Directories = [first.Path, second.Path] }, new TestLog.FixedTime(), NullLogger.Instance,
-            path => path == first.Path ? broken = new FaultyFileStore(path) : new LocalFileStore(path));
+            path => path == first.Path ? broken = new FaultyFileStore(path) : TestFileStores.Open(path));
         store.Load(_ => config);
         PartitionLog[] logs = [.. store.Directories.Select((directory, at) =>
             store.GetOrCreate(new TopicPartition("topic", at), TestLog.TopicId, config, directory))];

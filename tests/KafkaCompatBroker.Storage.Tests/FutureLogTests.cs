@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Protocol.Messages;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
@@ -108,8 +107,8 @@ public class FutureLogTests
 
         public LogStore Open()
         {
-            var store = LogStore.Open(
-                new LogStoreOptions { Directories = [First.Path, Second.Path] }, TimeProvider.System, NullLogger.Instance);
+            var store = TestLog.OpenStore(
+                new LogStoreOptions { Directories = [First.Path, Second.Path] });
             store.Load(_ => TestLog.Config() with { SegmentBytes = 400 });
             return store;
         }

@@ -4,7 +4,6 @@ using System.Text.Json;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Segments;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
@@ -78,7 +77,7 @@ public class GoldenDirectoryTests
 
     private static LogStore Open(string path)
     {
-        LogStore store = LogStore.Open(new LogStoreOptions { Directories = [path] }, TimeProvider.System, NullLogger.Instance);
+        LogStore store = TestLog.OpenStore(new LogStoreOptions { Directories = [path] });
         store.Load(_ => TestLog.Config());
         Assert.False(store.Directories[0].IsOffline);
         return store;

@@ -133,7 +133,7 @@ public class LogStoreTests
         Directory.CreateDirectory(Path.Combine(home.Path, "gone-0.0123456789abcdef0123456789abcdef-delete"));
         Directory.CreateDirectory(Path.Combine(home.Path, "lost+found"));
         Directory.CreateDirectory(Path.Combine(home.Path, "foreign-3"));
-        using var store = LogStore.Open(new LogStoreOptions { Directories = [home.Path] }, TimeProvider.System, NullLogger.Instance);
+        using var store = TestLog.OpenStore(new LogStoreOptions { Directories = [home.Path] });
         store.Load(_ => TestLog.Config());
         store.SetAside((partition, _) => partition.Topic == "foreign");
         store.Tick(long.MaxValue / 2);
@@ -149,7 +149,7 @@ public class LogStoreTests
     {
         using var home = new TestDirectory();
         var options = new LogStoreOptions { Directories = [home.Path] };
-        using (var store = LogStore.Open(options, TimeProvider.System, NullLogger.Instance))
+        using (var store = TestLog.OpenStore(options))
         {
             PartitionLog metadata = store.OpenMetadataLog(store.Directories[0], TestLog.Config());
             metadata.AppendFromLeader(Batches.Assigned(Batches.Of("a"), 0, 1), TestLog.NowMs);
@@ -160,7 +160,7 @@ public class LogStoreTests
         }
 
         Assert.Equal("0\n0\n", File.ReadAllText(Path.Combine(home.Path, OffsetCheckpoint.RecoveryPointFile)));
-        using var reopened = LogStore.Open(options, TimeProvider.System, NullLogger.Instance);
+        using var reopened = TestLog.OpenStore(options);
         using PartitionLog log = reopened.OpenMetadataLog(reopened.Directories[0], TestLog.Config());
         Assert.Equal((1, Uuid.One), (log.LogEndOffset, log.TopicId));
     }
@@ -177,8 +177,8 @@ public class LogStoreTests
         }
 
         Directory.CreateDirectory(Path.Combine(first.Path, "topic-0"));
-        using var store = LogStore.Open(
-            new LogStoreOptions { Directories = [first.Path, second.Path] }, TimeProvider.System, NullLogger.Instance);
+        using var store = TestLog.OpenStore(
+            new LogStoreOptions { Directories = [first.Path, second.Path] });
         store.Load(_ => TestLog.Config());
         Assert.Equal((second.Path, 1), (store.Find(TestLog.Partition)!.LogDirectory, store.Find(TestLog.Partition)!.LogEndOffset));
         Assert.EndsWith("-stray", Assert.Single(Directory.GetDirectories(first.Path)));
@@ -205,7 +205,7 @@ public class LogStoreTests
             Assert.True(disk.Flushes - before < 20);
         }
 
-        using var reopened = LogStore.Open(options, TimeProvider.System, NullLogger.Instance);
+        using var reopened = TestLog.OpenStore(options);
         reopened.Load(_ => TestLog.Config());
         Assert.True(reopened.Directories[0].WasCleanShutdown);
         Assert.Equal(
@@ -217,7 +217,7 @@ public class LogStoreTests
     {
         using var home = new TestDirectory();
         var options = new LogStoreOptions { Directories = [home.Path], HousekeepingMs = 1, HighWatermarkCheckpointMs = 1 };
-        using var store = LogStore.Open(options, TimeProvider.System, NullLogger.Instance);
+        using var store = TestLog.OpenStore(options);
         LogConfig config = TestLog.Config() with { FlushMs = 5 };
         PartitionLog[] logs = [.. Enumerable.Range(0, 40).Select(index => store.GetOrCreate(new("t", index), TestLog.TopicId, config))];
         long roundMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() + 1_000;
@@ -238,7 +238,7 @@ public class LogStoreTests
     {
         using var home = new TestDirectory();
         var options = new LogStoreOptions { Directories = [home.Path] };
-        using var store = LogStore.Open(options, TimeProvider.System, NullLogger.Instance);
+        using var store = TestLog.OpenStore(options);
         PartitionLog log = store.GetOrCreate(new("t", 0), TestLog.TopicId, TestLog.Config());
         long yesterdayMs = DateTimeOffset.UtcNow.AddDays(-1).ToUnixTimeMilliseconds();
         store.Tick(yesterdayMs);

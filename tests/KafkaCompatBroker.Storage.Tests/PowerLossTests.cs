@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;
@@ -48,7 +49,8 @@ public sealed class PowerLossTests : IDisposable
     private void WriteTwoSegments(bool isFlushed)
     {
         using LogStore store = LogStore.Open(
-            new LogStoreOptions { Directories = [_home.Path] }, TimeProvider.System, NullLogger.Instance, makeLane: _ => new StalledLane());
+            new LogStoreOptions { Directories = [_home.Path] }, TimeProvider.System, NullLogger.Instance, TestFileStores.Open,
+            _ => new StalledLane());
         PartitionLog log = store.GetOrCreate(TestLog.Partition, TestLog.TopicId, TestLog.Config() with { SegmentBytes = 2 * BatchBytes });
         for (int count = 0; count < 3; count++) log.Append(Batches.Of("a"), new AppendContext(0, AppendOrigin.Client, TestLog.NowMs));
         Assert.Equal(2, log.SegmentCount);

@@ -97,7 +97,7 @@ public class RunRecordTests
         FaultyFileStore? disk = null;
         var options = new LogStoreOptions { Directories = [home.Path, other.Path] };
         using (LogStore store = LogStore.Open(options, TimeProvider.System, NullLogger.Instance, path =>
-            path == home.Path ? disk = new FaultyFileStore(path) : new LocalFileStore(path)))
+            path == home.Path ? disk = new FaultyFileStore(path) : TestFileStores.Open(path)))
         {
             store.Load(_ => Config);
             store.BeginRun(Epoch);
@@ -194,7 +194,7 @@ public class RunRecordTests
     }
 
     private static LogStore Open(string path) =>
-        LogStore.Open(new LogStoreOptions { Directories = [path] }, TimeProvider.System, NullLogger.Instance);
+        TestLog.OpenStore(new LogStoreOptions { Directories = [path] });
 
     private static void Append(PartitionLog log, string value) => Assert.Equal(
         Protocol.Messages.ErrorCode.None,

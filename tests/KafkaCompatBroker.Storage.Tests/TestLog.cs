@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;
@@ -21,7 +22,8 @@ internal sealed class TestLog : IDisposable
     {
         _owned = owned;
         Path = path;
-        Store = LogStore.Open(new LogStoreOptions { Directories = [path] }, new FixedTime(), NullLogger.Instance, makeFileStore);
+        Store = LogStore.Open(
+            new LogStoreOptions { Directories = [path] }, new FixedTime(), NullLogger.Instance, makeFileStore ?? TestFileStores.Open);
         Store.Load(_ => config);
         Log = Store.GetOrCreate(Partition, TopicId, config);
     }
@@ -42,6 +44,10 @@ internal sealed class TestLog : IDisposable
 
     public static TestLog Open(string path, LogConfig? config = null, Func<string, IFileStore>? makeFileStore = null)
         => new(path, config ?? Config(), null, makeFileStore);
+
+    /// <summary>A log store that is not loaded yet, with the real clock.</summary>
+    public static LogStore OpenStore(LogStoreOptions options) =>
+        LogStore.Open(options, TimeProvider.System, NullLogger.Instance, TestFileStores.Open);
 
     /// <summary>Record times are small numbers in these tests, so nothing may expire by time.</summary>
     public static LogConfig Config() => LogConfig.Default with { RetentionMs = -1, ProducerExpirationMs = long.MaxValue };

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Testing;
 /// <summary>The local file system with a disk that is full or broken when the test says so.</summary>
 public sealed class FaultyFileStore(string root) : IFileStore
 {
-    private readonly LocalFileStore _inner = new(root);
+    private readonly IFileStore _inner = TestFileStores.Open(root);
 
     /// <summary>Every allocation and every write of a side file fails for lack of space.</summary>
     public bool IsFull { get; set; }

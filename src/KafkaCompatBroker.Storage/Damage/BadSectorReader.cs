@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Damage;
@@ -10,14 +11,11 @@ internal sealed class BadSectorReader(SegmentBytesReader read)
     // Each attempt may take the device seconds; more than this is a failing disk, not a bad sector.
     private const int BadPagesMax = 64;
 
-    // EIO, and what file systems with checksums return: EBADMSG and EUCLEAN.
-    private static readonly int[] DeviceErrors = [5, 74, 117];
-
     private readonly HashSet<int> _badPages = [];
 
     public bool HasBadSectors => _badPages.Count > 0;
 
-    public static bool IsDeviceError(Exception cause) => cause is IOException && DeviceErrors.Contains(cause.HResult);
+    public static bool IsDeviceError(Exception cause) => FileErrors.IsDeviceError(cause);
 
     /// <exception cref="IOException">Too many pages cannot be read, or the file cannot be opened.</exception>
     public int ReadInto(int position, Span<byte> destination)

@@ -1,20 +1,42 @@
 namespace KafkaCompatBroker.Storage.Files;
 
-/// <summary>What an I/O exception of the runtime means for a log directory.</summary>
+/// <summary>
+/// What an I/O exception of the runtime means for a log directory. Its HResult is errno on Unix, and a Win32 error number with
+/// <see cref="Win32"/> added on Windows.
+/// </summary>
 internal static class FileErrors
 {
-    private const int TooManyInSystem = 23;
-    private const int TooManyOpen = 24;
-    private const int NoSpace = 28;
-    private const int QuotaExceeded = 122;
-    private const int WindowsDiskFull = unchecked((int)0x80070070);
+    private const int Win32 = unchecked((int)0x80070000);
 
-    public static bool IsDiskFull(Exception exception)
-        => exception is DiskFullException || (exception is IOException && exception.HResult is NoSpace or QuotaExceeded or WindowsDiskFull);
+    // ENOSPC, EDQUOT; ERROR_HANDLE_DISK_FULL, ERROR_DISK_FULL, ERROR_DISK_QUOTA_EXCEEDED.
+    private static readonly int[] DiskFull = [28, OperatingSystem.IsLinux() ? 122 : 69, Win32 | 39, Win32 | 112, Win32 | 1295];
+
+    // ENFILE, EMFILE; ERROR_TOO_MANY_OPEN_FILES.
+    private static readonly int[] TooManyOpen = [23, 24, Win32 | 4];
+
+    // EIO, and what file systems with checksums return on Linux: EBADMSG and EUCLEAN.
+    private static readonly int[] UnixDeviceErrors = OperatingSystem.IsLinux() ? [5, 74, 117] : [5];
+
+    // ERROR_CRC, _SECTOR_NOT_FOUND, _READ_FAULT, _DATA_CHECKSUM_ERROR, _DEVICE_HARDWARE_ERROR, _IO_DEVICE, _FILE_CORRUPT.
+    private static readonly int[] WindowsDeviceErrors =
+        [Win32 | 23, Win32 | 27, Win32 | 30, Win32 | 323, Win32 | 483, Win32 | 1117, Win32 | 1392];
+
+    // ERROR_ACCESS_DENIED, _SHARING_VIOLATION, _LOCK_VIOLATION, _DIR_NOT_EMPTY, _DELETE_PENDING, _USER_MAPPED_FILE.
+    private static readonly int[] InUse = [Win32 | 5, Win32 | 32, Win32 | 33, Win32 | 145, Win32 | 303, Win32 | 1224];
+
+    public static bool IsDiskFull(Exception exception) => exception is DiskFullException || IsAnyOf(exception, DiskFull);
 
     /// <summary>Descriptors have run out, those of the process or of the machine.</summary>
-    public static bool IsTooManyOpen(Exception exception) =>
-        exception is IOException && exception.HResult is TooManyOpen or TooManyInSystem;
+    public static bool IsTooManyOpen(Exception exception) => IsAnyOf(exception, TooManyOpen);
+
+    /// <summary>The device cannot read the bytes.</summary>
+    public static bool IsDeviceError(Exception exception) =>
+        IsAnyOf(exception, UnixDeviceErrors) || IsAnyOf(exception, WindowsDeviceErrors);
+
+    /// <summary>Windows refused a call because of an open handle. It reports a missing permission in the same way.</summary>
+    public static bool IsInUse(StorageException failure) => failure.InnerException is { } cause && InUse.Contains(cause.HResult);
 
     public static bool IsFileFailure(Exception exception) => exception is IOException or UnauthorizedAccessException;
+
+    private static bool IsAnyOf(Exception exception, int[] numbers) => exception is IOException && numbers.Contains(exception.HResult);
 }

@@ -34,7 +34,7 @@ public sealed class LocalFileStore(string root) : IFileStore
 
         try
         {
-            return File.ReadAllBytes(path);
+            return SharedFile.ReadAllBytes(path);
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -53,7 +53,7 @@ public sealed class LocalFileStore(string root) : IFileStore
             return null;
         }
 
-        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var file = SharedFile.OpenRead(path);
         long length = RandomAccess.GetLength(file);
         byte[] entry = new byte[entryBytes];
         return length > 0 && length % entryBytes == 0 && RandomAccess.Read(file, entry, length - entryBytes) == entryBytes ? entry : null;
@@ -118,6 +118,7 @@ public sealed class LocalFileStore(string root) : IFileStore
         }
         else
         {
+            MakeWritable(to);
             File.Move(from, to, overwrite: true);
         }
     });
@@ -126,6 +127,7 @@ public sealed class LocalFileStore(string root) : IFileStore
     {
         try
         {
+            MakeWritable(path);
             File.Delete(path);
         }
         catch (DirectoryNotFoundException)
@@ -170,6 +172,12 @@ public sealed class LocalFileStore(string root) : IFileStore
 
     public ISegmentFile OpenSegment(string path) =>
         Run($"open {path}", () => new SegmentFile(path, OpenSegments) { IsDiskFull = IsDiskFull });
+
+    // Apache Kafka makes its snapshots read-only, and Windows neither deletes nor replaces such a file.
+    private static void MakeWritable(string path)
+    {
+        if (OperatingSystem.IsWindows() && new FileInfo(path) is { Exists: true, IsReadOnly: true } file) file.IsReadOnly = false;
+    }
 
     private static string[] Names(string[] paths) => Array.ConvertAll(paths, path => Path.GetFileName(path));
 

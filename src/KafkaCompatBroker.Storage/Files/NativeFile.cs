@@ -16,7 +16,8 @@ internal static unsafe partial class NativeFile
     private const int Interrupted = 4;
     private const int NoSpace = 28;
     private const int QuotaExceeded = 122;
-    private const int OpenFilesResource = 7;
+    private const int OpenFilesOnLinux = 7;
+    private const int OpenFilesOnMacOS = 8;
 
     private static bool IsLinux => OperatingSystem.IsLinux();
 
@@ -24,7 +25,8 @@ internal static unsafe partial class NativeFile
     public static long OpenFilesMax()
     {
         ResourceLimit limit = default;
-        return IsLinux && GetLimit(OpenFilesResource, &limit) == 0 ? (long)Math.Min(limit.Current, int.MaxValue) : int.MaxValue;
+        bool isKnown = (IsLinux || OperatingSystem.IsMacOS()) && GetLimit(IsLinux ? OpenFilesOnLinux : OpenFilesOnMacOS, &limit) == 0;
+        return isKnown ? (long)Math.Min(limit.Current, int.MaxValue) : int.MaxValue;
     }
 
     /// <summary>Flushes a file's data, and the metadata needed to read it back, to the device.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Tools.Logs;
 
@@ -17,7 +18,7 @@ internal sealed class IndexDump(ToolContext context, bool isCheck, bool isQuiet)
     public void PrintOffsets(string file)
     {
         long baseOffset = DumpLogTool.BaseOffset(file);
-        byte[] bytes = File.ReadAllBytes(file);
+        byte[] bytes = SharedFile.ReadAllBytes(file);
         using BatchFile log = new(Path.ChangeExtension(file, ".log"));
         if (bytes.Length < OffsetEntryBytes)
         {
@@ -44,7 +45,7 @@ internal sealed class IndexDump(ToolContext context, bool isCheck, bool isQuiet)
     public void PrintTimes(string file)
     {
         long baseOffset = DumpLogTool.BaseOffset(file);
-        byte[] bytes = File.ReadAllBytes(file);
+        byte[] bytes = SharedFile.ReadAllBytes(file);
         using BatchFile log = new(Path.ChangeExtension(file, ".log"));
         if (Checked(file, bytes.Length, TimeEntryBytes)) return;
         List<string> mismatches = [];

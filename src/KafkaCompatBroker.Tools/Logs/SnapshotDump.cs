@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Tools.Logs;
 
@@ -11,7 +12,7 @@ internal static class SnapshotDump
 
     public static void PrintAborted(ToolContext context, string file)
     {
-        byte[] bytes = File.ReadAllBytes(file);
+        byte[] bytes = SharedFile.ReadAllBytes(file);
         for (int at = 0; at + AbortedBytes <= bytes.Length; at += AbortedBytes)
         {
             WireReader reader = new(bytes.AsMemory(at, AbortedBytes));
@@ -29,7 +30,7 @@ internal static class SnapshotDump
         ProducerSnapshot snapshot;
         try
         {
-            WireReader reader = new(File.ReadAllBytes(file));
+            WireReader reader = new(SharedFile.ReadAllBytes(file));
             snapshot = ProducerSnapshot.Read(ref reader, reader.ReadInt16());
         }
         catch (WireFormatException problem)
