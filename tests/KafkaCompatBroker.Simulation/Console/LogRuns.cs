@@ -13,9 +13,9 @@ internal static class LogRuns
         RunTally tally = new();
         for (ulong seed = options.First; seed <= options.Last && tally.GoesOn; seed++)
         {
-            LogResult result = LogSimulator.Run(seed, tell);
+            LogResult result = LogSimulator.Run(seed, tell, isWindows: options.IsWindows);
             (acts, records) = (acts + result.Acts.Count, records + result.Records);
-            tally.Add(result.Violation, $"logs --seeds {seed}-{seed}");
+            tally.Add(result.Violation, $"logs --seeds {seed}-{seed}{(options.IsWindows ? " --windows" : "")}");
         }
 
         tally.Report("histories", $"{acts} acts, {records} records", $"{acts / RunTally.Seconds:0} acts/s");

@@ -15,11 +15,13 @@ internal static class ReplicationRuns
         RunTally tally = new();
         for (ulong seed = options.First; seed <= options.Last && tally.GoesOn; seed++)
         {
-            ClusterResult result = ClusterSimulator.Run(seed, options.IsLong ? SimulationForm.Long : SimulationForm.Short, tell);
+            ClusterResult result = ClusterSimulator.Run(
+                seed, options.IsLong ? SimulationForm.Long : SimulationForm.Short, tell, options.IsWindows);
             (events, acknowledged) = (events + result.Events, acknowledged + result.Acknowledged);
             hash.Add((long)result.Hash);
             missed.ExceptWith(result.Reached);
-            tally.Add(result.Violation, $"replication --seeds {seed}-{seed}{(options.IsLong ? " --long" : "")}");
+            string flags = (options.IsLong ? " --long" : "") + (options.IsWindows ? " --windows" : "");
+            tally.Add(result.Violation, $"replication --seeds {seed}-{seed}{flags}");
         }
 
         tally.Report("histories", $"{events} events, {acknowledged} acknowledged writes", $"hash {hash.Value:x16}");

@@ -15,6 +15,8 @@ internal sealed class RunOptions
 
     public bool IsVerbose { get; private set; }
 
+    public bool IsWindows { get; private set; }
+
     public HarnessFault? Fault { get; private set; }
 
     public GroupProtocol? Protocol { get; private set; }
@@ -35,6 +37,9 @@ internal sealed class RunOptions
                     continue;
                 case "--verbose":
                     options.IsVerbose = true;
+                    continue;
+                case "--windows":
+                    options.IsWindows = true;
                     continue;
                 case "--seeds" when TryRange(value, out ulong first, out ulong last):
                     (options.First, options.Last) = (first, last);

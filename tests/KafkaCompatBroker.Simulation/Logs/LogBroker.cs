@@ -17,6 +17,7 @@ internal sealed class LogBroker
     private readonly LogStoreOptions _options;
     private readonly ILogger _logger;
     private readonly bool _hasRealFiles;
+    private readonly bool _isWindows;
     private readonly List<SimulatedLane> _lanes = [];
     private long _topicNumber = 1;
     private int _truncationsCopied;
@@ -28,8 +29,10 @@ internal sealed class LogBroker
     /// <param name="config">The topic's properties.</param>
     /// <param name="tell">Gets what the storage logs.</param>
     /// <param name="home">A real directory in place of the disks in memory, or null.</param>
-    public LogBroker(SimulatedRandom random, int directories, LogConfig config, Action<string>? tell, string? home)
+    /// <param name="isWindows">Whether the disks in memory follow the rules of Windows.</param>
+    public LogBroker(SimulatedRandom random, int directories, LogConfig config, Action<string>? tell, string? home, bool isWindows = false)
     {
+        _isWindows = isWindows;
         _hasRealFiles = home is not null;
         _random = random;
         _logger = tell is null ? NullLogger.Instance : new BrokerLogger(tell);
@@ -187,7 +190,7 @@ internal sealed class LogBroker
     {
         _lanes.Clear();
         LogStore store = LogStore.Open(
-            _options, Time, _logger, _hasRealFiles ? null : path => Disks.Single(disk => disk.Root == path), _ =>
+            _options, Time, _logger, _hasRealFiles ? null : path => Disks.Single(disk => disk.Root == path).Mount(_isWindows), _ =>
             {
                 _lanes.Add(new SimulatedLane());
                 return _lanes[^1];

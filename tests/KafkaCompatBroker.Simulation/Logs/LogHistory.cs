@@ -31,12 +31,12 @@ internal sealed class LogHistory
     private int _epoch;
     private short _producerEpoch;
 
-    public LogHistory(ulong seed, Action<string>? tell, string? home)
+    public LogHistory(ulong seed, Action<string>? tell, string? home, bool isWindows)
     {
         _tell = tell;
         _random = new SimulatedRandom(seed);
         _swarm = LogSwarm.Draw(_random.Fork(), onRealFiles: home is not null);
-        _broker = new LogBroker(_random.Fork(), _swarm.Directories, _swarm.Settings[0], tell, home);
+        _broker = new LogBroker(_random.Fork(), _swarm.Directories, _swarm.Settings[0], tell, home, isWindows);
         _source = new BatchSource(_random.Fork(), _swarm.Keys);
         _checks = new LogChecks(_expected);
         DrawActs();

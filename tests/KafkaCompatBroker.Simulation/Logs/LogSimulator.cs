@@ -11,9 +11,9 @@ public static class LogSimulator
     /// Runs the history of one seed; <paramref name="tell"/> receives a description of every action. When <paramref name="home"/> names an
     /// empty directory, the history uses real files, which cannot lose power.
     /// </summary>
-    public static LogResult Run(ulong seed, Action<string>? tell = null, string? home = null)
+    public static LogResult Run(ulong seed, Action<string>? tell = null, string? home = null, bool isWindows = false)
     {
-        LogHistory history = new(seed, tell, home);
+        LogHistory history = new(seed, tell, home, isWindows);
         string? violation = null;
         try
         {

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Simulation.Logs;
 
@@ -26,6 +27,9 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     public CallFailures Failures { get; } = new(root);
 
     public IDisposable? TryLock() => new Unlocked();
+
+    /// <summary>The store of one process. Only one thread runs, so nothing that Windows refuses is retried.</summary>
+    public IFileStore Mount(bool asOnWindows) => asOnWindows ? WindowsRulesFileStore.AsOnWindows(this, TimeSpan.Zero) : this;
 
     public void LosePower(SimulatedRandom random)
     {

@@ -29,6 +29,9 @@ internal sealed class ClusterHistory
         _director = new Administrator(this);
     }
 
+    /// <summary>Whether the disks of brokers follow the rules of Windows.</summary>
+    public bool IsWindows { get; init; }
+
     public static TopicPartition OffsetsPartition { get; } = new(TopicName.GroupMetadata, 0);
 
     public static TopicPartition TransactionsPartition { get; } = new(TopicName.TransactionState, 0);

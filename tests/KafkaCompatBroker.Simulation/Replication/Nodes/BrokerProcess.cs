@@ -49,7 +49,7 @@ internal sealed class BrokerProcess : Actor
         Machine = machine;
         Timers = new TimerQueue(machine.Clock, WakeIn);
         Lane = new DiskLane(this);
-        Logs = LogStore.Open(StoreOptions, machine.Clock, NullLogger.Instance, _ => machine.Disk, _ => Lane);
+        Logs = LogStore.Open(StoreOptions, machine.Clock, NullLogger.Instance, _ => machine.Disk.Mount(History.IsWindows), _ => Lane);
         Proposer = new IsrProposer(this);
         Host = new(History.Swarm.Settings.OfBroker(Id), Logs, Proposer.Submit, fetchers: null, machine.Clock, NullLogger.Instance);
         Host.Load(History.Metadata.Image);
