@@ -8,13 +8,17 @@ namespace KafkaCompatBroker.Security.Kerberos;
 /// </summary>
 internal static unsafe partial class NativeGss
 {
-    public const string Library = "libgssapi_krb5.so.2";
+    /// <summary>Stands for the file that <see cref="KerberosLibrary"/> finds on this system.</summary>
+    public const string Library = "mit-gssapi";
 
     /// <summary>The status of a step after which the peer must send another token.</summary>
     public const uint ContinueNeeded = 1;
 
+    static NativeGss() => NativeLibrary.SetDllImportResolver(
+        typeof(NativeGss).Assembly, static (name, _, _) => name == Library ? KerberosLibrary.Handle : 0);
+
     /// <summary>The value of a pointer that the library exports, such as an object identifier.</summary>
-    public static nint Constant(string name) => *(nint*)NativeLibrary.GetExport(NativeLibrary.Load(Library), name);
+    public static nint Constant(string name) => *(nint*)NativeLibrary.GetExport(KerberosLibrary.Handle, name);
 
     /// <exception cref="IOException">The status is an error; the message is the library's.</exception>
     public static void Check(uint major, uint minor)

@@ -96,12 +96,17 @@ internal static class CertificateStores
         {
             if (WithKey(chain[at], key) is not { } own) continue;
             chain.RemoveAt(at);
-            // Windows does TLS only with a key that it has imported itself.
-            if (OperatingSystem.IsWindows()) own = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null);
-            return new OwnCertificate(own, chain);
+            return new OwnCertificate(OperatingSystem.IsLinux() ? own : WithStoredKey(own), chain);
         }
 
         throw new FormatException("no certificate belongs to the private key");
+    }
+
+    // Windows and macOS refuse an ephemeral key for TLS. An import puts it into a temporary key container or keychain.
+    private static X509Certificate2 WithStoredKey(X509Certificate2 ephemeral)
+    {
+        string password = RandomNumberGenerator.GetHexString(32);
+        using (ephemeral) return X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12, password), password);
     }
 
     private static X509Certificate2? WithKey(X509Certificate2 certificate, AsymmetricAlgorithm key)

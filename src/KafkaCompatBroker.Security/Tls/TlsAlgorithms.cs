@@ -15,6 +15,7 @@ internal sealed record TlsAlgorithms(SslProtocols Protocols, CipherSuitesPolicy?
     public static TlsAlgorithms From(ListenerProperties properties)
     {
         SslProtocols protocols = ProtocolsOf(properties.Items(ProtocolsProperty));
+        if (OperatingSystem.IsMacOS()) protocols = WithoutTls13(protocols);
         // Java lists this signalling value among the cipher suites.
         TlsCipherSuite[] suites =
             [.. properties.Items(SuitesProperty).Where(static name => name != "TLS_EMPTY_RENEGOTIATION_INFO_SCSV").Select(SuiteOf)];
@@ -45,6 +46,10 @@ internal sealed record TlsAlgorithms(SslProtocols Protocols, CipherSuitesPolicy?
 
         static BrokerConfigException Unknown(string name) => new($"{ProtocolsProperty}={name}: expected TLSv1.2 or TLSv1.3.");
     }
+
+    // The TLS library that .NET uses on macOS ends at TLS 1.2.
+    private static SslProtocols WithoutTls13(SslProtocols protocols) => protocols != SslProtocols.Tls13
+        ? SslProtocols.Tls12 : throw new BrokerConfigException($"{ProtocolsProperty}: macOS needs TLSv1.2.");
 
     // Java keeps the prefix SSL_ for suites that are older than TLS.
     private static TlsCipherSuite SuiteOf(string name) =>
