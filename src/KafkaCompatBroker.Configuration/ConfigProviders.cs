@@ -113,7 +113,7 @@ public static class ConfigProviders
 
     private static Func<string, string, string?> FromDirectory(string[]? allowed) => (path, key) =>
     {
-        if (path.Length == 0 || !IsAllowed(path, allowed) || key.Contains('/') || !File.Exists(Path.Combine(path, key)))
+        if (path.Length == 0 || !IsAllowed(path, allowed) || Path.GetFileName(key) != key || !File.Exists(Path.Combine(path, key)))
         {
             return null;
         }
@@ -140,6 +140,7 @@ public static class ConfigProviders
     {
         var full = Path.GetFullPath(path);
         return allowed is null || allowed.Any(name =>
-            full == name || full.StartsWith(Path.TrimEndingDirectorySeparator(name) + "/", StringComparison.Ordinal));
+            full == name || full.StartsWith(
+                Path.TrimEndingDirectorySeparator(name) + Path.DirectorySeparatorChar, StringComparison.Ordinal));
     }
 }
