@@ -3,6 +3,7 @@ namespace KafkaCompatBroker.Host;
 internal enum HostVerb
 {
     Start,
+    Stop,
     Check,
     Scrub,
     Storage,
@@ -23,6 +24,8 @@ internal sealed record HostOptions(
     {
         [] => new(HostVerb.Start, null, [], AutoFormat: true, []),
         ["start", .. var rest] => ParseStart(rest),
+        ["stop"] when OperatingSystem.IsWindows() => new(HostVerb.Stop, null, [], AutoFormat: false, []),
+        ["stop", ..] when OperatingSystem.IsWindows() => throw new UsageException("stop takes no arguments; it stops every node"),
         ["check", .. var rest] => ParseStart(rest) with { Verb = HostVerb.Check },
         ["scrub", .. var rest] => new(HostVerb.Scrub, null, [], AutoFormat: false, rest),
         ["storage", .. var rest] => new(HostVerb.Storage, null, [], AutoFormat: false, rest),

@@ -48,6 +48,8 @@ internal static class Program
                 return new StorageCommand(Console.Out, Console.Error, ReadProperties, TimeProvider.System).Run(options.Arguments);
             case HostVerb.Scrub:
                 return new ScrubRun(Console.Out).Run(options.Arguments) ? Success : Failure;
+            case HostVerb.Stop when OperatingSystem.IsWindows():
+                return StopEvent.SetAll() ? Success : throw new UsageException("No kafka server to stop");
             case HostVerb.Check:
                 return CheckRun.Run(options, Environment.GetEnvironmentVariables(), Console.Out) ? Success : Failure;
             default:

@@ -18,7 +18,7 @@ internal static class ToolStreams
         IDictionary environment = Environment.GetEnvironmentVariables();
         return new ToolContext(
             output is null ? Console.OpenStandardInput() : new StandardStream(StandardInput, ignoresErrors: false),
-            output ?? Console.OpenStandardOutput(),
+            output ?? (OperatingSystem.IsWindows() ? WindowsPipe.OpenOutput() : null) ?? Console.OpenStandardOutput(),
             output is null ? Console.OpenStandardError() : new StandardStream(StandardError, ignoresErrors: true),
             environment)
         {

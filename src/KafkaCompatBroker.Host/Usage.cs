@@ -22,5 +22,6 @@ internal static class Usage
           kafka-broker --version | --help
 
         SIGTERM, SIGINT and SIGHUP shut down in order and exit with 0; a second one exits at once.
+        On Windows use Ctrl-C, or "kafka-broker stop" for all nodes.
         """;
 }

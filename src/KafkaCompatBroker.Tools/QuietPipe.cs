@@ -7,6 +7,9 @@ namespace KafkaCompatBroker.Tools;
 internal sealed class QuietPipe(Stream output) : Stream
 {
     private const int BrokenPipe = 32;
+    private const int WindowsBrokenPipe = unchecked((int)0x8007006D);
+    private const int WindowsPipeClosing = unchecked((int)0x800700E8);
+    private const int WindowsPipeNotConnected = unchecked((int)0x800700E9);
 
     public bool IsClosed { get; private set; }
 
@@ -28,7 +31,7 @@ internal sealed class QuietPipe(Stream output) : Stream
         {
             if (!IsClosed) output.Write(buffer);
         }
-        catch (IOException problem) when (problem.HResult == BrokenPipe)
+        catch (IOException problem) when (problem.HResult is BrokenPipe or WindowsBrokenPipe or WindowsPipeClosing or WindowsPipeNotConnected)
         {
             IsClosed = true;
         }

@@ -22,7 +22,13 @@ done
 # is_node: whether the process $pid is a node. Leaves the arguments after the command in $arguments.
 is_node() {
   local i
-  mapfile -d '' arguments 2> /dev/null < "/proc/$pid/cmdline" || return 1
+  if [ -n "$has_proc" ]; then
+    mapfile -d '' arguments 2> /dev/null < "/proc/$pid/cmdline" || return 1
+  else
+    # ps joins the arguments with spaces, and the folder's path may contain some.
+    case $command in */kafka-broker | */kafka-broker\ *) command=kafka-broker${command##*/kafka-broker} ;; esac
+    read -ra arguments <<< "$command"
+  fi
   program=${arguments[0]##*/}
   case $program in
     kafka-broker) arguments=("${arguments[@]:1}") ;;
@@ -39,6 +45,22 @@ is_node() {
   [ "${arguments[0]-start}" = start ] && arguments=("${arguments[@]:1}")
 }
 
+# macOS has no /proc; there ps and lsof give the same facts.
+has_proc=
+[ ! -e /proc/self/cmdline ] || has_proc=yes
+
+processes() {
+  if [ -n "$has_proc" ]; then (cd /proc && printf '%s\n' [0-9]*); else ps -axww -o pid= -o command=; fi
+}
+
+environment() {
+  if [ -n "$has_proc" ]; then tr '\0' '\n' 2> /dev/null < "/proc/$pid/environ"; else ps -Eww -o command= -p "$pid" | tr ' ' '\n'; fi
+}
+
+working_directory() {
+  if [ -n "$has_proc" ]; then echo "/proc/$pid/cwd"; else lsof -a -p "$pid" -d cwd -Fn | sed -n 's/^n//p'; fi
+}
+
 # property NAME DEFAULT: what the node $pid has, by the last --override, its environment or its file; DEFAULT for a node without a file.
 property() {
   local value='' file='' variable=KAFKA_${1//./_} i
@@ -51,10 +73,10 @@ property() {
     esac
   done
   if [ -z "$value" ] && [ "$program" != java ]; then
-    value=$(sed -zn "s/^${variable^^}=//p" "/proc/$pid/environ" 2> /dev/null | tr -d '\0')
+    value=$(environment | sed -n "s/^$(tr '[:lower:]' '[:upper:]' <<< "$variable")=//p")
   fi
   if [ -z "$value" ] && [ -n "$file" ]; then
-    case $file in /*) file=/proc/$pid/root$file ;; *) file=/proc/$pid/cwd/$file ;; esac
+    case $file in /*) file=${has_proc:+/proc/$pid/root}$file ;; *) file=$(working_directory)/$file ;; esac
     value=$(sed -n "s/^[[:space:]]*${1//./\\.}[[:space:]=:]\{1,\}//p" "$file" 2> /dev/null | tail -n 1)
   fi
   [ -n "$value$file" ] || value=$2
@@ -64,8 +86,7 @@ property() {
 sorted() { tr -d ' ' <<< "$1" | tr , '\n' | sort; }
 
 found='' failed=0
-for process in /proc/[0-9]*; do
-  pid=${process#/proc/}
+while read -r pid command; do
   is_node || continue
   if [ -n "$node" ]; then
     id=$(property node.id)
@@ -75,6 +96,6 @@ for process in /proc/[0-9]*; do
   fi
   found=yes
   kill -s "$signal" "$pid" || failed=1
-done
+done <<< "$(processes)"
 [ -n "$found" ] || { echo "No kafka server to stop"; exit 1; }
 exit $failed

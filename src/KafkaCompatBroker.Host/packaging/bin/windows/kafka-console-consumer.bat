@@ -1,0 +1,1 @@
+@"%~dp0..\..\kafka-broker.exe" console-consumer %*
