@@ -31,7 +31,8 @@ internal sealed class QuietPipe(Stream output) : Stream
         {
             if (!IsClosed) output.Write(buffer);
         }
-        catch (IOException problem) when (problem.HResult is BrokenPipe or WindowsBrokenPipe or WindowsPipeClosing or WindowsPipeNotConnected)
+        catch (IOException problem)
+            when (problem.HResult is BrokenPipe or WindowsBrokenPipe or WindowsPipeClosing or WindowsPipeNotConnected)
         {
             IsClosed = true;
         }
