@@ -37,6 +37,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     {
         Id = id;
         Origin = origin;
+        Listener = origin.Listener;
         _services = services;
         _handler = handler;
         _transport = transport;
@@ -59,13 +60,13 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
 
     public EndPoint LocalAddress => Origin.Local;
 
-    public string ListenerName => Origin.Listener.Name;
+    public string ListenerName => Listener.Name;
 
     /// <summary>The peer's certificate; null when it presented none.</summary>
     public X509Certificate2? PeerCertificate => _transport.PeerCertificate;
 
     /// <summary>Null on a listener without <see cref="ListenerOptions.Unauthenticated"/>.</summary>
-    public ConnectionAuthentication? Authentication { get; }
+    public ConnectionAuthentication? Authentication { get; private set; }
 
     /// <summary>The handler's own state for this connection (client software, principal, ...); the network never looks at it.</summary>
     public object? State { get; set; }
@@ -85,9 +86,11 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     /// </summary>
     public long ReadySinceTicks { get; private set; }
 
-    internal ConnectionOrigin Origin { get; }
+    /// <summary>The listener that accepted the connection.</summary>
+    internal ListenerOptions Listener { get; }
 
-    AuthenticationQueue? ITransportEvents.HandshakeQueue => Authentication?.Queue;
+    /// <summary>The limits that the connection counts against.</summary>
+    internal ConnectionOrigin Origin { get; private set; }
 
     /// <inheritdoc cref="ResponseQueue.NewestSlot"/>
     internal ResponseSlot? NewestSlot => _responses.NewestSlot;
@@ -350,6 +353,11 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
             // Read before the frame size is checked: the request in progress may complete authentication, which lifts the limit.
             bool mayAuthenticate = Authentication is { IsPending: true } && _responses.OpenCount > 0;
             FrameStatus status = _frames.TryPeek(out ReadOnlyMemory<byte> frame);
+            if (_frames.Framing is not null && Origin.WithOtherFraming is { } auxiliary)
+            {
+                MoveToLimitsOf(auxiliary);
+                continue;
+            }
             if (status == FrameStatus.Incomplete)
             {
                 _responses.Uncork();
@@ -375,6 +383,26 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
                 _responses.Cork();
             }
         }
+    }
+
+    private void MoveToLimitsOf(ConnectionOrigin auxiliary)
+    {
+        ConnectionLimits limits = _services.Events.Limits;
+        if (limits.TryAdmit(auxiliary, _services.NowMs()) != AdmissionStatus.Admitted)
+        {
+            Close(CloseReason.UnauthenticatedLimit, "too many connections");
+            return;
+        }
+        ConnectionAuthentication authentication = new(this, auxiliary.Unauthenticated!, _frames, _services);
+        // A concurrent close has released the old origin, or will release the new one.
+        ConnectionOrigin unused = auxiliary;
+        lock (_gate)
+        {
+            if (!_isClosed) (unused, Origin, Authentication) = (Origin, auxiliary, authentication);
+        }
+        limits.Release(unused);
+        Authentication?.Begin();
+        _frames.MoveToBudget();
     }
 
     private bool TryHandle(ReadOnlyMemory<byte> frame)

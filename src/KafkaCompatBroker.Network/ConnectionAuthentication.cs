@@ -15,6 +15,7 @@ public sealed class ConnectionAuthentication
     private long _deadlineMs;
     private long _expiresMs = long.MaxValue;
     private (long FrameCount, bool IsHandling)? _phase;
+    private TlsHandshakes.Handshake? _handshake;
 
     internal ConnectionAuthentication(
         Connection connection, UnauthenticatedConnections unauthenticated, FrameReader frames, ConnectionServices services)
@@ -58,8 +59,31 @@ public sealed class ConnectionAuthentication
         End();
     }
 
+    /// <summary>Waits until the listener has room for another TLS handshake. Returns false when the connection closes first.</summary>
+    internal Task<bool> WaitForHandshakeAsync()
+    {
+        TlsHandshakes.Handshake handshake = _unauthenticated.Handshakes.Add(_connection);
+        // A full fence: either a concurrent close finds the handshake, or this thread sees the close.
+        Interlocked.Exchange(ref _handshake, handshake);
+        if (_connection.IsClosed) EndHandshake();
+        else _unauthenticated.Handshakes.Advance(_services.NowMs());
+        return handshake.Admission.Task;
+    }
+
+    internal void OnHandshakeWaitsForPeer()
+    {
+        if (_handshake is { } handshake) _unauthenticated.Handshakes.OnWaitingForPeer(handshake, _services.NowMs());
+    }
+
+    internal void OnHandshakeBytesArrived()
+    {
+        if (_handshake is { } handshake) _unauthenticated.Handshakes.OnPeerSent(handshake);
+    }
+
     internal void OnHandshakeCompleted()
     {
+        if (_handshake is { } handshake) _unauthenticated.Handshakes.OnCompleted(handshake, _services.NowMs());
+        if (Limits.EndsAt == AuthenticationPoint.Never) EndHandshake();
         if (Limits.EndsAt == AuthenticationPoint.TlsHandshake) Complete(0);
     }
 
@@ -71,6 +95,7 @@ public sealed class ConnectionAuthentication
     internal void End()
     {
         _isPending = false;
+        EndHandshake();
         _unauthenticated.Remove(_connection);
     }
 
@@ -94,5 +119,10 @@ public sealed class ConnectionAuthentication
         if (isIdle || phase != _phase) _deadlineMs = nowMs + Limits.TimeoutMs;
         _phase = phase;
         return nowMs <= _deadlineMs ? null : sample.UnsentBytes > 0 ? CloseReason.WriteStalled : CloseReason.FrameTooSlow;
+    }
+
+    private void EndHandshake()
+    {
+        if (Interlocked.Exchange(ref _handshake, null) is { } handshake) _unauthenticated.Handshakes.Remove(handshake, _services.NowMs());
     }
 }

@@ -16,6 +16,8 @@ internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics m
     private readonly LogThrottle _acceptFailures = new(1);
     private readonly LogThrottle _pauses = new(LinesPerSecondMax);
 
+    public ConnectionLimits Limits => limits;
+
     public int OpenCount => _open.Count;
 
     /// <summary>The open connections; may include some that close meanwhile.</summary>

@@ -7,4 +7,7 @@ internal sealed record ConnectionOrigin(ListenerOptions Listener, IPEndPoint Loc
 {
     /// <summary>The unauthenticated connections of its listener; null on a listener without authentication.</summary>
     public UnauthenticatedConnections? Unauthenticated { get; init; }
+
+    /// <summary>How the connection is counted once it turns out to have <see cref="ListenerOptions.OtherFraming"/>.</summary>
+    public ConnectionOrigin? WithOtherFraming { get; init; }
 }

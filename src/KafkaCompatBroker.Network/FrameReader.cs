@@ -115,6 +115,9 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConne
         }
     }
 
+    /// <summary>Charges the bytes that are buffered already to the current <see cref="Budget"/>.</summary>
+    public void MoveToBudget() => MoveTo(ReceiveBuffer.Rent(_buffer!.Bytes.Length, Budget));
+
     public void Release()
     {
         _buffer?.Release();

@@ -16,8 +16,8 @@ public enum TransferStatus
 /// <summary>Where a transport reports readiness; a report comes from the socket callback, each direction one at a time.</summary>
 public interface ITransportEvents
 {
-    /// <summary>Where a transport runs the steps of its handshake; null for wherever their bytes arrive.</summary>
-    AuthenticationQueue? HandshakeQueue => null;
+    /// <summary>Limits the transport's handshake; null on a listener without such limits.</summary>
+    ConnectionAuthentication? Authentication => null;
 
     void OnReadable();
 

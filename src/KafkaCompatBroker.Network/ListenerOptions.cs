@@ -32,6 +32,12 @@ public sealed record ListenerOptions
     /// <summary>Limits of its connections until they have authenticated; null on a listener without authentication.</summary>
     public UnauthenticatedLimits? Unauthenticated { get; init; }
 
+    /// <summary>
+    /// Limits of the connections for which the handler chooses another framing, such as HTTP. From their first bytes on they are auxiliary,
+    /// and use nothing of what the listener's other connections have. Null if they get no limits of their own.
+    /// </summary>
+    public UnauthenticatedLimits? OtherFraming { get; init; }
+
     /// <summary>Connections of this listener (<c>listener.name.NAME.max.connections</c>).</summary>
     public int ConnectionsMax { get; init; } = int.MaxValue;
 

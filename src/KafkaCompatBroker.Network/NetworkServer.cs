@@ -96,7 +96,7 @@ public sealed class NetworkServer : IAsyncDisposable
         listener.Stop();
         foreach (Connection connection in _services.Events.Open)
         {
-            if (ReferenceEquals(connection.Origin.Listener, listener.Options)) connection.CloseWhenDrained(CloseReason.ListenerClosed);
+            if (ReferenceEquals(connection.Listener, listener.Options)) connection.CloseWhenDrained(CloseReason.ListenerClosed);
         }
     }
 
@@ -178,6 +178,7 @@ public sealed class NetworkServer : IAsyncDisposable
         }
         if (_limits.Excess is > 0 and var excess) MakeRoom(excess);
         _services.Memory.Requests.WakeAll();
+        foreach (TcpListenerLoop listener in ListenersNow()) listener.AdmitHandshakes(nowMs);
         RetryAccepts();
         Volatile.Write(ref _isChecking, 0);
     }

@@ -17,6 +17,7 @@ public sealed class TcpListenerLoop
     private readonly ILogger _logger;
     private readonly Func<long> _nextConnectionId;
     private readonly UnauthenticatedConnections? _unauthenticated;
+    private readonly (ListenerOptions Listener, UnauthenticatedConnections? Connections)? _otherFraming;
     private readonly Socket _socket;
     private readonly SocketAsyncEventArgs _accept = new(unsafeSuppressExecutionContextFlow: true);
     private readonly Lock _gate = new();
@@ -42,6 +43,12 @@ public sealed class TcpListenerLoop
         _socket = Bind(listener, services.Options);
         _unauthenticated = limits.AddListener(listener);
         _unauthenticated?.Released += Retry;
+        if (listener.OtherFraming is { } other)
+        {
+            ListenerOptions auxiliary = new() { Name = $"{listener.Name}/other", Port = 0, IsAuxiliary = true, Unauthenticated = other };
+            _otherFraming = (auxiliary, limits.AddListener(auxiliary));
+        }
+
         LocalEndPoint = (IPEndPoint)_socket.LocalEndPoint!;
         _accept.Completed += (_, _) => AcceptAll(alreadyAccepted: true);
     }
@@ -79,6 +86,9 @@ public sealed class TcpListenerLoop
         _accept.Dispose();
         NetworkLog.ListenerStopped(_logger, Name, LocalEndPoint);
     }
+
+    /// <summary>Called by the timer, because nothing else happens when a stalled handshake's grace period ends.</summary>
+    internal void AdmitHandshakes(long nowMs) => _unauthenticated?.Handshakes.Advance(nowMs);
 
     /// <summary>Resumes a blocked accept loop after a connection closed or the timer ticked.</summary>
     internal void Retry()
@@ -175,6 +185,11 @@ public sealed class TcpListenerLoop
             return true;
         }
         var origin = new ConnectionOrigin(_listener, (IPEndPoint)socket.LocalEndPoint!, remote) { Unauthenticated = _unauthenticated };
+        if (_otherFraming is var (auxiliary, connections))
+        {
+            origin = origin with { WithOtherFraming = origin with { Listener = auxiliary, Unauthenticated = connections } };
+        }
+
         AdmissionStatus status = _limits.TryAdmit(origin, _services.NowMs());
         switch (status)
         {

@@ -44,7 +44,6 @@ internal sealed class TlsTransport : ITransport
     public void Start(ITransportEvents events)
     {
         _events = events;
-        _wire.HandshakeQueue = events.HandshakeQueue;
         _wire.Start();
         _ = OpenAsync(events);
     }
@@ -141,8 +140,19 @@ internal sealed class TlsTransport : ITransport
         try
         {
             using CancellationTokenSource deadline = new(_factory.HandshakeTimeMax);
+            if (events.Authentication is { } authentication)
+            {
+                await _wire.WaitForBytesAsync(deadline.Token).ConfigureAwait(false);
+                if (!await authentication.WaitForHandshakeAsync().WaitAsync(deadline.Token).ConfigureAwait(false))
+                {
+                    throw new IOException("The connection was closed before its handshake.");
+                }
+
+                _wire.Handshake = authentication;
+            }
+
             await _stream.AuthenticateAsServerAsync(_factory.Options(), deadline.Token).ConfigureAwait(false);
-            _wire.HandshakeQueue = null;
+            _wire.Handshake = null;
             events.OnHandshakeCompleted();
             isOpen = true;
         }

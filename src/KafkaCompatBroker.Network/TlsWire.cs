@@ -27,8 +27,8 @@ internal sealed class TlsWire(Socket socket, ITransport? plaintext) : NetworkStr
     private bool _mayHaveMore;
     private TaskCompletionSource? _readable;
 
-    /// <summary>Where received bytes are processed while the handshake lasts; null afterwards.</summary>
-    public AuthenticationQueue? HandshakeQueue { get; set; }
+    /// <summary>The limits that apply while the handshake lasts; null afterwards.</summary>
+    public ConnectionAuthentication? Handshake { get; set; }
 
     public bool HasUnread => !_unread.IsEmpty;
 
@@ -73,19 +73,37 @@ internal sealed class TlsWire(Socket socket, ITransport? plaintext) : NetworkStr
         GiveBack(ref _collected);
     }
 
+    /// <summary>Waits until bytes or the end of the stream may have arrived, without reading them.</summary>
+    public async ValueTask WaitForBytesAsync(CancellationToken token)
+    {
+        if (plaintext is null) await Socket.ReceiveAsync(Memory<byte>.Empty, token).ConfigureAwait(false);
+        else if (!_mayHaveMore) await WaitReadableAsync(plaintext, token).ConfigureAwait(false);
+        _mayHaveMore = true;
+    }
+
     private async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken token)
     {
         int bytes;
         do
         {
-            if (plaintext is null) await Socket.ReceiveAsync(Memory<byte>.Empty, token).ConfigureAwait(false);
-            else if (!_mayHaveMore) await WaitReadableAsync(plaintext, token).ConfigureAwait(false);
-            if (HandshakeQueue is { } queue)
+            if (Handshake is { } handshake)
             {
-                await queue;
+                if (!_mayHaveMore) handshake.OnHandshakeWaitsForPeer();
+                await WaitForBytesAsync(token).ConfigureAwait(false);
+                handshake.OnHandshakeBytesArrived();
+                await handshake.Queue;
                 token.ThrowIfCancellationRequested();
             }
+            else if (plaintext is null)
+            {
+                await Socket.ReceiveAsync(Memory<byte>.Empty, token).ConfigureAwait(false);
+            }
+            else if (!_mayHaveMore)
+            {
+                await WaitReadableAsync(plaintext, token).ConfigureAwait(false);
+            }
 
+            _mayHaveMore = false;
             _received = ArrayPool<byte>.Shared.Rent(BufferBytes);
             bytes = plaintext is null ? await Socket.ReceiveAsync(_received, token).ConfigureAwait(false) : Receive(plaintext);
         }

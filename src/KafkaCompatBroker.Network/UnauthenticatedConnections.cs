@@ -24,6 +24,8 @@ internal sealed class UnauthenticatedConnections(UnauthenticatedLimits limits)
 
     public AuthenticationQueue Queue { get; } = new();
 
+    public TlsHandshakes Handshakes { get; } = new(limits);
+
     public bool IsFull
     {
         get

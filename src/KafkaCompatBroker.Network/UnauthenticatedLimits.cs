@@ -26,6 +26,15 @@ public sealed record UnauthenticatedLimits(AuthenticationPoint EndsAt)
     /// <summary>A connection younger than this is not evicted for another, so that a burst of real clients can authenticate.</summary>
     public long GraceMs { get; init; } = 3_000;
 
+    /// <summary>TLS handshakes in progress at once. Further connections wait before they get any TLS state.</summary>
+    public int HandshakesMax { get; init; } = 128;
+
+    /// <summary>After a peer has been slow for this long, its handshake is closed in favour of one that waits.</summary>
+    public long HandshakeGraceMs { get; init; } = 1_000;
+
+    /// <summary>Handshakes in progress, together with the TLS connections that have yet to authenticate by SASL.</summary>
+    public int TlsSessionsMax { get; init; } = 512;
+
     /// <summary>The memory of partial and in-progress requests of all these connections.</summary>
     public long MemoryBytesMax { get; init; } = 32 * 1024 * 1024;
 

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Broker.Serving.LogIn;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Listeners;
@@ -176,6 +177,7 @@ internal sealed class NodeListeners(
                 && config.Listeners.Count(static listenerConfig => !listenerConfig.IsController) > 1,
             Transports = service.Transports,
             Unauthenticated = AuthenticationLimits.Of(service.Identity),
+            OtherFraming = config.Observation.Console.IsOnKafkaListeners ? HttpLimits.Connections : null,
         };
         return network.Bind(options, service.Handler);
     }

@@ -6,9 +6,6 @@ namespace KafkaCompatBroker.Broker.Serving.LogIn;
 /// <summary>What the connections of a Kafka listener may use before they have authenticated.</summary>
 public static class AuthenticationLimits
 {
-    // A handshake holds memory inside the TLS library, which the broker's memory limits do not count.
-    private const int TlsConnectionsMax = 1024;
-
     // The memory limit always leaves room for this many messages of the largest size.
     private const long MessagesMin = 8;
 
@@ -17,7 +14,6 @@ public static class AuthenticationLimits
     {
         if (listener is { Sasl: null, Tls: null }) return null;
         UnauthenticatedLimits limits = new(listener.Sasl is null ? AuthenticationPoint.TlsHandshake : AuthenticationPoint.Handler);
-        if (listener.Tls is not null) limits = limits with { ConnectionsMax = TlsConnectionsMax };
         return listener.Sasl is not { } sasl ? limits : limits with
         {
             FrameBytesMax = sasl.MessageBytesMax,
