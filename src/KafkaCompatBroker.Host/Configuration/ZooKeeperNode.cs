@@ -58,7 +58,12 @@ internal static class ZooKeeperNode
             return $"{replicated}={properties[replicated]} needs several brokers";
         }
 
-        if (Number(properties, "broker.id") > 1) return $"broker.id={properties["broker.id"]} suggests several brokers";
+        // The brokers of one cluster have different ids. If only one id may run alone, they cannot start as separate clusters.
+        if (Array.Find(["broker.id", "node.id"], name => Number(properties, name) is 0 or > 1) is { } id)
+        {
+            return $"{id}={properties[id]} may be one of several brokers (a single broker runs with {id}=1)";
+        }
+
         if (properties.GetValueOrDefault("authorizer.class.name", "").Length > 0) return "its ACLs would not be in force";
         return mayFormat ? null : "a single node becomes its own controller only with --auto-format";
     }

@@ -34,6 +34,7 @@ public sealed class ImageStartTests : IDisposable
     public async Task A_broker_for_ZooKeeper_with_others_beside_it_or_with_data_is_refused()
     {
         Assert.Matches("ZooKeeper.*several", await _image.RefusedAsync([.. WithZooKeeper, "KAFKA_BROKER_ID=2"]));
+        Assert.Matches("ZooKeeper.*several", await _image.RefusedAsync([.. WithZooKeeper, "KAFKA_BROKER_ID=0"]));
         Assert.Matches("ZooKeeper.*several", await _image.RefusedAsync([.. WithZooKeeper, "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=3"]));
         _image.Write("var/lib/kafka/data/meta.properties", "version=0\nbroker.id=1\n");
         Assert.Matches("ZooKeeper.*has the data", await _image.RefusedAsync(WithZooKeeper));
