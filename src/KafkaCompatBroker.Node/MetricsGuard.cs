@@ -34,12 +34,7 @@ internal sealed partial class MetricsGuard
         _node = node;
         _listeners = listeners;
         _attempts = new(concurrency: 1, ProcessorShare, node.Time);
-        bool takesCredentials = listeners().SelectMany(static sasl => sasl.Mechanisms).Any(static name => name != SaslMechanisms.Kerberos);
-        if (takesCredentials || node.Https?.Tls is { RequestsCertificates: true }) return;
-        throw new BrokerConfigException(
-            $"{ObservationConfig.MetricsAuthenticationProperty}=true, but nobody could log in: "
-            + "this node needs a listener with PLAIN, SCRAM or "
-            + "OAUTHBEARER, or http.ssl.enable=true with listener.name.http.ssl.client.auth=requested.");
+        NodeProtection.RequireWayToAuthenticate(listeners(), node.Https);
     }
 
     private static HttpResponse Unauthorized => HttpResponse.Of(401, "Metrics need the password, token or certificate of a Kafka user.\n")

@@ -9,7 +9,14 @@ public static class StaticSecurity
     private static readonly string[] OfAuthorizer = ["super.users", "allow.everyone.if.no.acl.found", "authorizer.class.name"];
 
     private static readonly string[] Prefixes =
-        ["java.security.", "javax.net.ssl.", "com.sun.net.ssl.", "console.", "http.", "metrics.topics.", "metrics.groups."];
+    [
+        "java.security.", "javax.net.ssl.", "com.sun.net.ssl.", "console.", "http.", "metrics.topics.", "metrics.groups.", "metrics.login.",
+        "metrics.listener",
+    ];
+
+    /// <summary>Whether only the node that gets a dynamic property can tell if it is usable, with its own files and listeners.</summary>
+    public static bool IsValidatedByItsNode(string name) => name is "listeners" or "listener.security.protocol.map"
+        || $".{name}".Contains(".ssl.", StringComparison.Ordinal) || $".{name}".Contains(".sasl.", StringComparison.Ordinal);
 
     /// <summary>Refuses a new value of such a property. One that is already stored may stay, and may be deleted.</summary>
     public static ConfigProblem? CheckChange(IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> after)

@@ -17,4 +17,7 @@ public sealed record ListenerIdentity(string Name, ApiListeners Kind, string Sec
 
     /// <summary>Validates new dynamic configs for the node's listeners, given the names being set. Returns the problem, or null.</summary>
     public Func<DynamicBrokerConfigs, IReadOnlyList<string>, string?>? FindProtectionProblem { get; init; }
+
+    /// <summary>How this node authenticates to a controller, to have it validate a change of that controller's own configs.</summary>
+    public Func<NodeSecurity>? ControllerSecurity { get; init; }
 }

@@ -117,6 +117,19 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
                 ProblemsOf(listener, new TlsStores(PropertiesOf(listener.Name), warn, isServer: true).Now().Own)));
         }
 
+        if (config.Observation is { Console.HasTls: true, Port: { } port })
+        {
+            Try(() => Of(new(HttpListener, "SSL", config.Observation.Host, port, null, null, IsController: false)));
+        }
+
+        // A listener that could not be opened may be the one that would take credentials.
+        if (problems.Count == 0 && config.Observation.MetricsRequireAuthentication == true)
+        {
+            IEnumerable<SaslListener?> sasl = config.Listeners.Where(listener => listener.IsController != config.IsBroker)
+                .Select(listener => _made[listener.Name].Sasl);
+            Try(() => RequireWayToAuthenticate(sasl.OfType<SaslListener>(), _made.GetValueOrDefault(HttpListener)));
+        }
+
         if (config.IsBroker) Try(() => ForBrokerConnections());
         Try(() => ForControllerConnections());
         return [.. problems.Distinct(StringComparer.Ordinal)];
@@ -134,12 +147,24 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         }
     }
 
+    /// <summary>Checks that some client could authenticate for metrics: with a password, a token or a certificate.</summary>
+    /// <exception cref="BrokerConfigException">No client could.</exception>
+    public static void RequireWayToAuthenticate(IEnumerable<SaslListener> listeners, ListenerIdentity? https)
+    {
+        bool takesCredentials = listeners.SelectMany(static sasl => sasl.Mechanisms).Any(static name => name != SaslMechanisms.Kerberos);
+        if (takesCredentials || https?.Tls is { RequestsCertificates: true }) return;
+        throw new BrokerConfigException(
+            $"{ObservationConfig.MetricsAuthenticationProperty}=true, but nobody could log in: this node needs a listener with PLAIN, "
+            + "SCRAM or OAUTHBEARER, or http.ssl.enable=true with listener.name.http.ssl.client.auth=requested.");
+    }
+
     private ListenerIdentity Make(ListenerConfig listener, ListenerProperties properties) =>
         new(listener.Name, listener.IsController ? ApiListeners.Controller : ApiListeners.Broker, listener.SecurityProtocol)
         {
             Sasl = listener.HasSasl ? new SaslListener(properties, image, time, warn) : null,
             Tls = listener.HasTls ? new TlsListener(properties, listener.HasSasl, warn) : null,
             FindProtectionProblem = FindProblem,
+            ControllerSecurity = () => _clients.GetValueOrDefault(config.ControllerListener) ?? ForControllerConnections(),
         };
 
     private IEnumerable<string> ProblemsOf(ListenerConfig listener, OwnCertificate? own)

@@ -40,6 +40,7 @@ public sealed class DynamicSecurityTests
         foreach ((string name, string value) in ((string, string)[])
         [
             ("super.users", "User:root"), ("allow.everyone.if.no.acl.found", "false"), ("console.mode", "off"),
+            ("metrics.login.required", "true"),
             ("javax.net.ssl.trustStore", "/trust.jks"), ("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-512"),
             ("listener.name.clients.sasl.jaas.config", $"{Module};"), (Users, "no module"), (Users, $"{Module} user_node=secret;"),
         ])
@@ -71,6 +72,43 @@ public sealed class DynamicSecurityTests
             var response = await admin.CallAsync<AlterConfigsRequest, AlterConfigsResponse>(new() { Resources = [resource] }, 2);
             return Assert.Single(response.Responses).ErrorCode;
         }
+    }
+
+    [Fact]
+    public async Task A_change_for_a_broker_that_another_node_cannot_validate_is_refused()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(2);
+        using TestClient controller = await TestClient.ConnectAsync(cluster.ControllerPort);
+        using TestClient other = await cluster.Brokers[1].ConnectAsync();
+        foreach (TestClient admin in (TestClient[])[controller, other])
+        {
+            var response = await SetAsync(admin, Users, "no module");
+            Assert.Contains("must be validated by node 1", response.ErrorMessage, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(ErrorCode.None, (await SetAsync(controller, "log.retention.ms", "1000000")).ErrorCode);
+    }
+
+    [Fact]
+    public async Task A_standby_controller_validates_a_change_that_the_active_one_receives_for_it()
+    {
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false);
+        Dictionary<int, ErrorCode> usable = [];
+        await UntilAsync(async () =>
+        {
+            foreach (TestBroker receiver in quorum.Nodes)
+            {
+                using TestClient admin = await receiver.ConnectAsync("CONTROLLER");
+                string id = $"{quorum.Nodes.First(node => node != receiver).Server.NodeId}";
+                var unusable = await admin.SetAsync(ConfigResourceType.Broker, id, "listener.security.protocol.map", "PLAINTEXT:SSL");
+                if (unusable.ErrorMessage?.StartsWith($"Node {id} rejects", StringComparison.Ordinal) != true) return false;
+                var response = await admin.SetAsync(ConfigResourceType.Broker, id, "ssl.client.auth", "required");
+                usable[receiver.Server.NodeId] = response.ErrorCode;
+            }
+
+            return usable.ContainsValue(ErrorCode.None);
+        });
+        Assert.All(usable.Values, code => Assert.Contains(code, (ErrorCode[])[ErrorCode.None, ErrorCode.NotController]));
     }
 
     private static Task<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse> SetAsync(

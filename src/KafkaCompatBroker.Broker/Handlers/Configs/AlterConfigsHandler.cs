@@ -81,6 +81,6 @@ public sealed class AlterConfigsHandler(IActiveController controller, ClusterVie
                     .Select(static config => new IncrementalChange { Name = config.Name, Value = config.Value }),
             ],
         };
-        return OwnConfigRules.FindProblemAsync(cluster, change, context.Listener);
+        return OwnConfigRules.FindProblemAsync(cluster, change, context);
     }
 }

@@ -72,7 +72,7 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
             return Result(resource, ErrorCode.InvalidConfig, "A controller only removes entries from cordoned.log.dirs: ask the broker.");
         }
 
-        return await OwnConfigRules.FindProblemAsync(cluster, resource, context.Listener).ConfigureAwait(false) is { } problem
+        return await OwnConfigRules.FindProblemAsync(cluster, resource, context).ConfigureAwait(false) is { } problem
             ? Result(resource, ErrorCode.InvalidRequest, problem) : null;
     }
 

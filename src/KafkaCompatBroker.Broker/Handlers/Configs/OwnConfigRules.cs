@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
@@ -19,10 +20,19 @@ internal static class OwnConfigRules
     private const sbyte Delete = 1;
     private const sbyte Append = 2;
 
-    /// <summary>Returns null if the change is valid, is not for this broker, or will be rejected by the controller anyway.</summary>
+    /// <summary>Returns null if the change is valid, or will be rejected by the controller anyway.</summary>
     public static async ValueTask<string?> FindProblemAsync(
-        ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, ListenerIdentity requestListener)
+        ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, RequestContext context)
     {
+        if (resource.ResourceType != (sbyte)ConfigResourceType.Broker) return null;
+        ListenerIdentity requestListener = context.Listener;
+        if (resource.ResourceName.Length > 0 && resource.ResourceName != cluster.NodeId.ToString(CultureInfo.InvariantCulture))
+        {
+            // The broker that forwarded a request has validated it.
+            return context.IsForwarded || requestListener.ControllerSecurity is not { } security
+                ? null : await RemoteSecurityCheck.FindProblemAsync(cluster, resource, security).ConfigureAwait(false);
+        }
+
         if (FindProblem(cluster, resource, out IEnumerable<ListenerConfig> opened, out DynamicBrokerConfigs? good) is { } problem)
         {
             return problem;
@@ -60,12 +70,6 @@ internal static class OwnConfigRules
     {
         (opened, good) = ([], null);
         bool isOneBroker = resource.ResourceName.Length > 0;
-        if (resource.ResourceType != (sbyte)ConfigResourceType.Broker
-            || (isOneBroker && resource.ResourceName != cluster.NodeId.ToString(CultureInfo.InvariantCulture)))
-        {
-            return null;
-        }
-
         DynamicBrokerConfigs before = cluster.Image.DynamicConfigsOf(cluster.NodeId);
         IReadOnlyDictionary<string, string> changed = Change(
             isOneBroker ? before.OfBroker : before.OfCluster, resource.Configs, name => cluster.Configs.BrokerValue(name, before));
