@@ -160,6 +160,12 @@ internal static unsafe partial class NativeFile
         {
             throw new DiskFullException(path);
         }
+
+        // On Windows the runtime ignores how many bytes were written, and Wine reports a full disk by a short write.
+        if (OperatingSystem.IsWindows() && RandomAccess.GetLength(file) < position + head.Length + rest.Length)
+        {
+            throw new DiskFullException(path);
+        }
     }
 
     private static bool IsInterrupted(long result) => result < 0 && Marshal.GetLastPInvokeError() == Interrupted;
