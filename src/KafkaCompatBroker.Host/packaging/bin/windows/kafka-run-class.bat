@@ -45,4 +45,5 @@ if not defined command (
 
 rem SHIFT would split arguments at = and commas, so the class is cut from the text instead.
 set arguments=%*
-call "%~dp0..\..\kafka-broker.exe" %command% %%arguments:*%1=%%
+call set arguments=%%arguments:*%1=%%
+"%~dp0..\..\kafka-broker.exe" %command% %arguments%

@@ -1,0 +1,28 @@
+using System.Text.RegularExpressions;
+
+namespace KafkaCompatBroker.Tidy.Tests;
+
+/// <summary>The scripts for Windows keep up with the others.</summary>
+public sealed partial class PortabilityTests
+{
+    private const string Scripts = "src/KafkaCompatBroker.Host/packaging/bin";
+
+    [Fact]
+    public void Every_script_has_a_batch_file() => Assert.All(
+        Directory.GetFiles(Path.Combine(Repository.Root, Scripts), "*.sh"),
+        script => Assert.True(Repository.Exists($"{Scripts}/windows/{Path.GetFileNameWithoutExtension(script)}.bat")));
+
+    [Fact]
+    public void Both_run_class_scripts_know_the_same_classes()
+    {
+        string batch = Repository.Read($"{Scripts}/windows/kafka-run-class.bat");
+        MatchCollection classes = ToolClass().Matches(Repository.Read($"{Scripts}/kafka-run-class.sh"));
+
+        Assert.NotEmpty(classes);
+        Assert.All(classes, tool => Assert.Contains(
+            $"\".{tool.Groups[1].Value}\" set \"command={tool.Groups[2].Value}\"", batch, StringComparison.Ordinal));
+    }
+
+    [GeneratedRegex(@"(\w+)\) tool=([\w-]+) ;;")]
+    private static partial Regex ToolClass();
+}
