@@ -64,9 +64,9 @@ internal static class NodeSetup
                 listener.Start();
                 ports.Add(((IPEndPoint)listener.LocalEndpoint).Port);
             }
-            catch (SocketException cause) when (cause.SocketErrorCode == SocketError.AddressAlreadyInUse)
+            catch (SocketException cause) when (cause.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
             {
-                // The loop tries another port.
+                // The loop tries another port. Windows denies access to the ranges that it reserves for Hyper-V.
             }
         }
 
