@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Metrics;
 /// The last values that clients have pushed (KIP-714), for a page of their own and for the node's meter. A client is forgotten after three
 /// of its intervals. Clients choose names and labels, so what they may take is bounded, and no name is one of the broker's. Thread-safe.
 /// </summary>
-internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
+internal sealed class ClientMetrics(Meter meter, TimeProvider time) : IClientMetricsReceiver
 {
     private const string Prefix = "org.apache.kafka.";
     private const int IntervalsKept = 3;
@@ -25,9 +25,6 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
     private readonly HashSet<string> _instruments = [];
     private long _bytes;
     private long _dropped;
-
-    /// <summary>Where the values are shown, too; set before the first push.</summary>
-    public Meter? Meter { get; set; }
 
     /// <summary>Replaces the values of the client's previous push.</summary>
     public void Take(TelemetryClient client, int intervalMs, List<PushedValue> values)
@@ -89,7 +86,7 @@ internal sealed class ClientMetrics(TimeProvider time) : IClientMetricsReceiver
     {
         string name = Plain(first.Name);
         // Counters are gauges here, too: their series come and go with clients, which those of a counter instrument must not.
-        Meter?.CreateObservableGauge(first.Name, Observe);
+        meter.CreateObservableGauge(first.Name, Observe);
 
         IEnumerable<Measurement<double>> Observe()
         {

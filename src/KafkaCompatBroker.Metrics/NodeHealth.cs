@@ -4,28 +4,19 @@ using KafkaCompatBroker.Quorum;
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>Whether the node is live and ready, for orchestrators and load balancers. Thread-safe.</summary>
-internal sealed class NodeHealth
+/// <param name="state">Where the node is in its life cycle.</param>
+/// <param name="threads">The load of the network threads.</param>
+/// <param name="loadProgress">How many of the node's logs are loaded.</param>
+internal sealed class NodeHealth(Func<NodeState> state, Func<ThreadLoad[]> threads, Func<(int Done, int All)> loadProgress)
 {
     private const int HungSeconds = 30;
 
-    private volatile NodeState _state = NodeState.Starting;
-
-    public NodeState State
-    {
-        get => _state;
-        set => _state = value;
-    }
-
-    /// <summary>The load of the network threads; set before the HTTP listener opens.</summary>
-    public Func<ThreadLoad[]> Threads { get; set; } = static () => [];
-
-    /// <summary>How many of a broker's logs are loaded; set before the HTTP listener opens.</summary>
-    public Func<(int Done, int All)>? LoadProgress { get; set; }
+    public NodeState State => state();
 
     /// <summary>The progress of log recovery; null before and after it.</summary>
-    public (int Done, int All)? Recovery => LoadProgress?.Invoke() is var (done, all) && done < all ? (done, all) : null;
+    public (int Done, int All)? Recovery => loadProgress() is var (done, all) && done < all ? (done, all) : null;
 
-    public int HungThreads => Threads().Count(static thread => thread.Working.TotalSeconds >= HungSeconds);
+    public int HungThreads => threads().Count(static thread => thread.Working.TotalSeconds >= HungSeconds);
 
     /// <summary>Why the node needs a restart; null while it is live.</summary>
     public string? WhyNotLive() => HungThreads > 0 ? $"a network thread has hung for {HungSeconds} seconds" : null;

@@ -64,21 +64,17 @@ internal sealed class BrokerRole
         WithdrawnLogStarts starts = new(host, new PeerConnections(peers, $"broker-{NodeId}-log-starts", () => host.Image), node.Time);
         host.Withdrawals.Changed += _ => starts.Start();
         node.Stops.Add("log starts of withdrawn replicas", _ => starts.Dispose());
-        GroupCoordinator coordinator = new(cluster);
-        CoordinatorRuntime<GroupShard> groups = coordinator.CreateRuntime(
-            host, node.Timers, node.Time, node.Loggers.CreateLogger<GroupCoordinator>());
         CoordinatorContext context = new(cluster, host, node.Timers, node.Time, node.Logger);
         ShareServices shares = new(context, peers, creation);
-        ShareStateInitializer initializer = new(shares.States, groups);
-        coordinator.InitializeShareState = (partition, asked) => _ = initializer.RunAsync(partition, asked);
+        GroupCoordinator coordinator = new(
+            cluster, (runtime, partition, request) => _ = new ShareStateInitializer(shares.States, runtime).RunAsync(partition, request));
+        CoordinatorRuntime<GroupShard> groups = coordinator.CreateRuntime(
+            host, node.Timers, node.Time, node.Loggers.CreateLogger<GroupCoordinator>());
         new ShareHandlers(shares, groups, cluster, host).AddToBroker(brokers);
         new StreamsHandlers(groups, cluster, creation).AddToBroker(brokers);
         new GroupHandlers(groups, cluster, shares.States).AddToBroker(brokers);
         TransactionServices transactions = new(context, ProducerIdsFrom(controller), peers, groups.WriteMarkerAsync);
         new TransactionHandlers(transactions, groups, host, cluster).AddToBroker(brokers);
-        node.Observation.Health.LoadProgress = () => directories.Logs.LoadProgress;
-        node.Observation.Watch(host, groups, cluster, peers);
-        node.Stops.Add("offset requests for lag", _ => node.Observation.Stop());
         FetchSessions sessions = new(
             node.Config.Values.Int("max.incremental.fetch.session.cache.slots"), FetchSessions.EvictionMs, new Random());
         DataHandlers data = new(host, directories.Logs, cluster, node.Timers, transactions.Verifier, sessions);
@@ -87,7 +83,8 @@ internal sealed class BrokerRole
 
         MetadataPublisher publisher = cluster.Publisher;
         LagKeeper lagKeeper = new(host, node.Timers, node.Time, node.Logger);
-        node.Services.Add(
+        node.Services.Add(StartPhase.Bound, BrokerMetrics(groups, cluster, peers));
+        node.Services.Add(StartPhase.LogsOpen,
         [
             .. Housekeeping(),
             NodeService.Of("partitions", () => host.Follow(publisher), host.Stop),
@@ -128,17 +125,16 @@ internal sealed class BrokerRole
     /// waits until it is unfenced.
     /// </summary>
     public async Task StartAsync(
-        MetadataPublisher publisher, Uuid incarnationId, List<NodeEndpoint> advertised, IReadOnlyDictionary<string, IPEndPoint> bound,
-        CancellationToken token)
+        MetadataPublisher publisher, List<NodeEndpoint> advertised, IReadOnlyDictionary<string, IPEndPoint> bound, CancellationToken token)
     {
         Task<string[]> ownSockets = OwnSockets.FindAsync(_node.Config.Failures.FencesEarly ? advertised : [], bound);
-        _node.Observation.Health.State = NodeState.Recovery;
+        _node.Observation.State = NodeState.Recovery;
         NodeLog.Recovering(_node.Logger, NodeId);
         _directories.Tiered.ThrowIfAny(publisher.Image);
         _host.Load(publisher.Image);
         AreLogsOpen = true;
         BrokerRegistrationRequest registration = _lifecycle.Describe(
-            incarnationId, _node.Config.Rack, advertised, _directories.Ids, _directories.PreviousEpoch);
+            _node.IncarnationId, _node.Config.Rack, advertised, _directories.Ids, _directories.PreviousEpoch);
         registration.Features = [.. registration.Features, .. (await ownSockets.ConfigureAwait(false)).Select(DirectListeners.Declare)];
         TimeSpan registrationTimeout = TimeSpan.FromMilliseconds(_node.Config.Values.Int("initial.broker.registration.timeout.ms"));
         await _lifecycle.RegisterAsync(registration, registrationTimeout, token).ConfigureAwait(false);
@@ -149,7 +145,7 @@ internal sealed class BrokerRole
         _directories.Tiered.ThrowIfAny(publisher.Image);
         AreLogsOpen = true;
         _host.SetAsideStrays(publisher.Image);
-        _node.Services.Start();
+        _node.Services.Start(StartPhase.LogsOpen);
 
         TaskCompletionSource alive = new(TaskCreationOptions.RunContinuationsAsynchronously);
         publisher.Follow(image => CompleteIfAlive(alive, image), (_, after, _) => CompleteIfAlive(alive, after));
@@ -175,6 +171,19 @@ internal sealed class BrokerRole
             () => _directories.IdsOf(cluster.BrokerValues().List("cordoned.log.dirs")),
             new DirectoryFailures(_directories.Logs, _node.Config.LogDirectories, failureTimeout, _node.Time, _node.Services.Fail));
         return new(controller, cluster, reported, controller.IsQuorumGoneAsync, _node.Time, _node.Logger);
+    }
+
+    private NodeService BrokerMetrics(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, PeerListener peers)
+    {
+        PartitionEnds ends = new(_host, new PeerConnections(peers, $"broker-{NodeId}-lag", () => cluster.Image), _node.Time);
+        return NodeService.Of("broker metrics", static () => { }, ends.Dispose) with
+        {
+            Metrics =
+            [
+                new GroupMetrics(groups, ends), new BrokerListMetrics(cluster, peers.Name), new TrafficMetrics(_host),
+                new PartitionMetrics(_host),
+            ],
+        };
     }
 
     private IEnumerable<NodeService> Housekeeping()

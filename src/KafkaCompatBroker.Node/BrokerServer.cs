@@ -44,7 +44,8 @@ public sealed class BrokerServer : IAsyncDisposable
     private readonly LeveledLoggers _loggers;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
-    private readonly MetadataPublisher _publisher = new();
+    private readonly MetadataPublisher _publisher;
+    private readonly PublishingLane _publishing;
     private readonly NodeProtection _protection;
     private readonly NodeServices _services = new();
     private readonly NodeObservation _observation;
@@ -52,7 +53,6 @@ public sealed class BrokerServer : IAsyncDisposable
     private NodeHttp? _http;
     private NodeListeners? _listeners;
     private ActiveController? _controller;
-    private readonly Uuid _incarnationId = RandomId.Next();
     private BrokerRole? _broker;
     private int _isStopped;
 
@@ -64,8 +64,11 @@ public sealed class BrokerServer : IAsyncDisposable
         _loggers = new LeveledLoggers(_warnings, _loggerLevels, time);
         _logger = _loggers.CreateLogger(NodeContext.LogCategory);
         _time = time;
+        _publishing = new PublishingLane(_services.Fail);
+        _publisher = new MetadataPublisher(_publishing);
         _protection = new NodeProtection(config, () => _publisher.Image, time, reason => NodeLog.ProtectionRefused(_logger, reason));
-        _observation = new NodeObservation(config.Observation, time, _loggers, _logger);
+        _observation = new NodeObservation(config.Observation, _services, time, _loggers);
+        _services.Stops.Add("meter", _ => _observation.Dispose());
     }
 
     public int NodeId => _config.NodeId;
@@ -154,9 +157,9 @@ public sealed class BrokerServer : IAsyncDisposable
             isClean, _broker is { BrokerEpoch: >= 0 } ? _broker.BrokerEpoch : directories.PreviousEpoch));
         TimerQueue timers = new(_time);
         _services.Stops.Add("timers", _ => timers.Dispose());
+        NodeContext context = new(_config, timers, _loggers, _protection, _observation, _services);
         MetadataPublisher publisher = _publisher;
-        publisher.Lane = new PublishingLane(_services.Fail);
-        _services.Stops.Add("images", _ => publisher.Lane.Dispose());
+        _services.Stops.Add("images", _ => _publishing.Dispose());
         if (_protection.FindUnauthenticatedListeners() is { Count: > 0 } open) NodeLog.Unprotected(_logger, string.Join(", ", open));
         QuorumEndpoints endpoints = ConfiguredControllers();
         RaftTransport transport = new(endpoints, ClusterId, NodeId, RaftTransportOptions.From(_config.Values));
@@ -170,8 +173,8 @@ public sealed class BrokerServer : IAsyncDisposable
         Authorizer authorizer = Authorizer.From(_config.Resolver, publisher, () => metadataLog.InitialHighWatermark, _loggers);
         HandlerTable brokers = new(ApiListeners.Broker, authorizer);
         HandlerTable controllers = new(ApiListeners.Controller, authorizer);
-        ControllerShell? shell = _config.IsController
-            ? AddController(metadataLog, cluster, publisher, endpoints, quotas, controllers) : null;
+        ControllerRole? controllerRole = _config.IsController ? new(context, cluster, metadataLog, endpoints, quotas, controllers) : null;
+        ControllerShell? shell = controllerRole?.Shell;
         ActiveController controller = FindController(shell, endpoints, brokers, controllers);
         _controller = controller;
         TopicCreation creation = new(controller, cluster, brokers, _time, _logger);
@@ -179,50 +182,46 @@ public sealed class BrokerServer : IAsyncDisposable
             cluster, controller, creation, new LoggerConfigs(NodeId, _loggerLevels), _observation.Clients, _time);
         administration.AddToBroker(brokers);
         if (shell is not null) administration.AddToController(controllers, new LocalController(shell));
-        NodeContext context = new(_config, timers, _loggers, _protection, _observation, _services);
-        if (_config.IsBroker) _broker = new BrokerRole(context, directories, cluster, controller, brokers, creation);
-        if (shell is not null) _observation.Watch(shell, cluster, publisher);
-        _observation.Watch(
-            new QuorumMetrics(metadataLog, transport.Traffic, _config.IsController, _time), new DirectoryMetrics(directories.Logs),
-            new QuotaMetrics(quotas));
-        BindListeners(context, cluster, metadataLog, quotas, brokers, controllers);
-        IDisposable certificateWatch = _protection.WatchCertificates();
-        _services.Stops.Add("certificate watch", _ => certificateWatch.Dispose());
+        foreach (HandlerTable table in (HandlerTable[])[brokers, controllers])
+        {
+            table.Add(new ApiVersionsHandler(table, cluster, ClusterId, NodeId, administration.OffersTelemetry));
+        }
 
-        transport.OwnEndpoints = OwnAddress.Of(_config, Endpoints, endpoints.Find(NodeId));
+        if (_config.IsBroker) _broker = new BrokerRole(context, directories, cluster, controller, brokers, creation);
+        QuorumMetrics quorumMetrics = new(metadataLog, transport.Traffic, _config.IsController, _time);
+        _services.Add(StartPhase.Bound, NodeService.Passive("node metrics") with
+        {
+            Metrics = [quorumMetrics, new DirectoryMetrics(directories.Logs), new QuotaMetrics(quotas)],
+        });
+        BindListeners(context, directories.Logs, cluster, metadataLog, quotas, (brokers, controllers));
+
         ControllerActivation activation = new(
             shell, endpoints, metadataLog.BootstrapRecords, NodeId, _loggers.CreateLogger<ControllerShell>());
         MetadataStateMachine machine = new(
             shell is null ? publisher.Publish : shell.Publish, activation.LeadershipChanged,
             _config.Values.Boolean("unstable.feature.versions.enable"));
         await JoinAsync(metadataLog, machine, transport, token).ConfigureAwait(false);
-        if (shell is not null) StartController(shell, controller, cluster, timers, transport.OwnEndpoints);
+        _services.Start(StartPhase.QuorumJoined);
+        if (controllerRole is not null)
+        {
+            _listeners.Start(isController: true);
+            _listeners.StartWithAcls(publisher, context.IncarnationId);
+            controllerRole.Register(
+                controller, Advertised(isController: true).ConvertAll(endpoint => OwnAddress.Correct(endpoint, transport.OwnEndpoints)));
+        }
+
         if (_broker is not null)
         {
-            await _broker.StartAsync(publisher, _incarnationId, Advertised(isController: false), Endpoints, token).ConfigureAwait(false);
+            await _broker.StartAsync(publisher, Advertised(isController: false), Endpoints, token).ConfigureAwait(false);
             administration.RecentlyFenced.Follow(publisher);
             if (beforeServing is not null) await beforeServing(this, token).ConfigureAwait(false);
             _listeners.Start(isController: false);
             _listeners.Follow(publisher);
-            NodeLog.Running(_logger, NodeId);
         }
 
-        _observation.Health.State = NodeState.Running;
-    }
-
-    private ControllerShell AddController(
-        MetadataLog metadataLog, ClusterView cluster, MetadataPublisher publisher, QuorumEndpoints endpoints, ClientQuotas quotas,
-        HandlerTable controllers)
-    {
-        MetadataController pure = new(
-            new ControllerSettings(NodeId, ClusterId, _config.Resolver) { IncarnationId = _incarnationId }, RandomId.Next);
-        ControllerShell shell = new(pure, metadataLog, publisher, _time);
-        new ControllerHandlers(shell, cluster, metadataLog).AddTo(controllers);
-        BrokerWatch watch = new(NodeId, shell, publisher, endpoints, _time, _logger);
-        _services.Stops.Add("watch over brokers", _ => watch.Stop());
-        if (_config.Failures.FencesEarly) watch.Start();
-        new QuorumHandlers(shell, cluster, metadataLog, endpoints, quotas, watch).AddTo(controllers);
-        return shell;
+        _services.Start(StartPhase.Serving);
+        if (_broker is not null) NodeLog.Running(_logger, NodeId);
+        _observation.State = NodeState.Running;
     }
 
     /// <summary>Creates the channels to the active controller, for this node's own requests and for forwarded client requests.</summary>
@@ -246,7 +245,7 @@ public sealed class BrokerServer : IAsyncDisposable
     /// <summary>Joins the quorum, as a voter or as an observer.</summary>
     private async Task JoinAsync(MetadataLog metadataLog, IMetadataStateMachine machine, RaftTransport transport, CancellationToken token)
     {
-        metadataLog.Start(machine, _services.Fail, transport);
+        metadataLog.Start(machine, _services.Fail, transport, OwnAddress.Of(_config, Endpoints, transport.Endpoints.Find(NodeId)));
         try
         {
             await metadataLog.Started.WaitAsync(token).ConfigureAwait(false);
@@ -256,20 +255,6 @@ public sealed class BrokerServer : IAsyncDisposable
         {
             throw new BrokerStartException(cause.Message, cause);
         }
-    }
-
-    private void StartController(
-        ControllerShell shell, ActiveController controller, ClusterView cluster, TimerQueue timers, IReadOnlyList<VoterEndpoint> own)
-    {
-        PeriodicControllerTasks periodicTasks = new(shell, timers, _config.Values, _logger);
-        _services.Stops.Add("controller's periodic tasks", _ => periodicTasks.Stop());
-        periodicTasks.Start();
-        _listeners!.Start(isController: true);
-        _listeners.StartWithAcls(_publisher, _incarnationId);
-        ControllerRegistration registration = new(controller, cluster, _time, _logger);
-        _services.Stops.Add("registration of the controller", _ => registration.Dispose());
-        registration.Start(_incarnationId, [.. Advertised(isController: true).Select(endpoint => OwnAddress.Correct(endpoint, own))]);
-        NodeLog.ControllerRunning(_logger, NodeId);
     }
 
     private QuorumEndpoints ConfiguredControllers() => OpenOrFailStartup(() => new QuorumEndpoints(
@@ -296,39 +281,44 @@ public sealed class BrokerServer : IAsyncDisposable
 
     [MemberNotNull(nameof(_listeners))]
     private void BindListeners(
-        NodeContext context, ClusterView cluster, IQuorumView quorum, ClientQuotas quotas, HandlerTable brokers, HandlerTable controllers)
+        NodeContext context, LogStore logs, ClusterView cluster, IQuorumView quorum, ClientQuotas quotas,
+        (HandlerTable Brokers, HandlerTable Controllers) tables)
     {
-        Meter meter = new(ObservationConfig.SourceName);
-        _services.Stops.Add("meter", _ => meter.Dispose());
-        ActivitySource spans = new(ObservationConfig.SourceName);
-        _services.Stops.Add("spans", _ => spans.Dispose());
-        NetworkServer network = new(_config.NetworkOptions(), _time, meter, _loggers.CreateLogger<NetworkServer>());
+        NetworkServer network = new(_config.NetworkOptions(), _time, _observation.Meter, _loggers.CreateLogger<NetworkServer>());
         _services.Stops.Add("network", isClean => network.StopAsync(isClean ? DrainTimeout : TimeSpan.Zero));
         _broker?.WatchDisks(network);
         new ConnectionQuotas(_config, _publisher, network).Start();
-        RequestMetrics metrics = _observation.WatchRequests(meter, spans);
-        foreach (HandlerTable table in (HandlerTable[])[brokers, controllers])
-        {
-            table.Add(new ApiVersionsHandler(table, cluster, ClusterId, NodeId));
-        }
 
-        ConsoleNode node = new(context, cluster, network, () => Endpoints, brokers.Authorizer, _warnings);
+        ConsoleNode node = new(context, cluster, network, () => Endpoints, tables.Brokers.Authorizer, _warnings);
         NodeHttp http = _http = new(node, network);
-        _services.Stops.Add("console", _ => http.Dispose());
         NodeListeners listeners = new(_config, network, Serve, _logger);
         _services.Stops.Add("listeners", _ => listeners.Stop());
         listeners.Bind();
         _listeners = listeners;
-        _observation.Watch([.. _services.Metrics]);
-        _observation.Open(http, network, meter, cluster, quorum, _controller!);
+        IDisposable certificateWatch = _protection.WatchCertificates();
+        _services.Stops.Add("certificate watch", _ => certificateWatch.Dispose());
+
+        StopCheck stopCheck = new(cluster, quorum, _controller!.DescribeQuorumAsync);
+        _services.Add(StartPhase.Bound, _observation.CreateService(http, network, logs, cluster, quorum, stopCheck));
+        if (_config.IsBroker)
+        {
+            _services.Add(StartPhase.Bound, NodeService.Passive("cluster metrics") with
+            {
+                CreateRoutes = () => http.GuardMetrics([new ClusterMetricsRoute(node).CreateRoute()]),
+            });
+        }
+
+        _services.Add(StartPhase.Bound, node.CreateService());
+        _services.Start(StartPhase.Bound);
+        if (http.IsEnabled) http.Open([.. _services.CreateRoutes()]);
 
         ListenerService Serve(ListenerConfig listener)
         {
-            HandlerTable table = listener.IsController ? controllers : brokers;
+            HandlerTable table = listener.IsController ? tables.Controllers : tables.Brokers;
             ListenerIdentity identity = _protection.Of(listener);
             return http.Join(new(
                 identity,
-                new RequestDispatcher(table, identity, _time, metrics, quotas, _loggers.CreateLogger<RequestDispatcher>()),
+                new RequestDispatcher(table, identity, _time, _observation.Requests, quotas, _loggers.CreateLogger<RequestDispatcher>()),
                 identity.Tls is { } tls ? new TlsTransportFactory(tls.Options, _time, _loggers.CreateLogger<NetworkServer>()) : null));
         }
     }
@@ -343,7 +333,7 @@ public sealed class BrokerServer : IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _isStopped, 1) != 0) return;
 
-        _observation.Health.State = NodeState.PendingShutdown;
+        _observation.State = NodeState.PendingShutdown;
         NodeLog.Stopping(_logger, NodeId);
         await _services.Stops.StopAsync(isClean, _logger).ConfigureAwait(false);
         NodeLog.Stopped(_logger, NodeId);

@@ -37,7 +37,7 @@ internal sealed class ConsoleNode(
 
     public bool HasActiveController => cluster.ActiveControllerId >= 0;
 
-    public bool IsRunning => node.Observation.Health.State == NodeState.Running;
+    public bool IsRunning => node.Observation.State == NodeState.Running;
 
     public AclAuthorizer? Authorizer => authorizer.Rules;
 
@@ -68,6 +68,16 @@ internal sealed class ConsoleNode(
 
     /// <summary>How this node connects to brokers with its own credentials.</summary>
     public PeerListener InterBroker => _interBroker.Value;
+
+    /// <summary>Creates the service that serves the console.</summary>
+    public NodeService CreateService()
+    {
+        ConsoleRoutes? routes = null;
+        return NodeService.Of("console", static () => { }, () => routes?.Dispose()) with
+        {
+            CreateRoutes = () => (routes = new(this)).CreateRoutes(),
+        };
+    }
 
     public void Add(ListenerIdentity listener) => _listeners[listener.Name] = listener;
 

@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
@@ -12,6 +14,9 @@ internal sealed record NodeContext(
 {
     /// <summary>The category of the node's own log lines. Applications that embed a broker filter their logs by this name.</summary>
     public const string LogCategory = "KafkaCompatBroker.Broker.BrokerServer";
+
+    /// <summary>Identifies this run of the node in its registrations.</summary>
+    public Uuid IncarnationId { get; } = RandomId.Next();
 
     public TimeProvider Time => Timers.Time;
 

@@ -7,20 +7,17 @@ using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.Listeners;
-using KafkaCompatBroker.WebConsole;
 
 namespace KafkaCompatBroker.Node;
 
-/// <summary>
-/// Serves a node's HTTP routes, including the console: on a dedicated port and, if configured, on its PLAINTEXT listeners.
-/// </summary>
-internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDisposable
+/// <summary>Serves the routes of a node's services: on a dedicated port and, if configured, on its PLAINTEXT listeners.</summary>
+internal sealed class NodeHttp(ConsoleNode node, NetworkServer network)
 {
     private const string Index = "/metrics\n/metrics/confluent\n/metrics/cluster\n/metrics/clients\n"
         + "/health/live\n/health/ready\n/health/stoppable\n/v1/broker-state\n";
 
     private readonly ConcurrentDictionary<string, ListenerIdentity> _listeners = new();
-    private ConsoleRoutes? _console;
+    private MetricsGuard? _guard;
     private HttpServer? _server;
 
     /// <summary>The dedicated HTTP endpoint; null when there is none.</summary>
@@ -46,25 +43,24 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
         return IsShared(listener) ? kafka with { Handler = new SharedPort(kafka.Handler, this) } : kafka;
     }
 
-    /// <summary>Call it before the listeners accept connections. If the HTTP port is in use, the node still serves Kafka clients.</summary>
-    public void Open(HttpRoute[] health, HttpRoute[] metrics)
+    /// <summary>Makes routes that show metrics require authentication, if the node is configured so.</summary>
+    public IEnumerable<HttpRoute> GuardMetrics(IEnumerable<HttpRoute> routes)
     {
-        _console = new(node);
-        if (node.Config.IsBroker) metrics = [.. metrics, new ClusterMetricsRoute(node).CreateRoute()];
-        if (Config.MetricsRequireAuthentication == true)
-        {
-            MetricsGuard guard = new(node, () => OpenListeners().Select(static open => open.Listener.Sasl).OfType<SaslListener>());
-            metrics = Array.ConvertAll(metrics, route => route with { Guard = guard.CheckAsync });
-        }
+        if (Config.MetricsRequireAuthentication != true) return routes;
 
-        HttpRoute index = new("GET", "/", static _ => HttpResponse.Of(200, Index));
-        _server = new([.. health, .. metrics, .. _console.CreateRoutes(), index], node.Time, node.Logger);
-        if (Config.Port is { } port) Listen(port, _server);
-        IEnumerable<IPEndPoint> shared = OpenListeners().Where(open => IsShared(open.Listener)).Select(static open => open.Endpoint);
-        HttpExposure.Warn(node, Endpoint is null ? shared : shared.Prepend(Endpoint), ListenForScrapes(metrics));
+        MetricsGuard guard = _guard ??= new(node, () => OpenListeners().Select(static open => open.Listener.Sasl).OfType<SaslListener>());
+        return routes.Select(route => route with { Guard = guard.CheckAsync });
     }
 
-    public void Dispose() => _console?.Dispose();
+    /// <summary>Call it before the listeners accept connections. If the HTTP port is in use, the node still serves Kafka clients.</summary>
+    public void Open(HttpRoute[] routes)
+    {
+        HttpRoute index = new("GET", "/", static _ => HttpResponse.Of(200, Index));
+        _server = new([.. routes, index], node.Time, node.Logger);
+        if (Config.Port is { } port) Listen(port, _server);
+        IEnumerable<IPEndPoint> shared = OpenListeners().Where(open => IsShared(open.Listener)).Select(static open => open.Endpoint);
+        HttpExposure.Warn(node, Endpoint is null ? shared : shared.Prepend(Endpoint), ListenForScrapes(routes));
+    }
 
     private bool IsShared(ListenerIdentity listener) =>
         Config.Console.IsOnKafkaListeners && listener is { Kind: ApiListeners.Broker, Sasl: null, Tls: null };
@@ -97,10 +93,10 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network) : IDispo
         }
     }
 
-    private IPEndPoint? ListenForScrapes(HttpRoute[] metrics)
+    private IPEndPoint? ListenForScrapes(HttpRoute[] routes)
     {
         if (Config.MetricsListener is not (var host, { } port)) return null;
-        HttpServer server = new([.. metrics.Where(static route => route.Template == "/metrics")], node.Time, node.Logger);
+        HttpServer server = new([.. routes.Where(static route => route.Template == "/metrics")], node.Time, node.Logger);
         try
         {
             TcpListenerLoop loop = network.Bind(HttpServer.ListenerOf("HTTP-METRICS", host, port), server);

@@ -1,29 +1,33 @@
+using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
 
 namespace KafkaCompatBroker.Node;
 
 /// <summary>
-/// The services of a broker, in the order in which they start. All are added while the node is composed, so that their metrics
-/// are served during log recovery. They start later, when the logs are open.
+/// The services of a node. They start by phase, and within a phase in the order in which they were added. All are added while the node is
+/// composed, so that their metrics and routes are served during log recovery.
 /// </summary>
 internal sealed class NodeServices
 {
-    private readonly List<NodeService> _services = [];
+    private readonly List<(StartPhase Phase, NodeService Service)> _services = [];
     private readonly TaskCompletionSource<Exception> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Stops the services that have started, and the resources that they use.</summary>
     public StopOrder Stops { get; } = new();
 
-    public IEnumerable<IMetricsSource> Metrics => _services.SelectMany(static service => service.Metrics);
+    public IEnumerable<IMetricsSource> Metrics => _services.SelectMany(static entry => entry.Service.Metrics);
 
     /// <summary>Completes with the cause when the node can no longer serve.</summary>
     public Task<Exception> Failure => _failure.Task;
 
-    public void Add(params IEnumerable<NodeService> services) => _services.AddRange(services);
+    public void Add(StartPhase phase, params IEnumerable<NodeService> services) =>
+        _services.AddRange(services.Select(service => (phase, service)));
 
-    public void Start()
+    public IEnumerable<HttpRoute> CreateRoutes() => _services.SelectMany(static entry => entry.Service.CreateRoutes());
+
+    public void Start(StartPhase phase)
     {
-        foreach (NodeService service in _services)
+        foreach ((_, NodeService service) in _services.Where(entry => entry.Phase == phase))
         {
             Stops.Add(service.Name, _ => service.StopAsync());
             service.Start();

@@ -59,11 +59,13 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
     /// <param name="machine">Gets every committed record, on the log's own thread.</param>
     /// <param name="failed">Called once if the log fails permanently; the node must then stop.</param>
     /// <param name="transport">The connections to the controllers; null if this node is the only controller.</param>
-    public void Start(IMetadataStateMachine machine, Action<Exception> failed, RaftTransport? transport = null)
+    /// <param name="ownEndpoints">The endpoints of this node's controller listeners, with their bound ports.</param>
+    public void Start(
+        IMetadataStateMachine machine, Action<Exception> failed, RaftTransport? transport, IReadOnlyList<VoterEndpoint> ownEndpoints)
     {
         // Only voters and potential voters advertise their endpoints.
         var options = _options.IsController && transport is not null
-            ? _options with { Raft = _options.Raft with { Endpoints = transport.OwnEndpoints } } : _options;
+            ? _options with { Raft = _options.Raft with { Endpoints = ownEndpoints } } : _options;
         _driver = new RaftDriver(options, _files, machine, failed, new QuorumClock(_time), _logger) { Transport = transport };
         _driver.Start();
     }

@@ -235,7 +235,7 @@ internal sealed class RaftDriver
 
         var recorded = disk.RecordedVoters is [.., var last] ? last.Voters : null;
         var options = Transport is { } transport && _options.Raft.Endpoints.Count > 0
-            ? _options.Raft with { Endpoints = transport.CompleteOwnEndpoints(recorded) } : _options.Raft;
+            ? _options.Raft with { Endpoints = transport.CompleteOwnEndpoints(_options.Raft.Endpoints, recorded) } : _options.Raft;
         var node = new RaftNode(options, disk, _files.QuorumState.Read(), _options.StaticVoters, new Random(), _clock.NowMs);
         if (!_options.IsController && node.Voters.Contains(_options.Raft.Local))
         {

@@ -22,17 +22,15 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     internal PeerTraffic Traffic { get; } = new();
 
-    /// <summary>
-    /// This node's advertised endpoints; set before the first request. A host that is not configured is empty until the node joins the
-    /// quorum.
-    /// </summary>
-    public IReadOnlyList<VoterEndpoint> OwnEndpoints { get; set; } = [];
+    /// <summary>This node's advertised endpoints; empty until it joins the quorum.</summary>
+    public IReadOnlyList<VoterEndpoint> OwnEndpoints { get; private set; } = [];
 
-    /// <summary>Fills in the hosts that are not configured, and returns the endpoints.</summary>
+    /// <summary>Fills in the hosts that are not configured, and returns the endpoints that this node advertises from now on.</summary>
+    /// <param name="configured">The endpoints of this node's controller listeners.</param>
     /// <param name="recorded">The voters in the log; null if it has none.</param>
-    internal IReadOnlyList<VoterEndpoint> CompleteOwnEndpoints(VoterSet? recorded) =>
+    internal IReadOnlyList<VoterEndpoint> CompleteOwnEndpoints(IReadOnlyList<VoterEndpoint> configured, VoterSet? recorded) =>
         OwnEndpoints = OwnAddress.Complete(
-            OwnEndpoints, recorded?.Voters.FirstOrDefault(voter => voter.Key.Id == nodeId)?.Endpoints ?? [], Endpoints.BootstrapServers);
+            configured, recorded?.Voters.FirstOrDefault(voter => voter.Key.Id == nodeId)?.Endpoints ?? [], Endpoints.BootstrapServers);
 
     internal void Send(RaftMessage request, Action<RaftMessage> response)
     {

@@ -45,17 +45,20 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
         ? 0 : Interlocked.Decrement(ref _logCount);
 
     /// <inheritdoc cref="LogStore.WatchFlushes"/>
-    internal Action<TimeSpan>? Flushed { get; set; }
+    internal event Action<TimeSpan>? Flushed;
 
     /// <summary>Called once, with the first failure.</summary>
     public event Action<StorageException>? Failed;
 
     /// <summary>
-    /// Writes the recovery points of the directory before one that was lowered by a truncation can mislead a later start. Nothing for a log
-    /// that is in no checkpoint.
+    /// Raised when a truncation has lowered a recovery point. The checkpoint must be written at once, or it would mislead a later start; a
+    /// handler throws <see cref="DiskFullException"/> if there is no room.
     /// </summary>
-    /// <exception cref="DiskFullException">There is no room.</exception>
-    public Action RecoveryPointLowered { get; set; } = static () => { };
+    internal event Action? RecoveryPointLowered;
+
+    internal void OnFlushed(TimeSpan duration) => Flushed?.Invoke(duration);
+
+    internal void OnRecoveryPointLowered() => RecoveryPointLowered?.Invoke();
 
     /// <summary>
     /// Runs background work on one log, and handles failures so that they end neither the work on other logs nor the process. A full disk

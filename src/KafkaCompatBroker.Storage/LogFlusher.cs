@@ -233,7 +233,7 @@ internal sealed class LogFlusher
     {
         if (Path.GetFileName(_directory) != LogStore.MetadataPartition.ToString())
         {
-            _environment.RecoveryPointLowered();
+            _environment.OnRecoveryPointLowered();
         }
     }
 
@@ -270,7 +270,7 @@ internal sealed class LogFlusher
             _isFlushing = durable;
             long beganTicks = Stopwatch.GetTimestamp();
             Persist(due, active, offset, snapshots, closing, durable);
-            if (durable && due.Length > 0) _environment.Flushed?.Invoke(Stopwatch.GetElapsedTime(beganTicks));
+            if (durable && due.Length > 0) _environment.OnFlushed(Stopwatch.GetElapsedTime(beganTicks));
         }
         catch (DiskFullException)
         {

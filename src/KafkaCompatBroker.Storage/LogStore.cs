@@ -47,7 +47,7 @@ public sealed class LogStore : IDisposable
         foreach (LogDirectory directory in directories)
         {
             directory.Environment.Failed += _ => OnDirectoryFailed();
-            directory.Environment.RecoveryPointLowered = () => _housekeeping.WriteLoweredRecoveryPoint(directory);
+            directory.Environment.RecoveryPointLowered += () => _housekeeping.WriteLoweredRecoveryPoint(directory);
         }
 
         _cleaner = new LogCleaner(
@@ -181,10 +181,10 @@ public sealed class LogStore : IDisposable
         }
     }
 
-    /// <summary>Sets the callback that receives the duration of each log flush. It must not block.</summary>
+    /// <summary>Adds a callback that receives the duration of each log flush. It must not block.</summary>
     public void WatchFlushes(Action<TimeSpan> flushed)
     {
-        foreach (LogDirectory directory in Directories) directory.Environment.Flushed = flushed;
+        foreach (LogDirectory directory in Directories) directory.Environment.Flushed += flushed;
     }
 
     public PartitionLog? Find(TopicPartition topicPartition) => _logs.GetValueOrDefault(topicPartition);

@@ -16,7 +16,7 @@ public sealed class ClientMetricsTests
     private const string Name = "org.apache.kafka.sent";
     private const int IntervalMs = 3_600_000;
 
-    private readonly ClientMetrics _metrics = new(TimeProvider.System);
+    private readonly ClientMetrics _metrics = new(new("client-metrics-tests"), TimeProvider.System);
 
     [Fact]
     public async Task Pushes_are_offered_while_a_subscription_exists_and_their_content_stays_text()

@@ -49,5 +49,8 @@ public sealed class StrainTests
     [InlineData(29, true)]
     [InlineData(30, false)]
     public void A_node_with_a_hanging_thread_fails_the_liveness_check(int seconds, bool lives) =>
-        Assert.Equal(lives, new NodeHealth { Threads = () => [default, new(0, TimeSpan.FromSeconds(seconds))] }.WhyNotLive() is null);
+        Assert.Equal(
+            lives,
+            new NodeHealth(() => NodeState.Running, () => [default, new(0, TimeSpan.FromSeconds(seconds))], () => default)
+                .WhyNotLive() is null);
 }

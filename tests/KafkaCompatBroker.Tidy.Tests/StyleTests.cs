@@ -65,6 +65,17 @@ public sealed partial class StyleTests
             && (property.AccessorList?.Accessors.Any(SyntaxKind.SetAccessorDeclaration) ?? false)
         select $"{file.At(property)}: {property.Identifier}");
 
+    /// <summary>A dependency that is assigned later has a silent default until then. A notification is an event.</summary>
+    [Fact]
+    public void No_callback_of_a_node_is_assigned_after_construction() => Assert.Empty(
+        from file in Repository.ProductSources
+        // A tool changes these callbacks while it runs, for example the condition that aborts a wait.
+        where !file.Path.Contains(".Tools/", StringComparison.Ordinal) && !file.Path.Contains(".Client/", StringComparison.Ordinal)
+        from property in file.Nodes<PropertyDeclarationSyntax>()
+        where property.Type.ToString().Split('<', '?')[0] is "Func" or "Action"
+            && (property.AccessorList?.Accessors.Any(SyntaxKind.SetAccessorDeclaration) ?? false)
+        select $"{file.At(property)}: {property.Identifier}");
+
     /// <summary>The rule for braces in .editorconfig covers bodies of several lines; it has no setting for the rest.</summary>
     [Fact]
     public void A_body_on_a_line_of_its_own_has_braces() => Assert.Empty(

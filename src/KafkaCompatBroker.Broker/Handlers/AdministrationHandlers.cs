@@ -23,22 +23,21 @@ public sealed class AdministrationHandlers(
     /// <summary>Auto-creates topics on first use.</summary>
     public TopicCreation Creation => creation;
 
+    /// <summary>Whether ApiVersions advertises the telemetry APIs now.</summary>
+    public bool OffersTelemetry() => Telemetry.IsWanted;
+
     /// <summary>Registers the APIs of a broker listener.</summary>
-    public HandlerTable AddToBroker(HandlerTable table)
-    {
-        table.OffersHidden = () => Telemetry.IsWanted;
-        return AddCommon(table)
-            .Add(new AlterConfigsHandler(controller, cluster))
-            .Add(new IncrementalAlterConfigsHandler(controller, loggers, cluster))
-            .Add(new MetadataHandler(cluster, Creation, RecentlyFenced))
-            .Add(new FindCoordinatorHandler(cluster, Creation))
-            .Add(new DescribeClientQuotasHandler(cluster))
-            .Add(new DescribeUserScramCredentialsHandler(cluster))
-            .Add(new DescribeTopicPartitionsHandler(cluster))
-            .Add(new ListConfigResourcesHandler(cluster))
-            .AddHidden(new GetTelemetrySubscriptionsHandler(Telemetry))
-            .AddHidden(new PushTelemetryHandler(Telemetry));
-    }
+    public HandlerTable AddToBroker(HandlerTable table) => AddCommon(table)
+        .Add(new AlterConfigsHandler(controller, cluster))
+        .Add(new IncrementalAlterConfigsHandler(controller, loggers, cluster))
+        .Add(new MetadataHandler(cluster, Creation, RecentlyFenced))
+        .Add(new FindCoordinatorHandler(cluster, Creation))
+        .Add(new DescribeClientQuotasHandler(cluster))
+        .Add(new DescribeUserScramCredentialsHandler(cluster))
+        .Add(new DescribeTopicPartitionsHandler(cluster))
+        .Add(new ListConfigResourcesHandler(cluster))
+        .AddHidden(new GetTelemetrySubscriptionsHandler(Telemetry))
+        .AddHidden(new PushTelemetryHandler(Telemetry));
 
     /// <summary>Registers the admin APIs of a controller listener (KIP-919).</summary>
     /// <param name="table">The controller's handlers.</param>

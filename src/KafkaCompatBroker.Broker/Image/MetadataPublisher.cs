@@ -18,12 +18,18 @@ public sealed class MetadataPublisher
     // Held while listeners process an image, so that a new listener starts between two images.
     private readonly Lock _publishing = new();
     private readonly SortedDictionary<long, TaskCompletionSource> _waiting = [];
+    private readonly PublishingLane? _lane;
     private MetadataListener[] _listeners = [];
     private volatile MetadataImage _image = MetadataImage.Empty;
     private long _givenOffset = -1;
 
-    /// <summary>The thread that runs the listeners; null to run them on the publishing thread.</summary>
-    internal PublishingLane? Lane { get; set; }
+    /// <summary>Runs the listeners on the publishing thread.</summary>
+    public MetadataPublisher()
+    {
+    }
+
+    /// <summary>Runs the listeners on the lane's thread.</summary>
+    internal MetadataPublisher(PublishingLane lane) => _lane = lane;
 
     /// <summary>The newest image.</summary>
     public MetadataImage Image => _image;
@@ -66,7 +72,7 @@ public sealed class MetadataPublisher
     public void Publish(MetadataImage image, MetadataChanges changes)
     {
         Volatile.Write(ref _givenOffset, image.Offset);
-        if (Lane is { } lane) lane.Post(() => Apply(image, changes));
+        if (_lane is { } lane) lane.Post(() => Apply(image, changes));
         else Apply(image, changes);
     }
 

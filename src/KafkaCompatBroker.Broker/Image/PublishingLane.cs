@@ -6,32 +6,36 @@ namespace KafkaCompatBroker.Broker.Image;
 /// The thread on which listeners process images. Creating thousands of logs takes seconds, and the quorum's thread must keep responding
 /// meanwhile, or the other voters would elect a new controller.
 /// </summary>
-internal sealed class PublishingLane : IDisposable
+/// <param name="failed">Shuts the node down, because an image was only partly applied.</param>
+internal sealed class PublishingLane(Action<Exception> failed) : IDisposable
 {
     // Limits the queued images while a long log is replayed at startup.
     private const int WaitingMax = 1_000;
 
     private readonly BlockingCollection<Action> _waiting = new(WaitingMax);
-    private readonly Thread _thread;
+    private Thread? _thread;
 
-    /// <param name="failed">Shuts the node down, because an image was only partly applied.</param>
-    public PublishingLane(Action<Exception> failed)
+    /// <summary>Queues an image. Only one thread may call it.</summary>
+    public void Post(Action publication)
     {
-        _thread = new Thread(() => Run(failed)) { IsBackground = true, Name = "metadata-images" };
-        _thread.Start();
-    }
+        if (_thread is null)
+        {
+            _thread = new Thread(Run) { IsBackground = true, Name = "metadata-images" };
+            _thread.Start();
+        }
 
-    public void Post(Action publication) => _waiting.Add(publication);
+        _waiting.Add(publication);
+    }
 
     /// <summary>Waits for what was posted.</summary>
     public void Dispose()
     {
         _waiting.CompleteAdding();
-        _thread.Join();
+        _thread?.Join();
         _waiting.Dispose();
     }
 
-    private void Run(Action<Exception> failed)
+    private void Run()
     {
         bool hasFailed = false;
         foreach (Action publication in _waiting.GetConsumingEnumerable())

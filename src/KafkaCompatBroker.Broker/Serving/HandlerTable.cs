@@ -16,9 +16,6 @@ public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
 
     public Authorizer Authorizer { get; } = authorizer;
 
-    /// <summary>Whether ApiVersions currently advertises the hidden APIs.</summary>
-    public Func<bool> OffersHidden { get; set; } = static () => false;
-
     /// <summary>Every API with a handler, advertised or not.</summary>
     public IEnumerable<ApiKey> Registered => _byKey.OfType<HandlerEntry>().Select(entry => entry.Key);
 

@@ -23,8 +23,9 @@ public sealed class RequestMetrics
     private readonly Counter<long> _failures;
     private long _span;
 
-    public RequestMetrics(Meter meter)
+    internal RequestMetrics(Meter meter, RequestTrace? trace)
     {
+        Trace = trace;
         _failures = meter.CreateCounter<long>("broker.request.failures");
         meter.CreateObservableCounter("broker.requests", CountRequests);
         // Dashboards query these even before the first such request.
@@ -49,7 +50,7 @@ public sealed class RequestMetrics
     }
 
     /// <summary>Traces individual requests; null if tracing is not available.</summary>
-    internal RequestTrace? Trace { get; init; }
+    internal RequestTrace? Trace { get; }
 
     internal static KeyValuePair<string, object?> Tag(ApiKey key) => new("api", key.ToString());
 

@@ -39,7 +39,8 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         Controller = new LocalController(Shell);
         NeverFiringTimeProvider time = new();
         TopicCreation creation = new(Controller, Cluster, handlers: null, time, NullLogger.Instance);
-        Handlers = new AdministrationHandlers(Cluster, Controller, creation, Loggers, new ClientMetrics(time), time);
+        ClientMetrics clientMetrics = new(new("administration-tests"), time);
+        Handlers = new AdministrationHandlers(Cluster, Controller, creation, Loggers, clientMetrics, time);
     }
 
     public MetadataPublisher Publisher { get; } = new();

@@ -10,7 +10,7 @@ public sealed class PublishingLaneTests
     {
         using ManualResetEventSlim disk = new();
         using PublishingLane lane = new(static _ => { });
-        MetadataPublisher publisher = new() { Lane = lane };
+        MetadataPublisher publisher = new(lane);
         List<long> seen = [];
         publisher.Subscribe((_, after, _) => seen.Add(disk.Wait(TimeSpan.FromSeconds(30)) ? after.Offset : -1));
 

@@ -19,7 +19,7 @@ internal sealed class MetadataNode : IDisposable
     {
         _store = store;
         Log = log;
-        Log.Start(Machine, failure => Failure = failure);
+        Log.Start(Machine, failure => Failure = failure, transport: null, ownEndpoints: []);
     }
 
     public MetadataLog Log { get; }

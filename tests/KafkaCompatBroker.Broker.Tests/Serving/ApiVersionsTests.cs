@@ -112,7 +112,7 @@ public sealed class ApiVersionsTests
     private static HandlerTable Table()
     {
         var table = new HandlerTable(ApiListeners.Broker, Authorizer.Off);
-        table.Add(new ApiVersionsHandler(table, new Features(), "cluster", 1));
+        table.Add(new ApiVersionsHandler(table, new Features(), "cluster", 1, offersHidden: static () => false));
         var produce = new InlineHandler<ProduceRequest, ProduceResponse?>((_, _) => ValueTask.FromResult<ProduceResponse?>(null));
         table.Add(produce);
         var metadata = new InlineHandler<MetadataRequest, MetadataResponse>((_, _) => ValueTask.FromResult(new MetadataResponse()));

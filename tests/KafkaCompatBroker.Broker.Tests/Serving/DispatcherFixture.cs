@@ -31,7 +31,8 @@ internal sealed class DispatcherFixture : IAsyncDisposable
         var quotas = new ClientQuotas(
             new ConfigResolver(new Dictionary<string, string>()).BrokerValues(DynamicBrokerConfigs.None), _timers, TimeProvider.System);
         var dispatcher = new RequestDispatcher(
-            table, identity, TimeProvider.System, new RequestMetrics(_meter), quotas, new RecordingLog<RequestDispatcher>(Lines));
+            table, identity, TimeProvider.System, new RequestMetrics(_meter, trace: null), quotas,
+            new RecordingLog<RequestDispatcher>(Lines));
         _frames = new CountedFrames(dispatcher);
         _listener = _network.Bind(new ListenerOptions { Name = "PLAINTEXT", Host = "127.0.0.1", Port = 0 }, _frames);
         _listener.Start();

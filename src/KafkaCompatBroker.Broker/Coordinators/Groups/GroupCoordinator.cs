@@ -16,14 +16,12 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Coordinators.Groups;
 
 /// <summary>Builds the group coordinator from this broker's configuration.</summary>
-public sealed class GroupCoordinator(ClusterView cluster)
+/// <param name="cluster">The newest image, which holds the dynamic configuration.</param>
+/// <param name="initializeShareState">Initializes the share state of partitions that a share group starts to consume.</param>
+public sealed class GroupCoordinator(
+    ClusterView cluster, Action<CoordinatorRuntime<GroupShard>, int, InitializeShareState> initializeShareState)
 {
     private volatile CurrentSettings? _settings;
-
-    /// <summary>
-    /// Initializes the share state of partitions that a share group starts to consume. Set it before the runtime serves requests.
-    /// </summary>
-    public Action<int, InitializeShareState>? InitializeShareState { get; set; }
 
     /// <summary>Creates the runtime, which serves requests once it subscribes to the metadata.</summary>
     public CoordinatorRuntime<GroupShard> CreateRuntime(PartitionHost partitions, TimerQueue timers, TimeProvider time, ILogger logger)
@@ -57,7 +55,7 @@ public sealed class GroupCoordinator(ClusterView cluster)
                 Resolve(runtime, partition, resolution);
                 break;
             case InitializeShareState state:
-                InitializeShareState?.Invoke(partition, state);
+                initializeShareState(runtime, partition, state);
                 break;
             case RebalanceBegan began:
                 BrokerLog.RebalanceBegan(logger, began.GroupId, began.Generation, began.Reason);
@@ -79,6 +77,7 @@ public sealed class GroupCoordinator(ClusterView cluster)
         return runtime.ExecuteAsync<TopicResolution>(
             partition, (shard, step, reply) => shard.TopicsResolved(step, resolution, found, reply)).AsTask();
     });
+
     /// <summary>The current settings, parsed once for each configuration change.</summary>
     private GroupSettings Settings()
     {

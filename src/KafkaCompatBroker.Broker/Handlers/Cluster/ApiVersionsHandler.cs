@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 /// when malformed; v0-3 leave out features whose lowest level is 0, which their clients cannot parse (KIP-1022); v5+: the cluster id and
 /// node id that the client expects, REBOOTSTRAP_REQUIRED if they do not match (KIP-1242).
 /// </summary>
-public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource features, string clusterId, int nodeId)
+public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource features, string clusterId, int nodeId, Func<bool> offersHidden)
     : IRequestHandler<ApiVersionsRequest, ApiVersionsResponse>
 {
     private const short FirstVersionWithSoftware = 3;
@@ -59,7 +59,7 @@ public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource featur
         FinalizedFeatures finalized = features.Finalized;
         return new ApiVersionsResponse
         {
-            ApiKeys = table.OffersHidden() ? _apisWithHidden ??= Offer(withHidden: true) : _apis ??= Offer(withHidden: false),
+            ApiKeys = offersHidden() ? _apisWithHidden ??= Offer(withHidden: true) : _apis ??= Offer(withHidden: false),
             SupportedFeatures =
             [
                 .. features.Supported

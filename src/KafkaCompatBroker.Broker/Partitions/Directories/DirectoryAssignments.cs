@@ -31,7 +31,7 @@ internal sealed class DirectoryAssignments(
     public void Follow(MetadataPublisher publisher)
     {
         CancellationToken stopping = _stopping.Token;
-        host.Moves.Moved = partition =>
+        host.Moves.Moved += partition =>
         {
             host.Fetchers?.Relocate(partition);
             Report([partition.Id]);

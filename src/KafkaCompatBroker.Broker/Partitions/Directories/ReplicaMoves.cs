@@ -25,7 +25,7 @@ public sealed class ReplicaMoves(
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Called after a replica has moved to another directory.</summary>
-    public Action<Partition> Moved { get; set; } = static _ => { };
+    public event Action<Partition>? Moved;
 
     /// <summary>Starts moving a replica to another directory. A move to that directory that is already in progress continues.</summary>
     /// <exception cref="IOException">The future log cannot be created there.</exception>
@@ -139,7 +139,7 @@ public sealed class ReplicaMoves(
         if (partition.TryReplaceLog(current => Promoted(current, copy)))
         {
             BrokerLog.ReplicaMoved(logger, partition.Name, source.LogDirectory, copy.LogDirectory);
-            Moved(partition);
+            Moved?.Invoke(partition);
         }
 
         return true;

@@ -1,0 +1,59 @@
+using KafkaCompatBroker.Broker.Controller;
+using KafkaCompatBroker.Broker.Handlers;
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Broker.Membership;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Quotas;
+using KafkaCompatBroker.Coordination.Controller;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metrics;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Quorum;
+using KafkaCompatBroker.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>The parts of a node with the controller role.</summary>
+internal sealed class ControllerRole
+{
+    private readonly NodeContext _node;
+    private readonly ClusterView _cluster;
+
+    /// <summary>Composes the controller and registers its handlers.</summary>
+    public ControllerRole(
+        NodeContext node, ClusterView cluster, MetadataLog metadataLog, QuorumEndpoints endpoints, ClientQuotas quotas,
+        HandlerTable controllers)
+    {
+        (_node, _cluster) = (node, cluster);
+        MetadataPublisher publisher = cluster.Publisher;
+        ControllerSettings settings = new(cluster.NodeId, cluster.ClusterId, node.Config.Resolver) { IncarnationId = node.IncarnationId };
+        ControllerShell shell = Shell = new(new MetadataController(settings, RandomId.Next), metadataLog, publisher, node.Time);
+        new ControllerHandlers(shell, cluster, metadataLog).AddTo(controllers);
+        BrokerWatch watch = new(cluster.NodeId, shell, publisher, endpoints, node.Time, node.Logger);
+        node.Stops.Add("watch over brokers", _ => watch.Stop());
+        if (node.Config.Failures.FencesEarly) watch.Start();
+        new QuorumHandlers(shell, cluster, metadataLog, endpoints, quotas, watch).AddTo(controllers);
+
+        ElectionCounts elections = new();
+        elections.Follow(publisher);
+        new MetadataEvents(() => shell.IsActive, node.Loggers.CreateLogger<ControllerShell>()).Follow(publisher);
+        PeriodicControllerTasks periodicTasks = new(shell, node.Timers, node.Config.Values, node.Logger);
+        node.Services.Add(StartPhase.QuorumJoined, NodeService.Of("controller", periodicTasks.Start, periodicTasks.Stop) with
+        {
+            Metrics = [new ControllerMetrics(cluster, shell, elections), new OfflineMetrics(cluster)],
+        });
+    }
+
+    public ControllerShell Shell { get; }
+
+    /// <summary>Registers this controller with the active one. Call it once the controller listeners accept connections.</summary>
+    public void Register(ActiveController controller, List<NodeEndpoint> advertised)
+    {
+        ControllerRegistration registration = new(controller, _cluster, _node.Time, _node.Logger);
+        _node.Stops.Add("registration of the controller", _ => registration.Dispose());
+        registration.Start(_node.IncarnationId, advertised);
+        NodeLog.ControllerRunning(_node.Logger, _cluster.NodeId);
+    }
+}
