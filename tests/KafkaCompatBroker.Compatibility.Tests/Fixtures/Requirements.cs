@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Reflection;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
@@ -33,6 +34,15 @@ internal static class Requirements
     /// <summary>Tests of the command line itself need our executable; the folder of another implementation does not hold it.</summary>
     public static string? NoBrokerExecutable { get; } =
         File.Exists(Path.Combine(BrokerHome, "kafka-broker")) ? null : "BROKER_HOME holds no kafka-broker executable";
+
+    /// <summary>Why this user cannot create the namespaces that these options of unshare name; null if they can.</summary>
+    public static string? NoNamespaces(string[] options)
+    {
+        if (!OnPath("unshare")) return "unshare is not installed";
+        using Process probe = Process.Start("unshare", [.. options, "true"]);
+        probe.WaitForExit();
+        return probe.ExitCode == 0 ? null : "this user may not create namespaces";
+    }
 
     public static bool OnPath(string command) => (Environment.GetEnvironmentVariable("PATH") ?? "")
         .Split(':', StringSplitOptions.RemoveEmptyEntries)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
@@ -37,14 +36,7 @@ public sealed partial class ManualTests
 
     private sealed class ManualTheoryAttribute : TheoryAttribute
     {
-        public ManualTheoryAttribute() => Skip = Requirements.NoBrokerExecutable ?? Requirements.NoKcat ?? NoNamespaces();
-
-        private static string? NoNamespaces()
-        {
-            if (!Requirements.OnPath("unshare")) return "unshare is not installed";
-            using Process probe = Process.Start("unshare", [.. OwnNamespaces, "true"]);
-            probe.WaitForExit();
-            return probe.ExitCode == 0 ? null : "this user may not create namespaces";
-        }
+        public ManualTheoryAttribute() =>
+            Skip = Requirements.NoBrokerExecutable ?? Requirements.NoKcat ?? Requirements.NoNamespaces(OwnNamespaces);
     }
 }

@@ -63,10 +63,6 @@ public sealed class StopScriptTests
     {
         public static readonly string[] Options = ["--map-root-user", "--pid", "--fork", "--mount-proc"];
 
-        public PidNamespaceTheoryAttribute()
-        {
-            if (!File.Exists("/usr/bin/unshare")) Skip = "needs unshare";
-            else if (CommandResult.RunAsync("unshare", [.. Options, "true"]).Result.ExitCode != 0) Skip = "needs PID namespaces";
-        }
+        public PidNamespaceTheoryAttribute() => Skip = Requirements.NoNamespaces(Options);
     }
 }

@@ -1,0 +1,93 @@
+using System.Collections;
+using System.Security.Cryptography;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Host.Tests;
+
+public sealed class CheckRunTests
+{
+    [Fact]
+    public void One_run_names_everything_in_a_file_of_Strimzi_that_is_refused_or_ignored()
+    {
+        (bool canStart, string[] lines) = Check(
+            "config.providers=strimzienv,strimzisecrets",
+            "config.providers.strimzienv.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider",
+            "config.providers.strimzisecrets.class=io.strimzi.kafka.KubernetesSecretConfigProvider",
+            "principal.builder.class=io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder",
+            "client.quota.callback.class=io.strimzi.kafka.quotas.StaticQuotaCallback",
+            "remote.log.storage.system.enable=true", "rsm.config.bucket=b", "rsm.config.region=r",
+            "metric.reporters=com.linkedin.CruiseControlMetricsReporter,org.apache.kafka.common.metrics.JmxReporter",
+            "num.partitions=many", "log.format=xml", "num.io.threads=8", "retention.hours=1", "listener.name.gone.ssl.client.auth=required",
+            "listeners=PLAINTEXT://localhost:9092,SSL://localhost:9094,CONTROLLER://localhost:9093",
+            "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT", "ssl.keystore.location=/no/store",
+            "create.topics=t:x", "replica.selector.class=com.example.Selector");
+
+        Assert.False(canStart);
+        string[] refused =
+        [
+            "KubernetesSecretConfigProvider", "OAuthKafkaPrincipalBuilder", "StaticQuotaCallback", "remote.log.storage.system.enable=true",
+            "num.partitions", "log.format=xml", "/no/store", "'t:x'",
+        ];
+        string[] ignored =
+        [
+            "rsm.config.bucket, rsm.config.region", "CruiseControlMetricsReporter", "'num.io.threads' has no effect",
+            "Unknown property 'retention.hours'", "listener.name.gone", "com.example.Selector",
+        ];
+        Assert.All(refused, text => Assert.DoesNotContain("Warning", Assert.Single(lines, line => line.Contains(text))));
+        Assert.All(ignored, text => Assert.StartsWith("Warning", Assert.Single(lines, line => line.Contains(text))));
+        Assert.Equal(refused.Length + ignored.Length, lines.Length);
+    }
+
+    [Fact]
+    public void Properties_of_Confluent_Server_are_one_warning_and_do_not_stop_the_start()
+    {
+        (bool canStart, string[] lines) = Check("confluent.license=x", "confluent.support.metrics.enable=false");
+
+        Assert.True(canStart);
+        Assert.Equal(2, lines.Length);
+        Assert.StartsWith("Warning: confluent.license, confluent.support.metrics.enable: ignored", lines[0]);
+    }
+
+    [Fact]
+    public void A_controller_that_could_not_format_itself_is_refused() =>
+        Assert.Contains("KAFKA_INITIAL_CONTROLLERS", Check("controller.quorum.bootstrap.servers=localhost:9093,localhost:9193").Lines[0]);
+
+    [Theory]
+    [InlineData("\n")]
+    [InlineData("\\n\n")]
+    [InlineData("\n    ")]
+    public void No_line_of_a_key_that_was_pasted_without_backslashes_is_shown(string lineEnd)
+    {
+        using var key = RSA.Create(2048);
+        string[] pem = key.ExportPkcs8PrivateKeyPem().Split('\n');
+
+        string shown = string.Concat(Check($"ssl.keystore.key={string.Join(lineEnd, pem)}").Lines);
+
+        Assert.Contains("backslash", shown);
+        Assert.DoesNotContain("Unknown property", shown);
+        Assert.All(pem[1..^2], line => Assert.DoesNotContain(line, shown));
+    }
+
+    [Fact]
+    public void A_key_in_a_variable_is_one_value()
+    {
+        using var key = RSA.Create(2048);
+        string pem = key.ExportPkcs8PrivateKeyPem();
+
+        Assert.Equal(
+            pem, NodePropertiesTests.Load(null, [], new Hashtable { ["KAFKA_SSL_KEYSTORE_KEY"] = pem + "\n" })["ssl.keystore.key"]);
+    }
+
+    private static (bool CanStart, string[] Lines) Check(params string[] lines)
+    {
+        using var scratch = new ScratchDirectory();
+        string[] node =
+        [
+            "process.roles=broker,controller", "node.id=1", "controller.listener.names=CONTROLLER", $"log.dirs={scratch["data"]}",
+            "listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093", .. lines,
+        ];
+        using StringWriter output = new();
+        HostOptions options = HostOptions.Parse(["check", scratch.Write("server.properties", string.Join('\n', node)), "--auto-format"]);
+        return (CheckRun.Run(options, new Hashtable(), output), output.ToString().TrimEnd().Split('\n'));
+    }
+}

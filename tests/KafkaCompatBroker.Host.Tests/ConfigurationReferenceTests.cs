@@ -1,0 +1,94 @@
+using System.Reflection;
+using System.Text;
+using System.Text.RegularExpressions;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Host.Configuration;
+
+namespace KafkaCompatBroker.Host.Tests;
+
+/// <summary>Holds docs/configuration.md current. With UPDATE_DOCS=1 in the environment, the first test writes its generated part.</summary>
+public sealed partial class ConfigurationReferenceTests
+{
+    private const string Marker = "<!-- The rest is generated: run ConfigurationReferenceTests with UPDATE_DOCS=1. -->\n";
+    private static readonly string Root = typeof(ConfigurationReferenceTests).Assembly
+        .GetCustomAttributes<AssemblyMetadataAttribute>().Single(static attribute => attribute.Key == "RepositoryRoot").Value!;
+
+    private static readonly string Page = Path.Combine(Root, "docs", "configuration.md");
+
+    private static string Handwritten => File.ReadAllText(Page).Split(Marker)[0];
+
+    [Fact]
+    public void The_reference_has_every_property_of_Kafka_as_it_is_defined()
+    {
+        string expected = Handwritten + Marker
+            + Section("Node properties", ConfigDefinitions.Broker, PropertiesWithoutEffect.Broker)
+            + Section("Topic properties", ConfigDefinitions.Topic, PropertiesWithoutEffect.Topic)
+            + Section("Group properties", ConfigDefinitions.Group, PropertiesWithoutEffect.Group)
+            + Section("Client metrics properties", ConfigDefinitions.ClientMetrics, []);
+        if (Environment.GetEnvironmentVariable("UPDATE_DOCS") == "1") File.WriteAllText(Page, expected);
+
+        Assert.Equal(expected, File.ReadAllText(Page));
+    }
+
+    [Fact]
+    public void The_reference_has_exactly_the_properties_that_a_node_knows_beyond_those_definitions()
+    {
+        string[] listed = [.. ListedName().Matches(Handwritten).Select(match => match.Groups[1].Value)];
+        IEnumerable<string> inSource = Directory
+            .EnumerateFiles(Path.Combine(Root, "src"), "*.cs", SearchOption.AllDirectories)
+            .Where(file => !file.Contains("/obj/", StringComparison.Ordinal))
+            .SelectMany(file => Literal().Matches(File.ReadAllText(file))).Select(match => match.Groups[1].Value)
+            .Where(name => KnownProperties.Contains(name) && !BrokerConfigRules.IsKnown(name));
+
+        Assert.Equal("", string.Join(", ", inSource.Except(listed).Where(name => !name.StartsWith("otel.", StringComparison.Ordinal))));
+        Assert.All(listed, name => Assert.True(KnownProperties.Contains(name), name));
+    }
+
+    private static string Section(string title, ConfigSchema schema, IReadOnlyList<string> withoutEffect)
+    {
+        StringBuilder text = new($"\n## {title}\n");
+        foreach (ConfigDefinition definition in schema.Definitions.OrderBy(definition => definition.Name, StringComparer.Ordinal))
+        {
+            string? status = StatusOf(definition) ?? (withoutEffect.Contains(definition.Name) ? "No effect." : null);
+            if (definition.IsInternal && status is not null) continue;
+            string?[] facts =
+            [
+                definition.Type.ToString().ToLowerInvariant(), DefaultOf(definition),
+                definition.Validator?.Description is { Length: > 0 } range ? $"values `{range}`" : null,
+                schema == ConfigDefinitions.Broker ? UpdateOf(definition) : null, definition.IsInternal ? "internal" : null,
+            ];
+            text.Append($"\n#### {definition.Name}\n{(status is null ? "" : $"**{status}** ")}")
+                .Append($"{definition.Documentation.Replace("<", "&lt;", StringComparison.Ordinal)}\n\n")
+                .Append($"{string.Join("; ", facts.OfType<string>())}\n");
+        }
+
+        return text.ToString();
+    }
+
+    private static string? StatusOf(ConfigDefinition definition) =>
+        definition.Name is "remote.log.storage.system.enable" or "remote.storage.enable" ? "Refused if true."
+        : SecurityPluginClasses.Find(new Dictionary<string, string> { [definition.Name] = "com.example.Plugin" }) is not null
+            ? "Refused unless the class is one of Kafka's own." : null;
+
+    private static string DefaultOf(ConfigDefinition definition) => definition switch
+    {
+        { IsRequired: true } => "required",
+        { BrokerSynonyms: [var synonym, ..] } => $"default from the node's `{synonym.Name}`",
+        { Default: null } => "not set by default",
+        { Default: "" } => "empty by default",
+        _ => $"default `{definition.Default}`",
+    };
+
+    private static string UpdateOf(ConfigDefinition definition) => definition.UpdateMode switch
+    {
+        ConfigUpdateMode.ClusterWide => "dynamic",
+        ConfigUpdateMode.PerBroker => "dynamic for one broker",
+        _ => "needs a restart",
+    };
+
+    [GeneratedRegex(@"^\| `([a-zA-Z0-9.]+)` \|", RegexOptions.Multiline)]
+    private static partial Regex ListedName();
+
+    [GeneratedRegex("\"([a-z][a-zA-Z0-9.]+[a-z0-9])\"")]
+    private static partial Regex Literal();
+}
