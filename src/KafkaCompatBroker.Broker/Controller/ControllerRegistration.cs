@@ -42,7 +42,7 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
             [.. cluster.Supported.Select(static feature => new ControllerRegistrationRequest.Feature
             {
                 Name = feature.Name, MinSupportedVersion = feature.Lowest, MaxSupportedVersion = feature.Highest,
-            })],
+            }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = 1 }],
     };
 
     private async Task RegisterAsync(ControllerRegistrationRequest request, CancellationToken token)

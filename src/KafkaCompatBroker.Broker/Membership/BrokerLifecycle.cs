@@ -88,7 +88,7 @@ public sealed class BrokerLifecycle(
                 [.. cluster.Supported.Select(static feature => new BrokerRegistrationRequest.Feature
                 {
                     Name = feature.Name, MinSupportedVersion = feature.Lowest, MaxSupportedVersion = feature.Highest,
-                })],
+                }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = 1 }],
             Rack = rack,
             LogDirs = [.. logDirs],
             PreviousBrokerEpoch = previousEpoch,

@@ -31,7 +31,7 @@ public static class BrokerConfigRules
         var problems = new List<string>();
         foreach ((string name, string text) in configs.OrderBy(static pair => pair.Key, StringComparer.Ordinal))
         {
-            if (ConfigDefinitions.Broker.Find(name) is not { } definition) continue;
+            if ((ConfigDefinitions.Broker.Find(name) ?? OwnSettings.Find(name)) is not { } definition) continue;
             string? reason = text.Contains('\0') ? $"{name} holds a NUL character" : definition.Parse(text, out _);
             if (reason is not null) problems.Add(reason.Contains(name) ? reason : $"{name}: {reason}");
         }
@@ -58,6 +58,11 @@ public static class BrokerConfigRules
             return ConfigProblem.Request(
                 $"These security configs can be dynamically updated only per-listener using the listener prefix: "
                 + $"[{string.Join(", ", ofListeners)}]");
+        }
+
+        if (isOneBroker && Array.Find(names, static name => OwnSettings.Find(name) is not null) is { } setting)
+        {
+            return ConfigProblem.Request($"{setting} applies to the whole cluster: set it as the default of all brokers");
         }
 
         string[] perBroker = isOneBroker
@@ -159,7 +164,7 @@ public static class BrokerConfigRules
             : null;
     }
 
-    /// <summary>True when the property is Kafka's own, with or without a listener's prefix.</summary>
+    /// <summary>True for a property of Kafka, with or without a listener's prefix, and for one of <see cref="OwnSettings"/>.</summary>
     public static bool IsKnown(string name) => ConfigResolver.DefinitionOf(name).Type != ConfigType.Unknown;
 
     private static ConfigUpdateMode ModeOf(string name) =>

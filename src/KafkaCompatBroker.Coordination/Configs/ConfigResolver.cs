@@ -219,6 +219,7 @@ public sealed class ConfigResolver
     {
         if (ConfigDefinitions.Broker.Find(name) is { } known) return known;
         if (ConfigDefinitions.BrokerQuota.Find(name) is { } quota) return quota;
+        if (OwnSettings.Find(name) is { } setting) return setting;
         if (name.StartsWith(ListenerPrefix, StringComparison.Ordinal) &&
             name.IndexOf('.', ListenerPrefix.Length) is int dot && dot > 0)
         {

@@ -134,6 +134,12 @@ internal static class AlterConfigsCommand
             after = after.ContainsKey(MinInSyncReplicas) ? after : after.SetItem(MinInSyncReplicas, least);
         }
 
+        // A client that replaces "all" properties knows only those of Kafka.
+        if (resource == ConfigResource.AllBrokers)
+        {
+            after = after.AddRange(before.Where(pair => OwnSettings.Find(pair.Key) is not null && !after.ContainsKey(pair.Key)));
+        }
+
         return Finish(context, resource, before, after, before.Keys.Union(after.Keys), records);
     }
 
