@@ -21,6 +21,9 @@ public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> opt
     /// <summary>A client that has not finished its handshake by then is closed.</summary>
     public TimeSpan HandshakeTimeMax { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Called with the peer and the reason of every handshake that fails; the log shows only some.</summary>
+    public Action<EndPoint, string>? OnFailure { get; init; }
+
     /// <summary>How long a closing connection may take to send its TLS alert.</summary>
     internal TimeSpan ShutdownTimeout { get; } = TimeSpan.FromSeconds(1);
 
@@ -31,6 +34,7 @@ public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> opt
 
     internal void Failed(EndPoint remote, string reason)
     {
+        OnFailure?.Invoke(remote, reason);
         if (_failures.TryPass(time.GetTimestamp() / (time.TimestampFrequency / 1000), out long suppressed))
         {
             NetworkLog.HandshakeFailed(logger, remote, reason, suppressed);

@@ -78,7 +78,7 @@ public static class ControllerCalls
     public static Task<AlterConfigsResponse> AlterConfigsAsync(
         this IActiveController controller, AlterConfigsRequest request, RequestContext client, CancellationToken token) =>
         controller.SendAsync(request, new ControllerCall<AlterConfigsResponse>(
-            shell => shell.ExecuteAsync((active, _) => active.AlterConfigs(request), token),
+            shell => shell.ExecuteAsync(client, (active, _) => active.AlterConfigs(request), token),
             static response => response.Responses.FirstOrDefault()?.ErrorCode ?? ErrorCode.None,
             () => WholeRequestErrors.To(request, TimedOut, TimedOut.Message()))
         {
@@ -88,7 +88,7 @@ public static class ControllerCalls
     public static Task<IncrementalAlterConfigsResponse> IncrementalAlterConfigsAsync(
         this IActiveController controller, IncrementalAlterConfigsRequest request, RequestContext client, CancellationToken token) =>
         controller.SendAsync(request, new ControllerCall<IncrementalAlterConfigsResponse>(
-            shell => shell.ExecuteAsync((active, _) => active.IncrementalAlterConfigs(request), token),
+            shell => shell.ExecuteAsync(client, (active, _) => active.IncrementalAlterConfigs(request), token),
             static response => response.Responses.FirstOrDefault()?.ErrorCode ?? ErrorCode.None,
             () => WholeRequestErrors.To(request, TimedOut, TimedOut.Message()))
         {

@@ -33,13 +33,21 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
 
     internal CommandTimes Times { get; } = new();
 
+    /// <summary>Null when the audit log is off.</summary>
+    public IAuditLog? Audit { get; init; }
+
+    /// <summary>Decides a command of the cluster itself, not of a client, and commits its records.</summary>
+    public Task<TResponse> ExecuteAsync<TResponse>(Func<MetadataController, long, Decision<TResponse>> command, CancellationToken token) =>
+        ExecuteAsync(client: null, command, token);
+
     /// <summary>Decides a command and commits its records.</summary>
+    /// <param name="client">The request that causes it, for topic rules and the audit log.</param>
     /// <param name="command">Called once, with the monotonic time in milliseconds.</param>
     /// <param name="token">Cancels the wait in the queue; a command that has started runs to completion.</param>
     /// <exception cref="NotLeaderException">This node is not active, or lost leadership; the outcome is unknown.</exception>
     /// <exception cref="CommandTooLargeException">The command has too many records for one atomic batch; nothing was written.</exception>
     public async Task<TResponse> ExecuteAsync<TResponse>(
-        Func<MetadataController, long, Decision<TResponse>> command, CancellationToken token)
+        RequestContext? client, Func<MetadataController, long, Decision<TResponse>> command, CancellationToken token)
     {
         long arrivedTicks = Stopwatch.GetTimestamp();
         Decision<TResponse> decision;
@@ -47,12 +55,14 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
         try
         {
             int epoch;
+            MetadataImage before;
             lock (_gate)
             {
                 epoch = _activeEpoch;
                 if (epoch == NotActive) throw new NotLeaderException("This node is not the active controller.");
                 long turnTicks = Stopwatch.GetTimestamp();
-                decision = command(controller, _clock.NowMs);
+                before = controller.Image;
+                decision = controller.DecideFor(client?.Principal.Text, () => command(controller, _clock.NowMs));
                 Times.Decided(arrivedTicks, turnTicks);
             }
 
@@ -65,6 +75,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
             }
 
             await CommitAsync(decision.Records, decision.IsAtomic, epoch).ConfigureAwait(false);
+            if (decision.Records.Count > 0) Audit?.OnCommitted(client, before, decision.Records);
         }
         finally
         {

@@ -5,13 +5,15 @@ using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Security;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>Auto-creates topics on first use. Internal topics get the same configuration as in Kafka.</summary>
 /// <remarks>
-/// A client with quotas or ACLs creates them through the broker's <paramref name="handlers"/>, as if it had sent the request (KIP-599).
+/// A client whose identity matters (quotas, ACLs, topic rules, the audit log) creates them through the broker's
+/// <paramref name="handlers"/>, as if it had sent the request (KIP-599).
 /// </remarks>
 public sealed class TopicCreation(
     IActiveController controller, ClusterView cluster, HandlerTable? handlers, TimeProvider time, ILogger logger)
@@ -79,7 +81,7 @@ public sealed class TopicCreation(
         try
         {
             var request = new CreateTopicsRequest { Topics = topics };
-            IMessage? response = client is { Quota: not null } or { Authorizer.IsOn: true } && handlers is not null
+            IMessage? response = client is not null && handlers is not null && IdentityMatters(client)
                 ? await handlers.CallForAsync(client, request).ConfigureAwait(false)
                 : await controller.CreateTopicsAsync(request, CancellationToken.None).ConfigureAwait(false);
             foreach (CreateTopicsResponse.CreatableTopicResult topic in (response as CreateTopicsResponse)?.Topics ?? [])
@@ -102,6 +104,10 @@ public sealed class TopicCreation(
             }
         }
     }
+
+    private bool IdentityMatters(RequestContext client) =>
+        client is { Quota: not null } or { Authorizer.IsOn: true } or { Audit: not null }
+        || client.Principal != Principal.Anonymous || !cluster.TopicRules.IsEmpty;
 
     private void Remember(string topic, string? refusal)
     {

@@ -23,7 +23,7 @@ public sealed class DataHandlers(
         .Add(new FetchHandler(host, sessions, WaitingFetches, cluster.BrokerValues().Int("fetch.max.bytes")))
         .Add(new ListOffsetsHandler(host, WaitingFetches.Disk))
         .Add(new OffsetForLeaderEpochHandler(host))
-        .Add(new DeleteRecordsHandler(host, timers))
+        .Add(new DeleteRecordsHandler(host, cluster, timers))
         .Add(new DescribeProducersHandler(host))
         .Add(new DescribeLogDirsHandler(
             logs, host.DataDirectories, directory => host.Directories.IsRecordedAsCordoned(host.Image, directory)))

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Broker.Image;
@@ -14,6 +15,7 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
     private volatile CurrentValues? _values;
     private volatile Correction? _correction;
     private volatile Task _failover = Task.CompletedTask;
+    private volatile TopicRules _rules = TopicRules.None;
     private int _turns;
 
     public int NodeId { get; } = nodeId;
@@ -25,6 +27,9 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
 
     public MetadataImage Image =>
         _correction is { } correction && ReferenceEquals(correction.Published, publisher.Image) ? correction.Image : publisher.Image;
+
+    /// <summary>The topic rules of this node's properties and of the newest image.</summary>
+    public TopicRules TopicRules => _rules = _rules.Update(Configs, Image);
 
     /// <summary>For parts that follow the changes of the image.</summary>
     public MetadataPublisher Publisher => publisher;

@@ -71,11 +71,24 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
 
     private ValueTask<TResponse> ServeAsync(RequestContext context, TRequest request)
     {
-        if (!context.Authorizer.IsOn) return handler.HandleAsync(context, request, context.Session.Closed);
+        if (!context.Authorizer.IsOn) return HandleAsync(context, request);
         AuthorizationResult<TResponse> authorization = handler.Authorize(context, request);
         if (authorization.Refusal is { } refusal) return ValueTask.FromResult(refusal);
-        ValueTask<TResponse> response = handler.HandleAsync(context, request, context.Session.Closed);
+        ValueTask<TResponse> response = HandleAsync(context, request);
         return authorization.Complete is { } complete ? CompleteAsync(response, complete) : response;
+    }
+
+    private ValueTask<TResponse> HandleAsync(RequestContext context, TRequest request)
+    {
+        ValueTask<TResponse> response = handler.HandleAsync(context, request, context.Session.Closed);
+        return context.Audit?.Observes(Key) == true ? AuditAsync(context, request, response) : response;
+    }
+
+    private static async ValueTask<TResponse> AuditAsync(RequestContext context, TRequest request, ValueTask<TResponse> pending)
+    {
+        TResponse response = await pending.ConfigureAwait(false);
+        context.Audit!.OnHandled(context, request, response);
+        return response;
     }
 
     private static async ValueTask<TResponse> CompleteAsync(ValueTask<TResponse> answer, Action<TResponse> complete)

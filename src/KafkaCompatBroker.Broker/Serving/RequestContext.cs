@@ -47,6 +47,9 @@ public sealed class RequestContext
     /// <summary>Authorizes the client's operations.</summary>
     public Authorizer Authorizer { get; init; } = Authorizer.Off;
 
+    /// <summary>Null when the audit log is off.</summary>
+    public IAuditLog? Audit { get; init; }
+
     public Principal Principal => Session.Principal;
 
     public string ListenerName => Listener.Name;
@@ -74,6 +77,7 @@ public sealed class RequestContext
         NowMs = NowMs,
         Quota = Quota,
         Authorizer = Authorizer,
+        Audit = Audit,
     };
 
     internal List<IDisposable>? TakeLeases()

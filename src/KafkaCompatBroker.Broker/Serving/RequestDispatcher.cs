@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using Microsoft.Extensions.Logging;
 
@@ -26,9 +27,12 @@ public sealed class RequestDispatcher(
     // A parked request must pin its own few bytes, not the receive buffer that it shares with many others.
     private const int CopiedFrameBytesMax = 2 * 1024;
 
+    /// <summary>Null when the audit log is off.</summary>
+    public IAuditLog? Audit { get; init; }
+
     public void OnOpened(Connection connection)
     {
-        SaslServerAuthenticator? authenticator = listener.Sasl is { } sasl ? new SaslServerAuthenticator(sasl, time) : null;
+        SaslServerAuthenticator? authenticator = listener.Sasl is { } sasl ? new SaslServerAuthenticator(sasl, time, Audit) : null;
         connection.State = new ClientSession(connection.Closed) { Authenticator = authenticator };
     }
 
@@ -68,12 +72,18 @@ public sealed class RequestDispatcher(
         if (tls.PrincipalOf(connection.PeerCertificate) is { } principal)
         {
             session.Principal = principal;
+            if (connection.PeerCertificate is not null) AuditCertificate(connection, principal, failure: null);
             return true;
         }
 
-        connection.OpenSlot().CompleteAndClose(null, CloseReason.AuthenticationFailed, "no rule names the subject of the certificate");
+        const string Failure = "no rule names the subject of the certificate";
+        AuditCertificate(connection, principal: null, Failure);
+        connection.OpenSlot().CompleteAndClose(null, CloseReason.AuthenticationFailed, Failure);
         return false;
     }
+
+    private void AuditCertificate(Connection connection, Principal? principal, string? failure) =>
+        Audit?.OnAuthentication(connection.RemoteAddress, listener.Name, clientId: null, "TLS", principal, failure);
 
     public void OnClosed(Connection connection, CloseReason reason) => (connection.State as ClientSession)?.Throttle?.End();
 
@@ -99,6 +109,7 @@ public sealed class RequestDispatcher(
             LocalAddress = connection.LocalAddress,
             NowMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
             Authorizer = table.Authorizer,
+            Audit = Audit,
             Quota = entry.IsClusterAction ? null : quotas.Of(session, clientId, connection, frame.Length),
         };
         session.InFlightApi = entry.Key;

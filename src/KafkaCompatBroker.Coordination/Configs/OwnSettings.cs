@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Coordination.Configs.Definitions;
+using KafkaCompatBroker.Coordination.Policies;
 
 namespace KafkaCompatBroker.Coordination.Configs;
 
@@ -9,7 +10,7 @@ namespace KafkaCompatBroker.Coordination.Configs;
 public static class OwnSettings
 {
     // Each entry returns the definition of a name that it owns. The definition's validator checks the value.
-    private static readonly Func<string, ConfigDefinition?>[] Families = [BalanceDefinitions.Find];
+    private static readonly Func<string, ConfigDefinition?>[] Families = [BalanceDefinitions.Find, TopicRule.FindDefinition];
 
     /// <summary>The definition of a setting; null for any other name.</summary>
     public static ConfigDefinition? Find(string name)

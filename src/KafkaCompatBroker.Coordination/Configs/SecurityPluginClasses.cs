@@ -9,12 +9,13 @@ public static class SecurityPluginClasses
     private const string Security = "org.apache.kafka.common.security.";
     private const string OAuth = Security + "oauthbearer.";
     private const string ByJaas = "the options of sasl.jaas.config";
+    private const string ByRules = "topic rules, such as policy.RULE.require (docs/topic-rules.md)";
     private const string ByStores = "ssl.keystore.location and ssl.truststore.location, which are read again when they change";
 
     private static readonly Dictionary<string, (string Instead, string[] BuiltIn)> Classes = new(StringComparer.Ordinal)
     {
-        ["alter.config.policy.class.name"] = ("ACLs for ALTER_CONFIGS", []),
-        ["create.topic.policy.class.name"] = ("ACLs for CREATE", []),
+        ["alter.config.policy.class.name"] = (ByRules, []),
+        ["create.topic.policy.class.name"] = (ByRules, []),
         ["client.quota.callback.class"] = ("the quotas of kafka-configs", []),
         ["authorizer.class.name"] = ("org.apache.kafka.metadata.authorizer.StandardAuthorizer",
         [

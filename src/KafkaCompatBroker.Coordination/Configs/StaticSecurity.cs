@@ -11,7 +11,7 @@ public static class StaticSecurity
     private static readonly string[] Prefixes =
     [
         "java.security.", "javax.net.ssl.", "com.sun.net.ssl.", "console.", "http.", "metrics.topics.", "metrics.groups.", "metrics.login.",
-        "metrics.listener",
+        "metrics.listener", "audit.",
     ];
 
     /// <summary>Whether only the node that gets a dynamic property can tell if it is usable, with its own files and listeners.</summary>

@@ -226,6 +226,7 @@ internal static class AlterConfigsCommand
             return new CommandError(problem.IsInvalidRequest ? ErrorCode.InvalidRequest : ErrorCode.InvalidConfig, problem.Message);
         }
 
+        if (CommandError.OfRule(CheckRules(context, resource, before, after)) is { } violation) return violation;
         bool changesMinInSync = false;
         foreach (string name in touched)
         {
@@ -255,6 +256,25 @@ internal static class AlterConfigsCommand
         }
 
         return null;
+    }
+
+    private static string? CheckRules(
+        ControllerContext context, ConfigResource resource, ImmutableSortedDictionary<string, string> before,
+        ImmutableSortedDictionary<string, string> after)
+    {
+        if (context.Rules.IsEmpty) return null;
+        return resource.Type switch
+        {
+            ConfigResourceType.Topic => context.Rules.CheckConfigs(
+                resource.Name, context.Principal, context.Resolver.TopicValues(before, context.Dynamic),
+                context.Resolver.TopicValues(after, context.Dynamic)),
+            ConfigResourceType.Broker => context.Rules.CheckDefaults(context.Image, context.Principal, Defaults(before), Defaults(after)),
+            _ => null,
+        };
+
+        ConfigValues Defaults(ImmutableSortedDictionary<string, string> configs) => context.Resolver.TopicValues(
+            ImmutableSortedDictionary<string, string>.Empty, resource.Name.Length > 0
+                ? context.Dynamic with { OfBroker = configs } : DynamicBrokerConfigs.None with { OfCluster = configs });
     }
 
     private static ConfigRecord Record(ConfigResource resource, string name, string? value) =>

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Controller;
@@ -8,6 +9,11 @@ namespace KafkaCompatBroker.Coordination.Controller;
 internal sealed record ControllerContext(
     MetadataImage Image, ControllerSettings Settings, Func<Uuid> NewTopicId, CollidingNames Names, CollidingNames DirectoryNames)
 {
+    public TopicRules Rules { get; init; } = TopicRules.None;
+
+    /// <summary>The client's principal, which a rule may exempt; null when a node acts by itself.</summary>
+    public string? Principal { get; init; }
+
     /// <summary>This node's properties; also the defaults of topics.</summary>
     public ConfigResolver Resolver => Settings.Resolver;
 

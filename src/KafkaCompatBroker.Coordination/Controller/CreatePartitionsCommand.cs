@@ -58,6 +58,7 @@ internal static class CreatePartitionsCommand
                 $"Attempted to add {additional} additional partition(s), but only {given.Length} assignment(s) were specified.");
         }
 
+        if (CommandError.OfRule(context.Rules.CheckPartitions(topic.Name, context.Principal, request.Count)) is { } rule) return rule;
         if (quota?.TryTake(additional) == false) return CommandError.QuotaExceeded;
         if (additional > budget)
         {

@@ -69,6 +69,10 @@ internal static class CreateTopicsCommand
             ? PlaceManually(context, topic, id, out List<PartitionRecord> partitions)
             : PlaceAutomatically(context, topic, id, out partitions);
         if (badPlacement is not null) return Failed(topic, badPlacement);
+        string? violation = context.Rules.CheckCreate(
+            topic.Name, context.Principal, partitions.Count, partitions[0].Replicas.Length,
+            () => context.Resolver.TopicValues(configs, context.Dynamic));
+        if (CommandError.OfRule(violation) is { } forbidden) return Failed(topic, forbidden);
         if (quota?.TryTake(partitions.Count) == false) return Failed(topic, CommandError.QuotaExceeded);
         records.Add(new TopicRecord { Name = topic.Name, TopicId = id });
         foreach ((string name, string value) in configs)

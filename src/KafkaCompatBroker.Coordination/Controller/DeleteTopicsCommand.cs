@@ -19,7 +19,8 @@ internal static class DeleteTopicsCommand
         foreach (IGrouping<(string? Name, Uuid Id), DeleteTopicState> group in All(request)
             .GroupBy(static state => (state.Name, state.TopicId)))
         {
-            CommandError? error = Find(context.Image, group.Key.Name, group.Key.Id, group.Count(), out TopicImage? topic);
+            CommandError? error = Find(context.Image, group.Key.Name, group.Key.Id, group.Count(), out TopicImage? topic)
+                ?? CommandError.OfRule(context.Rules.CheckDelete(topic!.Name, context.Principal));
             if (error is null && !toDelete.TryAdd(topic!.Id, topic))
             {
                 // Named twice, once by name and once by id: neither is trusted.

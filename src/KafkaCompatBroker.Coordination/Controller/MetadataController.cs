@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Quotas;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -20,6 +21,9 @@ public sealed class MetadataController
 
     private readonly BrokerSessions _sessions;
 
+    private TopicRules _rules = TopicRules.None;
+    private string? _principal;
+
     /// <param name="settings">This node's settings.</param>
     /// <param name="newTopicId">Generates random topic ids, never a reserved one.</param>
     public MetadataController(ControllerSettings settings, Func<Uuid> newTopicId)
@@ -33,7 +37,25 @@ public sealed class MetadataController
     /// <summary>The state after the last record applied.</summary>
     public MetadataImage Image { get; private set; } = MetadataImage.Empty;
 
-    private ControllerContext Context => new(Image, _settings, _newTopicId, _names, _directoryNames);
+    internal ControllerContext Context => new(Image, _settings, _newTopicId, _names, _directoryNames)
+    {
+        Rules = _rules = _rules.Update(_settings.Resolver, Image),
+        Principal = _principal,
+    };
+
+    /// <summary>Decides a command on behalf of a client, whom topic rules may exempt.</summary>
+    public TResult DecideFor<TResult>(string? principal, Func<TResult> command)
+    {
+        _principal = principal;
+        try
+        {
+            return command();
+        }
+        finally
+        {
+            _principal = null;
+        }
+    }
 
     /// <summary>Applies one committed record.</summary>
     public void Apply(IMessage record) => Apply([record], Image.Offset + 1, Image.Epoch);

@@ -61,6 +61,12 @@ internal static class ReassignmentCommand
         CommandError? error = request.Replicas is { } target
             ? Change(context, partition, target, allowsReplicationFactorChange, transition)
             : Cancel(context, $"{topicName}:{request.PartitionIndex}", topicName, partition, transition);
+        int current = partition.Replicas.Except(partition.RemovingReplicas).Count();
+        if (error is null && request.Replicas?.Length is { } factor && factor != current)
+        {
+            error = CommandError.OfRule(context.Rules.CheckReplicationFactor(topicName, context.Principal, factor));
+        }
+
         if (error is null && transition.Build() is { } record) records.Add(record);
         return error;
     }

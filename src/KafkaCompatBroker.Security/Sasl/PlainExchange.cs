@@ -7,6 +7,8 @@ public sealed class PlainExchange(PlainUsers users) : ISaslExchange
 {
     private const int PartCount = 3;
 
+    public string? ClaimedUser { get; private set; }
+
     public SaslStep Evaluate(ReadOnlySpan<byte> message)
     {
         string[] parts = Encoding.UTF8.GetString(message).Split('\0');
@@ -17,6 +19,7 @@ public sealed class PlainExchange(PlainUsers users) : ISaslExchange
 
         (string authorizationId, string user, string password) = (parts[0], parts[1], parts[2]);
         if (user.Length == 0) return SaslStep.Fail("Authentication failed: username not specified");
+        ClaimedUser = user;
         if (password.Length == 0) return SaslStep.Fail("Authentication failed: password not specified");
         if (!users.Matches(user, password)) return SaslStep.Fail("Authentication failed: Invalid username or password");
         return authorizationId.Length == 0 || authorizationId == user

@@ -31,5 +31,8 @@ public readonly record struct SaslStep(byte[] Response, SaslIdentity? Identity, 
 /// <summary>The server side of one SASL authentication with one mechanism.</summary>
 public interface ISaslExchange
 {
+    /// <summary>The user name that the client has sent, whether or not it is true; null if there is none.</summary>
+    string? ClaimedUser => null;
+
     SaslStep Evaluate(ReadOnlySpan<byte> message);
 }

@@ -17,6 +17,8 @@ public sealed class ScramExchange(ScramHash hash, ScramLookup find, string nonce
     private ScramCredential? _credential;
     private string _challenge = "";
 
+    public string? ClaimedUser => _first?.User;
+
     private SaslStep Refusal => SaslStep.Invalid(hash.Mechanism);
 
     public SaslStep Evaluate(ReadOnlySpan<byte> message)

@@ -19,5 +19,5 @@ public sealed class AlterPartitionReassignmentsHandler(ControllerShell controlle
 
     public async ValueTask<AlterPartitionReassignmentsResponse> HandleAsync(
         RequestContext context, AlterPartitionReassignmentsRequest request, CancellationToken token) =>
-        await controller.ExecuteAsync((active, _) => active.AlterPartitionReassignments(request), token).ConfigureAwait(false);
+        await controller.ExecuteAsync(context, (active, _) => active.AlterPartitionReassignments(request), token).ConfigureAwait(false);
 }

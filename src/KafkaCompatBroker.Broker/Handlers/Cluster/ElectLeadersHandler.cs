@@ -27,7 +27,7 @@ public sealed class ElectLeadersHandler(ControllerShell controller) : IRequestHa
         RequestContext context, ElectLeadersRequest request, CancellationToken token) =>
         request.TimeoutMs <= 0 && request.TopicPartitions is not { Length: 0 }
             ? TimedOut(request, context.ApiVersion)
-            : await controller.ExecuteAsync((active, _) => active.ElectLeaders(request), token).ConfigureAwait(false);
+            : await controller.ExecuteAsync(context, (active, _) => active.ElectLeaders(request), token).ConfigureAwait(false);
 
     // v0 has no top-level error, so each partition carries it.
     private static ElectLeadersResponse TimedOut(ElectLeadersRequest request, short version) => version > 0

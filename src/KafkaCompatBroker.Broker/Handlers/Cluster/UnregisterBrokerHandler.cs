@@ -16,5 +16,5 @@ public sealed class UnregisterBrokerHandler(ControllerShell controller) : IReque
 
     public async ValueTask<UnregisterBrokerResponse> HandleAsync(
         RequestContext context, UnregisterBrokerRequest request, CancellationToken token) =>
-        await controller.ExecuteAsync((active, _) => active.UnregisterBroker(request), token).ConfigureAwait(false);
+        await controller.ExecuteAsync(context, (active, _) => active.UnregisterBroker(request), token).ConfigureAwait(false);
 }

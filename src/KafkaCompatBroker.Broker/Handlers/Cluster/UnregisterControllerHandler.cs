@@ -18,5 +18,5 @@ public sealed class UnregisterControllerHandler(ControllerShell controller)
 
     public async ValueTask<UnregisterControllerResponse> HandleAsync(
         RequestContext context, UnregisterControllerRequest request, CancellationToken token) =>
-        await controller.ExecuteAsync((active, _) => active.UnregisterController(request), token).ConfigureAwait(false);
+        await controller.ExecuteAsync(context, (active, _) => active.UnregisterController(request), token).ConfigureAwait(false);
 }

@@ -52,6 +52,6 @@ public sealed class UpdateFeaturesHandler(ControllerShell controller, IQuorumVie
         UpdateFeaturesRequest effectiveRequest =
             new() { TimeoutMs = request.TimeoutMs, FeatureUpdates = request.FeatureUpdates, ValidateOnly = validateOnly };
         return controller.ExecuteAsync(
-            (active, _) => active.UpdateFeatures(effectiveRequest, context.ApiVersion, quorum.KRaftVersion), token);
+            context, (active, _) => active.UpdateFeatures(effectiveRequest, context.ApiVersion, quorum.KRaftVersion), token);
     }
 }

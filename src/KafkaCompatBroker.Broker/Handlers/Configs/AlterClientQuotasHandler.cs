@@ -21,11 +21,11 @@ public sealed class AlterClientQuotasHandler(ControllerShell controller)
 
     public async ValueTask<AlterClientQuotasResponse> HandleAsync(
         RequestContext context, AlterClientQuotasRequest request, CancellationToken token) =>
-        await ExecuteAsync(request, await UnknownHostsAsync(request, token).ConfigureAwait(false), token).ConfigureAwait(false);
+        await ExecuteAsync(context, request, await UnknownHostsAsync(request, token).ConfigureAwait(false), token).ConfigureAwait(false);
 
     private Task<AlterClientQuotasResponse> ExecuteAsync(
-        AlterClientQuotasRequest request, IReadOnlySet<string> unknownHosts, CancellationToken token) =>
-        controller.ExecuteAsync((active, _) => active.AlterClientQuotas(request, unknownHosts), token);
+        RequestContext context, AlterClientQuotasRequest request, IReadOnlySet<string> unknownHosts, CancellationToken token) =>
+        controller.ExecuteAsync(context, (active, _) => active.AlterClientQuotas(request, unknownHosts), token);
 
     private static async Task<IReadOnlySet<string>> UnknownHostsAsync(AlterClientQuotasRequest request, CancellationToken token)
     {

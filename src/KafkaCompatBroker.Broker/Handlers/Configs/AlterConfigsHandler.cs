@@ -20,7 +20,8 @@ public sealed class AlterConfigsHandler(IActiveController controller, ClusterVie
     public AuthorizationResult<AlterConfigsResponse> Authorize(RequestContext context, AlterConfigsRequest request)
     {
         (request.Resources, var refused) = ConfigAuthorization.SplitAlterable(
-            context, request.Resources, static resource => (resource.ResourceType, resource.ResourceName));
+            context, request.Resources, static resource => (resource.ResourceType, resource.ResourceName),
+            static resource => resource.Configs.Select(static config => config.Name));
         return new Action<AlterConfigsResponse>(response => response.Responses =
         [
             .. response.Responses,

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
@@ -12,12 +13,15 @@ internal static class ConfigAuthorization
     private const sbyte Logger = (sbyte)ConfigResourceType.BrokerLogger;
 
     /// <summary>Splits resources into those that the client may alter and the errors for the others.</summary>
+    /// <remarks>Topic rules restrict users as ACLs do, so changing them needs ALTER on the cluster as well.</remarks>
     public static (T[] Allowed, Refusal[] Refused) SplitAlterable<T>(
-        RequestContext context, T[] resources, Func<T, (sbyte Type, string Name)> keyOf)
+        RequestContext context, T[] resources, Func<T, (sbyte Type, string Name)> keyOf, Func<T, IEnumerable<string>> namesOf)
     {
         bool isAtBroker = context.Listener.Kind == ApiListeners.Broker;
         (T[] allowed, T[] refused) = Split(resources, resource => keyOf(resource) is var (type, name)
-            && May(context, type == Logger && !isAtBroker ? AclOperation.ClusterAction : AclOperation.AlterConfigs, type, name));
+            && May(context, type == Logger && !isAtBroker ? AclOperation.ClusterAction : AclOperation.AlterConfigs, type, name)
+            && (type != (sbyte)ConfigResourceType.Broker || !namesOf(resource).Any(TopicRules.IsProperty)
+                || context.MayCluster(AclOperation.Alter)));
         HashSet<(sbyte, string)> twice = Duplicates(refused.Select(keyOf));
         return (allowed, [.. refused.Select(keyOf).Select(entry => Refuse(entry.Type, entry.Name))]);
 

@@ -21,7 +21,8 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
     public AuthorizationResult<IncrementalAlterConfigsResponse> Authorize(RequestContext context, IncrementalAlterConfigsRequest request)
     {
         (request.Resources, var refused) = ConfigAuthorization.SplitAlterable(
-            context, request.Resources, static resource => (resource.ResourceType, resource.ResourceName));
+            context, request.Resources, static resource => (resource.ResourceType, resource.ResourceName),
+            static resource => resource.Configs.Select(static config => config.Name));
         return new Action<IncrementalAlterConfigsResponse>(response => response.Responses =
         [
             .. response.Responses,

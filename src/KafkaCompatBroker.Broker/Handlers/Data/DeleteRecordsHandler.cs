@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
@@ -12,10 +13,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
 /// DeleteRecords (key 21), v0-v2: advances the log start offset (KIP-107). -1 means the high watermark; a higher or another negative offset
-/// is OFFSET_OUT_OF_RANGE. Internal topics are rejected with INVALID_TOPIC_EXCEPTION, compact-only topics with POLICY_VIOLATION. Responds
-/// when every live replica has advanced, or with REQUEST_TIMED_OUT.
+/// is OFFSET_OUT_OF_RANGE. Internal topics are rejected with INVALID_TOPIC_EXCEPTION, compact-only topics and those that a topic rule
+/// protects with POLICY_VIOLATION. Responds when every live replica has advanced, or with REQUEST_TIMED_OUT.
 /// </summary>
-public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
+public sealed class DeleteRecordsHandler(PartitionHost host, ClusterView cluster, TimerQueue timers)
     : IRequestHandler<DeleteRecordsRequest, DeleteRecordsResponse>
 {
     public AuthorizationResult<DeleteRecordsResponse> Authorize(RequestContext context, DeleteRecordsRequest request)
@@ -49,9 +50,17 @@ public sealed class DeleteRecordsHandler(PartitionHost host, TimerQueue timers)
         foreach ((int at, DeleteRecordsRequest.DeleteRecordsTopic topic) in request.Topics.Index())
         {
             List<DeleteRecordsResponse.DeleteRecordsPartitionResult> results = [];
+            string? violation = cluster.TopicRules.CheckDeleteRecords(topic.Name, context.Principal.Text);
+            if (violation is not null)
+            {
+                context.Audit?.OnRefused(context, new($"{context.ApiKey}", $"topic:{topic.Name}", ("reason", violation)), isByRule: true);
+            }
+
             foreach (DeleteRecordsRequest.DeleteRecordsPartition partition in topic.Partitions)
             {
-                results.Add(await DeleteAsync(topic.Name, partition, pending).ConfigureAwait(false));
+                results.Add(violation is null
+                    ? await DeleteAsync(topic.Name, partition, pending).ConfigureAwait(false)
+                    : new() { PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.PolicyViolation, LowWatermark = -1 });
             }
 
             response.Topics[at] = new() { Name = topic.Name, Partitions = [.. results] };

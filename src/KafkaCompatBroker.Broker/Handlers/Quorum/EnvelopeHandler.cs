@@ -107,6 +107,7 @@ public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controll
             NowMs = context.NowMs,
             Quota = quotas.OfForwarded(session, clientId),
             Authorizer = context.Authorizer,
+            Audit = context.Audit,
             IsForwarded = true,
         };
         return (entry, inner, body);

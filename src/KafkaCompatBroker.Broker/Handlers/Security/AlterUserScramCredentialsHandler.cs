@@ -20,5 +20,5 @@ public sealed class AlterUserScramCredentialsHandler(ControllerShell controller)
 
     public async ValueTask<AlterUserScramCredentialsResponse> HandleAsync(
         RequestContext context, AlterUserScramCredentialsRequest request, CancellationToken token) =>
-        await controller.ExecuteAsync((active, _) => active.AlterUserScramCredentials(request), token).ConfigureAwait(false);
+        await controller.ExecuteAsync(context, (active, _) => active.AlterUserScramCredentials(request), token).ConfigureAwait(false);
 }

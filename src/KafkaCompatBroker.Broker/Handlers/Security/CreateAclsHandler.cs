@@ -27,7 +27,7 @@ public sealed class CreateAclsHandler(ControllerShell controller) : IRequestHand
         }
 
         return context.Authorizer.IsOn
-            ? await controller.ExecuteAsync((active, _) => active.CreateAcls(request), token).ConfigureAwait(false)
+            ? await controller.ExecuteAsync(context, (active, _) => active.CreateAcls(request), token).ConfigureAwait(false)
             : WholeRequestErrors.To(request, ErrorCode.SecurityDisabled, "No Authorizer is configured.");
     }
 }

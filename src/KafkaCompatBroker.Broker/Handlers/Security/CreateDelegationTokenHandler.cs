@@ -40,7 +40,7 @@ public sealed class CreateDelegationTokenHandler(ControllerShell controller)
 
         string requester = context.Principal.Text;
         CreateDelegationTokenResponse response = await controller.ExecuteAsync(
-            (active, nowMs) => active.CreateDelegationToken(request, owner.Text, requester, nowMs), token).ConfigureAwait(false);
+            context, (active, nowMs) => active.CreateDelegationToken(request, owner.Text, requester, nowMs), token).ConfigureAwait(false);
         return Name(response, context, owner);
     }
 

@@ -26,7 +26,7 @@ public sealed class DeleteAclsHandler(ControllerShell controller) : IRequestHand
         }
 
         return context.Authorizer.IsOn
-            ? await controller.ExecuteAsync((active, _) => active.DeleteAcls(request), token).ConfigureAwait(false)
+            ? await controller.ExecuteAsync(context, (active, _) => active.DeleteAcls(request), token).ConfigureAwait(false)
             : WholeRequestErrors.To(request, ErrorCode.SecurityDisabled, "No Authorizer is configured.");
     }
 }

@@ -20,5 +20,5 @@ public sealed class ExpireDelegationTokenHandler(ControllerShell controller)
         RequestContext context, ExpireDelegationTokenRequest request, CancellationToken token) => !TokenRequests.IsAllowed(context)
         ? new ExpireDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed, ExpiryTimestampMs = -1 }
         : await controller.ExecuteAsync(
-            (active, nowMs) => active.ExpireDelegationToken(request, context.Principal.Text, nowMs), token).ConfigureAwait(false);
+            context, (active, nowMs) => active.ExpireDelegationToken(request, context.Principal.Text, nowMs), token).ConfigureAwait(false);
 }

@@ -20,5 +20,5 @@ public sealed class RenewDelegationTokenHandler(ControllerShell controller)
         RequestContext context, RenewDelegationTokenRequest request, CancellationToken token) => !TokenRequests.IsAllowed(context)
         ? new RenewDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed, ExpiryTimestampMs = -1 }
         : await controller.ExecuteAsync(
-            (active, nowMs) => active.RenewDelegationToken(request, context.Principal.Text, nowMs), token).ConfigureAwait(false);
+            context, (active, nowMs) => active.RenewDelegationToken(request, context.Principal.Text, nowMs), token).ConfigureAwait(false);
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -141,7 +142,14 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
     {
         MetadataImage before = cluster.Image;
         await creation.CreateAsync(unknown, token, context).ConfigureAwait(false);
-        return BuildResponseForNamed(context, request, before);
+        MetadataResponse response = BuildResponseForNamed(context, request, before);
+        foreach (MetadataResponseTopic topic in response.Topics)
+        {
+            if (topic is not { ErrorCode: ErrorCode.UnknownTopicOrPartition, Name: { } name }) continue;
+            if (TopicRules.IsViolation(creation.LastErrorOf(name))) topic.ErrorCode = ErrorCode.PolicyViolation;
+        }
+
+        return response;
     }
 
     private MetadataResponse BuildResponseForNamed(RequestContext context, MetadataRequest request, MetadataImage image)

@@ -24,7 +24,7 @@ internal static class TopicChange
         bool isStrict = context.ApiVersion >= firstStrictVersion;
         MutationQuota? quota = null;
         TResponse response = await controller.ExecuteAsync(
-            (active, nowMs) => command(active, quota = context.Quota?.Mutations(isStrict, nowMs)), token).ConfigureAwait(false);
+            context, (active, nowMs) => command(active, quota = context.Quota?.Mutations(isStrict, nowMs)), token).ConfigureAwait(false);
         response.ThrottleTimeMs = quota?.ThrottleMs ?? 0;
         return response;
     }

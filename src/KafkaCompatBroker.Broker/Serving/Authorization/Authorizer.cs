@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Types;
@@ -131,6 +132,14 @@ public sealed class Authorizer
         LogLevel level, RequestContext context, in AclVerdict verdict, AclOperation operation, AclResourceType type, string name,
         int references)
     {
+        // Other denials do not refuse the request: they filter a list, or another ACL may still allow it.
+        if (level == LogLevel.Information && context.Audit is { } refusals)
+        {
+            AuditedAction denied = new(
+                $"{context.ApiKey}", $"{AclNames.Of(type).ToLowerInvariant()}:{name}", ("operation", AclNames.Of(operation)));
+            refusals.OnRefused(context, denied, isByRule: false);
+        }
+
         if (_audit is not { } audit || !audit.IsEnabled(level)) return;
         (string operationName, string response) = (AclNames.Of(operation), verdict.IsAllowed ? "Allowed" : "Denied");
         (string resource, string reason) = ($"{type}:LITERAL:{name}", verdict.Reason);

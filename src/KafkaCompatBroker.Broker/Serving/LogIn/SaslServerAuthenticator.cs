@@ -25,7 +25,7 @@ internal enum FrameFate
 /// SASL authentication and re-authentication of one connection (KIP-43, KIP-152, KIP-368). Until it completes, only ApiVersions,
 /// SaslHandshake and SaslAuthenticate are served. Accessed by one frame at a time.
 /// </summary>
-internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvider time)
+internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvider time, IAuditLog? audit)
 {
     private const long ReauthenticationIntervalMsMin = 1000;
 
@@ -126,6 +126,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
         if (_exchange is null)
         {
             _stage = Stage.Refused;
+            Audit(connection, principal: null, "an unknown mechanism");
             connection.OpenSlot().CompleteAndClose(Frame(response, head), CloseReason.AuthenticationFailed, "an unknown mechanism");
             return;
         }
@@ -152,6 +153,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
         }
 
         _stage = Stage.Refused;
+        Audit(connection, principal: null, $"{head.Key} during authentication");
         IMessage? refusal = body.Length > RefusedBodyBytesMax ? null : SaslStateErrors.To(head.Key, head.Version, body);
         connection.OpenSlot().CompleteAndClose(
             refusal is null ? null : Frame(refusal, head), CloseReason.AuthenticationFailed, $"{head.Key} during authentication");
@@ -185,6 +187,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
             {
                 // This task is not awaited, so the failure of a mechanism must close the connection here.
                 _stage = Stage.Refused;
+                Audit(connection, principal: null, "the mechanism failed");
                 slot.CompleteAndClose(null, CloseReason.AuthenticationFailed, $"{_mechanism} failed: {cause}");
                 return;
             }
@@ -225,11 +228,13 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
         {
             _stage = Stage.Refused;
             SaslAuthenticateResponse refusal = new() { ErrorCode = ErrorCode.SaslAuthenticationFailed, ErrorMessage = reason };
+            Audit(connection, _exchange?.ClaimedUser is { } user ? new(Principal.UserType, user) : null, step.Cause ?? reason);
             _ = RefuseLaterAsync(slot, head is null ? null : Frame(refusal, head.Value), step.Cause ?? reason);
             return;
         }
 
         long lifetimeMs = step.Identity is null ? 0 : CompleteAuthentication(session, step.Identity);
+        if (step.Identity is not null) Audit(connection, session.Principal, failure: null);
         SaslAuthenticateResponse response = new() { ErrorMessage = null, AuthBytes = step.Response, SessionLifetimeMs = lifetimeMs };
         if (step.Identity is not null) connection.Authentication!.Complete(lifetimeMs);
         // With raw tokens, the last Kerberos token gets no response, not even an empty one.
@@ -271,8 +276,12 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
     private void End(Connection connection, string detail)
     {
         _stage = Stage.Refused;
+        Audit(connection, principal: null, detail);
         connection.OpenSlot().CompleteAndClose(null, CloseReason.AuthenticationFailed, detail);
     }
+
+    private void Audit(Connection connection, Principal? principal, string? failure) => audit?.OnAuthentication(
+        connection.RemoteAddress, connection.ListenerName, ((ClientSession)connection.State!).LastClientId, _mechanism, principal, failure);
 
     private static ResponseFrame Frame(IMessage response, RequestHead head) =>
         new(ForwardedRequest.Encode(response, head.Key, head.Version, head.CorrelationId));
