@@ -80,7 +80,8 @@ public sealed class LogStore : IDisposable
         Func<string, IStorageLane>? makeLane = null)
     {
         OpenSegments open = OpenSegments.OfProcess();
-        makeFileStore ??= path => new LocalFileStore(path) { OpenSegments = open, IsDiskFull = options.IsDiskFull };
+        makeFileStore ??= path =>
+            WindowsFileStore.WhereNeeded(new LocalFileStore(path) { OpenSegments = open, IsDiskFull = options.IsDiskFull });
         makeLane ??= path => new StorageLane(path, logger);
         var directories = new List<LogDirectory>();
         try
@@ -193,7 +194,7 @@ public sealed class LogStore : IDisposable
     /// The log of a partition. A log of the same name that belongs to another topic id is deleted first. New logs go to <paramref
     /// name="directory"/>, or to the healthy directory that has the fewest.
     /// </summary>
-    /// <exception cref="StorageException">The directory failed, or none is left.</exception>
+    /// <exception cref="StorageException">The directory failed or cannot store the name, or none is left.</exception>
     /// <exception cref="DiskFullException">There is no room for another log.</exception>
     public PartitionLog GetOrCreate(TopicPartition topicPartition, Uuid topicId, LogConfig config, LogDirectory? directory = null)
     {
@@ -443,6 +444,7 @@ public sealed class LogStore : IDisposable
 
         string path = Path.Combine(directory.Path, topicPartition.ToString());
         _deletions.Free(path);
+        directory.RequireNameFor(topicPartition);
         try
         {
             bool isThere = directory.Store.DirectoryExists(path);

@@ -116,6 +116,23 @@ public sealed class WindowsFileTests : IDisposable
         Assert.Equal(File.Exists(At("FILE")), NameProbe.RulesOf(local).IgnoresCase);
     }
 
+    [Theory]
+    [InlineData("TOPIC", "ignores case")]
+    [InlineData("__Consumer_Offsets", "ignores case")]
+    [InlineData("aux.orders", "device name")]
+    public void A_log_whose_name_cannot_be_stored_is_refused_and_harms_no_other(string topic, string reason)
+    {
+        using TestLog test = TestLog.Open(_home.Path, makeFileStore: _ => new WindowsFileStore(_rules, TimeSpan.Zero));
+        test.Append(Batches.Of("kept"));
+
+        var refusal = Assert.Throws<StorageException>(() => test.Store.GetOrCreate(new(topic, 0), new Uuid(7, 7), TestLog.Config()));
+
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+        Assert.Null(test.Store.Directories[0].Failure);
+        Assert.Equal(TestLog.TopicId, Checkpoints.PartitionMetadata.Read(_rules, test.LogPath));
+        Assert.Equal([(0, "kept")], TestLog.ReadAll(test.Log, 0));
+    }
+
     [Fact]
     public void The_name_of_a_deleted_topic_can_be_used_in_another_case()
     {

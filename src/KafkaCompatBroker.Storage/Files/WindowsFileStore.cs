@@ -21,6 +21,10 @@ public sealed class WindowsFileStore(IFileStore inner, TimeSpan retryTimeout) : 
 
     public string Root => inner.Root;
 
+    /// <summary>The store itself on other systems than Windows.</summary>
+    public static IFileStore WhereNeeded(IFileStore store) =>
+        OperatingSystem.IsWindows() ? new WindowsFileStore(store, DefaultRetryTimeout) : store;
+
     public IDisposable? TryLock() => inner.TryLock();
 
     public void CreateDirectory(string path) => Retry(() => inner.CreateDirectory(path));
