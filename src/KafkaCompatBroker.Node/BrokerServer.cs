@@ -157,7 +157,10 @@ public sealed class BrokerServer : IAsyncDisposable
             isClean, _broker is { BrokerEpoch: >= 0 } ? _broker.BrokerEpoch : directories.PreviousEpoch));
         TimerQueue timers = new(_time);
         _services.Stops.Add("timers", _ => timers.Dispose());
-        NodeContext context = new(_config, timers, _loggers, _protection, _observation, _services);
+        NodeContext context = new(_config, timers, _loggers, _protection, _observation, _services)
+        {
+            Directories = directories.Logs.Directories,
+        };
         MetadataPublisher publisher = _publisher;
         _services.Stops.Add("images", _ => _publishing.Dispose());
         if (_protection.FindUnauthenticatedListeners() is { Count: > 0 } open) NodeLog.Unprotected(_logger, string.Join(", ", open));

@@ -28,7 +28,12 @@ internal sealed class ControllerRole
     {
         (_node, _cluster) = (node, cluster);
         MetadataPublisher publisher = cluster.Publisher;
-        ControllerSettings settings = new(cluster.NodeId, cluster.ClusterId, node.Config.Resolver) { IncarnationId = node.IncarnationId };
+        ControllerSettings settings = new(cluster.NodeId, cluster.ClusterId, node.Config.Resolver)
+        {
+            IncarnationId = node.IncarnationId,
+            NameRules = node.Directories.Aggregate(
+                TopicNameRules.Unrestricted, static (rules, directory) => rules.And(directory.NameRules)),
+        };
         ControllerShell shell = Shell = new(new MetadataController(settings, RandomId.Next), metadataLog, publisher, node.Time);
         new ControllerHandlers(shell, cluster, metadataLog).AddTo(controllers);
         BrokerWatch watch = new(cluster.NodeId, shell, publisher, endpoints, node.Time, node.Logger);

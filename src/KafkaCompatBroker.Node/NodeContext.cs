@@ -18,6 +18,9 @@ internal sealed record NodeContext(
     /// <summary>Identifies this run of the node in its registrations.</summary>
     public Uuid IncarnationId { get; } = RandomId.Next();
 
+    /// <summary>The log directories, including that of the metadata log.</summary>
+    public required IReadOnlyList<LogDirectory> Directories { get; init; }
+
     public TimeProvider Time => Timers.Time;
 
     public ILogger Logger { get; } = Loggers.CreateLogger(LogCategory);
