@@ -50,6 +50,7 @@ public sealed class BrokerServer : IAsyncDisposable
     private readonly NodeServices _services = new();
     private readonly NodeObservation _observation;
     private readonly RecentWarnings _warnings;
+    private HandlerTable? _handlers;
     private NodeHttp? _http;
     private NodeListeners? _listeners;
     private ActiveController? _controller;
@@ -80,6 +81,12 @@ public sealed class BrokerServer : IAsyncDisposable
 
     /// <summary>The HTTP endpoint for metrics and health checks; null when there is none.</summary>
     public IPEndPoint? HttpEndpoint => _http?.Endpoint;
+
+    /// <summary>The newest metadata of this node.</summary>
+    public MetadataPublisher Metadata => _publisher;
+
+    /// <summary>The handlers of client requests, for the package that embeds the node. They exist before it accepts clients.</summary>
+    public HandlerTable Handlers => _handlers ?? throw new InvalidOperationException("The node has not been started.");
 
     /// <summary>The number of delayed fetches, which are waiting for records.</summary>
     public int DelayedFetchCount => _broker?.WaitingFetches.Count ?? 0;
@@ -174,7 +181,7 @@ public sealed class BrokerServer : IAsyncDisposable
         ClusterView cluster = new(NodeId, ClusterId, _config.Resolver, publisher, metadataLog);
 
         Authorizer authorizer = Authorizer.From(_config.Resolver, publisher, () => metadataLog.InitialHighWatermark, _loggers);
-        HandlerTable brokers = new(ApiListeners.Broker, authorizer);
+        HandlerTable brokers = _handlers = new(ApiListeners.Broker, authorizer);
         HandlerTable controllers = new(ApiListeners.Controller, authorizer);
         ControllerRole? controllerRole = _config.IsController ? new(context, cluster, metadataLog, endpoints, quotas, controllers) : null;
         ControllerShell? shell = controllerRole?.Shell;

@@ -58,6 +58,15 @@ public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
         return await entry.CallAsync(client.For(TRequest.ApiKey, version), body.ToArray()).ConfigureAwait(false);
     }
 
+    /// <summary>
+    /// Replaces each handler with one that may stand in front of it. Only embedded brokers do so, before they accept clients, so the
+    /// executable's requests pay nothing for it.
+    /// </summary>
+    internal void Wrap(Func<HandlerEntry, HandlerEntry> wrap)
+    {
+        foreach (HandlerEntry entry in _byKey.OfType<HandlerEntry>()) _byKey[(int)entry.Key] = wrap(entry);
+    }
+
     internal HandlerEntry? Find(ApiKey key) => (uint)key < (uint)_byKey.Length ? _byKey[(int)key] : null;
 
     internal HandlerTable Add(HandlerEntry entry)

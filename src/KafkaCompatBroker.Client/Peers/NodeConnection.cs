@@ -19,7 +19,8 @@ namespace KafkaCompatBroker.Client.Peers;
 public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSecurity security, int receiveBufferBytes = -1)
     : IDisposable
 {
-    private const string SoftwareName = "kafka-compat-broker";
+    /// <summary>The client software name by which a broker recognizes the connections of nodes.</summary>
+    public const string SoftwareName = "kafka-compat-broker";
 
     // After a network partition heals, a new connection works at once, while an old one waits for TCP's exponential retransmission backoff.
     private const int UnacknowledgedMsMax = 4_000;

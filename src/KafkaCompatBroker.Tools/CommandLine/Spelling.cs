@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>Suggests a correction for a mistyped name.</summary>
-internal static class Spelling
+public static class Spelling
 {
     private const int MistakesMax = 3;
 
