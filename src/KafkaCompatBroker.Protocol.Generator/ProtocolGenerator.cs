@@ -50,7 +50,13 @@ public sealed class ProtocolGenerator : IIncrementalGenerator
         List<RecordSpec> metadata = records.FindAll(static record => record.Log == "metadata");
         if (metadata.Count > 0)
         {
-            Add(output, "MetadataRecordTypes", RecordTableEmitter.EmitMetadata(metadata));
+            Add(output, "MetadataRecordTypes", RecordTableEmitter.EmitFramed("MetadataRecordTypes", "the metadata log", metadata));
+        }
+
+        List<RecordSpec> remote = records.FindAll(static record => record.Log == "remote");
+        if (remote.Count > 0)
+        {
+            Add(output, "RemoteLogRecordTypes", RecordTableEmitter.EmitFramed("RemoteLogRecordTypes", "__remote_log_metadata", remote));
         }
 
         foreach (string log in new[] { "group", "share", "transaction" })

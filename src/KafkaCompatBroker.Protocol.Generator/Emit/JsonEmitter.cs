@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Protocol.Generator.Emit;
 internal static class JsonEmitter
 {
     public static bool Suits(MessageSpec message) =>
-        message.Role is MessageRole.MetadataRecord or MessageRole.CoordinatorKey or MessageRole.CoordinatorValue or MessageRole.Data;
+        message.Role is not (MessageRole.Request or MessageRole.Response or MessageRole.Header);
 
     public static void Emit(CodeWriter code, StructSpec item, VersionScope scope, bool isMessage)
     {

@@ -171,6 +171,7 @@ internal static class MessageEmitter
             MessageRole.Request => $"Request of API {message.Key}",
             MessageRole.Response => $"Response of API {message.Key}",
             MessageRole.MetadataRecord => $"Record {message.Key} of the metadata log",
+            MessageRole.RemoteLogRecord => $"Record {message.Key} of __remote_log_metadata",
             MessageRole.CoordinatorKey => $"Key of coordinator record {message.Key}",
             MessageRole.CoordinatorValue => $"Value of coordinator record {message.Key}",
             MessageRole.Header => "Header of a frame",

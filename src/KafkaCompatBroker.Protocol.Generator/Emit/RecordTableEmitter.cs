@@ -2,17 +2,17 @@ using KafkaCompatBroker.Protocol.Generator.Spec;
 
 namespace KafkaCompatBroker.Protocol.Generator.Emit;
 
-/// <summary>Emits which class belongs to which record type of the metadata log and of the coordinators' logs.</summary>
+/// <summary>Emits the record types of the metadata log, of __remote_log_metadata and of the coordinators' logs.</summary>
 internal static class RecordTableEmitter
 {
     private const string Usings = "KafkaCompatBroker.Protocol.Wire";
 
-    public static string EmitMetadata(List<RecordSpec> records)
+    public static string EmitFramed(string className, string log, List<RecordSpec> records)
     {
         var code = new CodeWriter();
         code.FileHeader(Usings, MessageEmitter.Namespace);
-        code.Line("/// <summary>Record types of the metadata log.</summary>");
-        code.Open("public static class MetadataRecordTypes");
+        code.Line($"/// <summary>Record types of {log}.</summary>");
+        code.Open($"public static class {className}");
         EmitTypeOf(code, records, "");
         EmitRead(code, records, "Read", "", keys: false);
         EmitHighestVersion(code, records);

@@ -5,6 +5,7 @@ internal enum MessageRole
     Request,
     Response,
     MetadataRecord,
+    RemoteLogRecord,
     CoordinatorKey,
     CoordinatorValue,
     Data,

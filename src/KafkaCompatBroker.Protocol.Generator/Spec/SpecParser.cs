@@ -24,7 +24,8 @@ internal static class SpecParser
     private static SpecFile ParseRoot(string path, JsonNode root) => Text(root, "kind") switch
     {
         "rpc" => ParseRpc(path, root),
-        "metadata" => ParseMetadataRecord(path, root),
+        "metadata" => ParseFramedRecord(path, root, MessageRole.MetadataRecord),
+        "remote" => ParseFramedRecord(path, root, MessageRole.RemoteLogRecord),
         "coordinator" => ParseCoordinatorRecord(path, root),
         "data" => ParseSingle(path, root, MessageRole.Data),
         "header" => ParseSingle(path, root, MessageRole.Header),
@@ -65,12 +66,12 @@ internal static class SpecParser
         return Checked(path, messages, api, null);
     }
 
-    private static SpecFile ParseMetadataRecord(string path, JsonNode root)
+    private static SpecFile ParseFramedRecord(string path, JsonNode root, MessageRole role)
     {
         Allow(root, "kind", "name", "key", "versions", "flexible", "fields", "structs");
         int key = Number(root, "key");
-        MessageSpec message = ParseMessage(root, Text(root, "name"), MessageRole.MetadataRecord, key);
-        return Checked(path, [message], null, new RecordSpec("metadata", message.Name, key, message.Versions));
+        MessageSpec message = ParseMessage(root, Text(root, "name"), role, key);
+        return Checked(path, [message], null, new RecordSpec(Text(root, "kind"), message.Name, key, message.Versions));
     }
 
     private static SpecFile ParseCoordinatorRecord(string path, JsonNode root)

@@ -7,9 +7,13 @@ public static class MetadataRecords
 {
     private const uint FrameVersion = 1;
 
+    internal delegate IMessage? TypeReader(int type, ref WireReader reader, short version);
+
     /// <summary>Reads the value of one record. Its bytes are slices of <paramref name="frame"/>.</summary>
     /// <exception cref="WireFormatException">The bytes are not a record of a known type and version.</exception>
-    public static IMessage Read(ReadOnlyMemory<byte> frame)
+    public static IMessage Read(ReadOnlyMemory<byte> frame) => Read(frame, MetadataRecordTypes.Read);
+
+    internal static IMessage Read(ReadOnlyMemory<byte> frame, TypeReader read)
     {
         var reader = new WireReader(frame);
         uint frameVersion = reader.ReadUnsignedVarint();
@@ -25,7 +29,7 @@ public static class MetadataRecords
             throw new WireFormatException($"metadata record with type {type}, version {version}");
         }
 
-        IMessage record = MetadataRecordTypes.Read((int)type, ref reader, (short)version)
+        IMessage record = read((int)type, ref reader, (short)version)
             ?? throw new WireFormatException($"metadata record of unknown type {type}");
         return reader.Remaining == 0 ? record : throw new WireFormatException($"{reader.Remaining} bytes after metadata record {type}");
     }
@@ -41,10 +45,12 @@ public static class MetadataRecords
 
     /// <summary>Appends the value of one record.</summary>
     /// <exception cref="ArgumentException">The message is not a metadata record.</exception>
-    public static void Write(WireBuffer buffer, IMessage record, short version)
+    public static void Write(WireBuffer buffer, IMessage record, short version) => Write(buffer, record, RequireType(record), version);
+
+    internal static void Write(WireBuffer buffer, IMessage record, short type, short version)
     {
         buffer.WriteUnsignedVarint(FrameVersion);
-        buffer.WriteUnsignedVarint((uint)RequireType(record));
+        buffer.WriteUnsignedVarint((uint)type);
         buffer.WriteUnsignedVarint((uint)version);
         record.Write(buffer, version);
     }
