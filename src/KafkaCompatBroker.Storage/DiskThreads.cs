@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Storage;
 /// They start when work finds none idle and end when they have been idle for a while, so a disk that hangs costs no thread of anything
 /// else. The queue has no bound: each piece of work belongs to a log or to a request, and those are bounded. Work must not throw.
 /// </summary>
-internal sealed class DiskThreads(string name) : IDisposable
+public sealed class DiskThreads(string name) : IDisposable
 {
     // A device takes about this many commands at once, and a journal commits the syncs that wait together.
     private const int ThreadsMax = 64;

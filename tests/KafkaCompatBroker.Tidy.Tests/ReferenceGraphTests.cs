@@ -14,6 +14,8 @@ public sealed class ReferenceGraphTests
         ["Storage"] = ["Protocol", "Raft"],
         ["Coordination"] = ["Protocol"],
         ["Configuration"] = ["Coordination", "Network", "Raft", "Storage"],
+        ["ObjectStorage"] = ["Configuration"],
+        ["S3"] = ["ObjectStorage"],
         ["Security"] = ["Configuration", "Coordination"],
         ["Client"] = ["Protocol", "Coordination", "Network", "Security"],
         ["Http"] = ["Network"],
@@ -21,9 +23,9 @@ public sealed class ReferenceGraphTests
         ["Broker"] = ["Protocol", "Network", "Storage", "Raft", "Coordination", "Configuration", "Security", "Client", "Quorum"],
         ["Metrics"] = ["Broker", "Http"],
         ["WebConsole"] = ["Client", "Http"],
-        ["Tools"] = ["Client", "Storage"],
+        ["Tools"] = ["Client", "ObjectStorage", "Storage"],
         ["Node"] = ["Broker", "Metrics", "WebConsole", "Tools"],
-        ["Host"] = ["Node", "Tools"],
+        ["Host"] = ["Node", "S3", "Tools"],
         ["KafkaCompatBroker"] = ["Node"],
     };
 
@@ -80,7 +82,7 @@ public sealed class ReferenceGraphTests
     [Fact]
     public void The_package_names_every_package_that_its_assemblies_need()
     {
-        IEnumerable<string> inside = Allowed.Keys.Except(["Protocol.Generator", "Host", "KafkaCompatBroker"]);
+        IEnumerable<string> inside = Allowed.Keys.Except(["Protocol.Generator", "Host", "S3", "KafkaCompatBroker"]);
 
         Assert.Empty(
             inside.SelectMany(project => Items(project, "PackageReference")).Except(Items("KafkaCompatBroker", "PackageReference")));

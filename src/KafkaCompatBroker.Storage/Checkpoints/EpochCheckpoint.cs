@@ -30,7 +30,7 @@ public static class EpochCheckpoint
         store.Replace(Path.Combine(directory, FileName), Encoding.UTF8.GetBytes(text.ToString()), durable);
     }
 
-    internal static List<EpochStart> Parse(byte[] content)
+    public static List<EpochStart> Parse(byte[] content)
     {
         string[] lines = Encoding.UTF8.GetString(content).Split('\n');
         if (lines.Length < 2 || lines[0] != Version

@@ -1,0 +1,115 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.ObjectStorage.Segments;
+
+/// <summary>
+/// The layout of Aiven's plugin, without its compression and encryption: a segment is its log, its joined indexes and a manifest, in
+/// TOPIC-TOPICID/PARTITION behind the prefix.
+/// </summary>
+/// <param name="chunkBytes">Only stored in manifests, for the plugin. Plain chunks equal the file, so any range can be read.</param>
+public sealed class AivenLayout(IObjectStore store, string prefix, int chunkBytes) : IRemoteSegmentStore
+{
+    private const string IndexesSuffix = ".indexes";
+    private const string ManifestSuffix = ".rsm-manifest";
+    private const int ManifestBytesMax = 4 * 1024 * 1024;
+    private const int CachedManifestsMax = 1024;
+
+    // The manifest is written last and deleted first, so it exists only while the segment is complete.
+    private static readonly string[] Suffixes = [ManifestSuffix, IndexesSuffix, SegmentObjects.LogSuffix];
+
+    private readonly ConcurrentDictionary<Uuid, AivenManifest> _manifests = new();
+
+    public string Location => store.Location;
+
+    public async Task CopyAsync(RemoteLogSegmentMetadataRecord segment, SegmentContents contents, CancellationToken cancellation)
+    {
+        var key = RemoteSegmentKey.Of(segment);
+        await store.PutAsync(KeyOf(key, SegmentObjects.LogSuffix), contents.Log, cancellation).ConfigureAwait(false);
+        await store.PutAsync(KeyOf(key, IndexesSuffix), JoinIndexes(contents), cancellation).ConfigureAwait(false);
+        MemoryContent manifest = new(AivenManifest.Write(segment, contents, chunkBytes));
+        await store.PutAsync(KeyOf(key, ManifestSuffix), manifest, cancellation).ConfigureAwait(false);
+    }
+
+    public async Task ReadAsync(RemoteSegmentKey segment, int position, Memory<byte> destination, CancellationToken cancellation)
+    {
+        // Only the manifest says that the log is neither compressed nor encrypted.
+        await ManifestAsync(segment, cancellation).ConfigureAwait(false);
+        await store.ReadExactlyAsync(KeyOf(segment, SegmentObjects.LogSuffix), position, destination, cancellation).ConfigureAwait(false);
+    }
+
+    public async Task<byte[]> ReadIndexAsync(RemoteSegmentKey segment, SegmentIndexKind kind, CancellationToken cancellation)
+    {
+        AivenManifest manifest = await ManifestAsync(segment, cancellation).ConfigureAwait(false);
+        if (manifest.Indexes[(int)kind] is not var (position, size))
+        {
+            throw new ObjectStoreException(ObjectStoreError.NotFound, $"The {segment} has no transaction index.");
+        }
+
+        byte[] index = new byte[size];
+        await store.ReadExactlyAsync(KeyOf(segment, IndexesSuffix), position, index, cancellation).ConfigureAwait(false);
+        return index;
+    }
+
+    public async Task DeleteAsync(RemoteSegmentKey segment, CancellationToken cancellation)
+    {
+        _manifests.TryRemove(segment.SegmentId, out _);
+        foreach (string suffix in Suffixes)
+        {
+            await store.DeleteUnfinishedAsync(KeyOf(segment, suffix), cancellation).ConfigureAwait(false);
+            await store.DeleteAsync(KeyOf(segment, suffix), cancellation).ConfigureAwait(false);
+        }
+    }
+
+    public IAsyncEnumerable<StoredSegment> ListAsync(CancellationToken cancellation) =>
+        SegmentObjects.ListAsync(store, prefix, ParseDirectory, Suffixes, cancellation);
+
+    public async Task<RemoteLogSegmentMetadataRecord> DescribeAsync(StoredSegment segment, CancellationToken cancellation)
+    {
+        AivenManifest manifest = await ReadManifestAsync(segment.Key, cancellation).ConfigureAwait(false);
+        RemoteLogSegmentMetadataRecord record =
+            manifest.Segment ?? await SegmentInspection.DescribeAsync(this, segment, cancellation).ConfigureAwait(false);
+        return segment.LogBytes >= record.SegmentSizeInBytes
+            ? record : throw ObjectStoreException.TooShort(KeyOf(segment.Key, SegmentObjects.LogSuffix), segment.LogBytes);
+    }
+
+    public void Dispose() => store.Dispose();
+
+    private static MemoryContent JoinIndexes(SegmentContents contents)
+    {
+        byte[] joined = new byte[contents.Indexes().Sum(static index => index.Bytes.Length)];
+        Memory<byte> rest = joined;
+        foreach ((_, ReadOnlyMemory<byte> bytes) in contents.Indexes())
+        {
+            bytes.CopyTo(rest);
+            rest = rest[bytes.Length..];
+        }
+
+        return new MemoryContent(joined);
+    }
+
+    private static (string Topic, Uuid TopicId, int Partition)? ParseDirectory(string directory) =>
+        directory.Split('/') is [var name, var index] && SegmentObjects.SplitId(name) is var (topic, topicId)
+        && SegmentObjects.ParsePartition(index) is { } partition
+            ? (topic, topicId, partition) : null;
+
+    private string KeyOf(RemoteSegmentKey segment, string suffix) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{prefix}{segment.Topic}-{segment.TopicId}/{segment.Partition}/{SegmentObjects.StemOf(segment)}{suffix}");
+
+    private async ValueTask<AivenManifest> ManifestAsync(RemoteSegmentKey segment, CancellationToken cancellation)
+    {
+        if (_manifests.TryGetValue(segment.SegmentId, out AivenManifest? cached)) return cached;
+        AivenManifest manifest = await ReadManifestAsync(segment, cancellation).ConfigureAwait(false);
+
+        // Readers move forward through segments, so starting over costs each of them one request.
+        if (_manifests.Count >= CachedManifestsMax) _manifests.Clear();
+        return _manifests[segment.SegmentId] = manifest with { Segment = null };
+    }
+
+    private async Task<AivenManifest> ReadManifestAsync(RemoteSegmentKey segment, CancellationToken cancellation) => AivenManifest.Read(
+        segment, await store.ReadAllAsync(KeyOf(segment, ManifestSuffix), ManifestBytesMax, cancellation).ConfigureAwait(false));
+}

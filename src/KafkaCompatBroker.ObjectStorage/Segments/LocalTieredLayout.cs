@@ -1,0 +1,65 @@
+using System.Globalization;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.ObjectStorage.Segments;
+
+/// <summary>
+/// The layout of Apache Kafka's LocalTieredStorage: every local file of a segment is one object in
+/// kafka-tiered-storage/TOPIC-PARTITION-TOPICID.
+/// </summary>
+public sealed class LocalTieredLayout(IObjectStore store) : IRemoteSegmentStore
+{
+    private const string Prefix = DirectoryStore.KafkasDirectory + "/";
+
+    // In the order of SegmentIndexKind. Only the last may be missing.
+    private static readonly string[] IndexSuffixes = [".index", ".timeindex", ".snapshot", ".leader_epoch_checkpoint", ".txnindex"];
+
+    public string Location => store.Location;
+
+    public async Task CopyAsync(RemoteLogSegmentMetadataRecord segment, SegmentContents contents, CancellationToken cancellation)
+    {
+        var key = RemoteSegmentKey.Of(segment);
+
+        // The log comes last: a segment then looks complete only if its transaction index is there too.
+        foreach ((SegmentIndexKind kind, ReadOnlyMemory<byte> bytes) in contents.Indexes())
+        {
+            await store.PutAsync(KeyOf(key, IndexSuffixes[(int)kind]), new MemoryContent(bytes), cancellation).ConfigureAwait(false);
+        }
+
+        await store.PutAsync(KeyOf(key, SegmentObjects.LogSuffix), contents.Log, cancellation).ConfigureAwait(false);
+    }
+
+    public Task ReadAsync(RemoteSegmentKey segment, int position, Memory<byte> destination, CancellationToken cancellation) =>
+        store.ReadExactlyAsync(KeyOf(segment, SegmentObjects.LogSuffix), position, destination, cancellation);
+
+    public Task<byte[]> ReadIndexAsync(RemoteSegmentKey segment, SegmentIndexKind kind, CancellationToken cancellation) =>
+        store.ReadAllAsync(KeyOf(segment, IndexSuffixes[(int)kind]), SegmentObjects.IndexBytesMax, cancellation);
+
+    public async Task DeleteAsync(RemoteSegmentKey segment, CancellationToken cancellation)
+    {
+        foreach (string suffix in IndexSuffixes.Prepend(SegmentObjects.LogSuffix))
+        {
+            await store.DeleteUnfinishedAsync(KeyOf(segment, suffix), cancellation).ConfigureAwait(false);
+            await store.DeleteAsync(KeyOf(segment, suffix), cancellation).ConfigureAwait(false);
+        }
+    }
+
+    public IAsyncEnumerable<StoredSegment> ListAsync(CancellationToken cancellation) =>
+        SegmentObjects.ListAsync(store, Prefix, ParseDirectory, [SegmentObjects.LogSuffix, .. IndexSuffixes[..^1]], cancellation);
+
+    public Task<RemoteLogSegmentMetadataRecord> DescribeAsync(StoredSegment segment, CancellationToken cancellation) =>
+        SegmentInspection.DescribeAsync(this, segment, cancellation);
+
+    public void Dispose() => store.Dispose();
+
+    private static string KeyOf(RemoteSegmentKey segment, string suffix) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{Prefix}{segment.Topic}-{segment.Partition}-{segment.TopicId}/{SegmentObjects.StemOf(segment)}{suffix}");
+
+    private static (string Topic, Uuid TopicId, int Partition)? ParseDirectory(string directory) =>
+        SegmentObjects.SplitId(directory) is var (name, topicId) && name.LastIndexOf('-') is > 0 and var dash
+        && SegmentObjects.ParsePartition(name[(dash + 1)..]) is { } partition
+            ? (name[..dash], topicId, partition) : null;
+}

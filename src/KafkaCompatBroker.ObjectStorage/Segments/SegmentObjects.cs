@@ -1,0 +1,78 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.ObjectStorage.Segments;
+
+/// <summary>What both layouts share: the objects of a segment are named OFFSET-SEGMENTID.SUFFIX, in one directory.</summary>
+internal static class SegmentObjects
+{
+    public const string LogSuffix = ".log";
+
+    /// <summary>Bounds the memory that a wrong object can take. Indexes have at most 10 MiB by default; snapshots have no limit.</summary>
+    public const int IndexBytesMax = 256 * 1024 * 1024;
+
+    private const int OffsetDigits = 20;
+    private const int IdLength = 22;
+    private const int StemLength = OffsetDigits + 1 + IdLength;
+
+    /// <summary>Reads the partition from the directory of an object; null if the layout has no such directory.</summary>
+    public delegate (string Topic, Uuid TopicId, int Partition)? DirectoryParser(string directory);
+
+    public static string StemOf(RemoteSegmentKey segment) =>
+        string.Create(CultureInfo.InvariantCulture, $"{segment.StartOffset:D20}-{segment.SegmentId}");
+
+    /// <summary>Splits TEXT-ID. The id may contain dashes itself, but has a fixed length.</summary>
+    public static (string Text, Uuid Id)? SplitId(string name) =>
+        name.Length > IdLength + 1 && name[^(IdLength + 1)] == '-' && Uuid.TryParse(name[^IdLength..], out Uuid id)
+            ? (name[..^(IdLength + 1)], id) : null;
+
+    public static int? ParsePartition(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int partition) ? partition : null;
+
+    public static async Task ReadExactlyAsync(
+        this IObjectStore store, string key, long position, Memory<byte> destination, CancellationToken cancellation)
+    {
+        if (destination.IsEmpty) return;
+        int count = await store.ReadAsync(key, position, destination, cancellation).ConfigureAwait(false);
+        if (count < destination.Length) throw ObjectStoreException.TooShort(key, position + count);
+    }
+
+    /// <summary>Joins the adjacent objects of each segment.</summary>
+    /// <param name="required">The suffixes that a complete segment has.</param>
+    public static async IAsyncEnumerable<StoredSegment> ListAsync(
+        IObjectStore store, string prefix, DirectoryParser parse, string[] required,
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        StoredSegment? current = null;
+        int requiredFound = 0;
+        await foreach (StoredObject stored in store.ListAsync(prefix, cancellation).ConfigureAwait(false))
+        {
+            if (Parse(stored.Key[prefix.Length..], parse) is not var (key, suffix)) continue;
+            if (current is not { } segment || segment.Key != key)
+            {
+                if (current is { } finished) yield return finished;
+                (segment, requiredFound) = (new StoredSegment { Key = key }, 0);
+            }
+
+            if (required.Contains(suffix)) requiredFound++;
+            current = new StoredSegment(
+                key, segment.SizeBytes + stored.SizeBytes, suffix == LogSuffix ? stored.SizeBytes : segment.LogBytes,
+                Math.Max(segment.ModifiedMs, stored.ModifiedMs), requiredFound == required.Length);
+        }
+
+        if (current is { } last) yield return last;
+    }
+
+    private static (RemoteSegmentKey Key, string Suffix)? Parse(string path, DirectoryParser parse)
+    {
+        int slash = path.LastIndexOf('/');
+        string name = path[(slash + 1)..];
+        return slash > 0 && name.Length > StemLength && name[StemLength] == '.'
+            && SplitId(name[..StemLength]) is var (digits, segmentId)
+            && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long startOffset)
+            && parse(path[..slash]) is var (topic, topicId, partition) && TopicName.IsValid(topic)
+                ? (new RemoteSegmentKey(topic, topicId, partition, startOffset, segmentId), name[StemLength..]) : null;
+    }
+}

@@ -1,0 +1,119 @@
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
+
+namespace KafkaCompatBroker.ObjectStorage.Settings;
+
+/// <summary>The built-in store that remote.log.storage.manager.class.name selects, with its properties.</summary>
+public sealed class RemoteStoreSettings
+{
+    private const string ClassProperty = "remote.log.storage.manager.class.name";
+    private const string MetadataClassProperty = "remote.log.metadata.manager.class.name";
+    private const string KafkasClass = "org.apache.kafka.server.log.remote.storage.LocalTieredStorage";
+    private const string AivenPackage = "io.aiven.kafka.tieredstorage.";
+    private const string AivensClass = AivenPackage + "RemoteStorageManager";
+    private const string Choices = $"directory, s3, {AivensClass} or {KafkasClass}";
+    private const string Backend = "storage.backend.class";
+    private const string S3Backend = AivenPackage + "storage.s3.S3Storage";
+    private const string DirectoryBackend = AivenPackage + "storage.filesystem.FileSystemStorage";
+    private const int ChunkBytesDefault = 4 * 1024 * 1024;
+
+    private readonly string _directory = "";
+    private readonly S3Settings? _bucket;
+    private readonly bool _hasKafkasLayout;
+    private readonly int _chunkBytes;
+
+    private RemoteStoreSettings(string? className, StoreProperties properties)
+    {
+        _hasKafkasLayout = className == KafkasClass;
+        if (_hasKafkasLayout)
+        {
+            properties.Refuse("delete.on.close", true, "remote segments are never deleted because a node stops");
+            properties.Refuse("delete.enable", false, "remote segments are always deleted when they expire");
+            _directory = properties.Required("dir", "the directory for remote segments");
+        }
+        else
+        {
+            if (IsS3(className, properties)) _bucket = S3Settings.Read(properties);
+            else _directory = properties.Required("storage.root", "the directory for remote segments");
+            RefuseOtherFormats(properties);
+            KeyPrefix = properties.Text("key.prefix") ?? "";
+            _chunkBytes = properties.Number("chunk.size", least: 1, int.MaxValue / 2) ?? ChunkBytesDefault;
+        }
+
+        IgnoredProperties = properties.Unread;
+    }
+
+    /// <summary>What the key of every object begins with.</summary>
+    public string KeyPrefix { get; } = "";
+
+    /// <summary>The properties of the store that are set and have no effect.</summary>
+    public IReadOnlyList<string> IgnoredProperties { get; }
+
+    /// <summary>Reads the settings from a node's static properties.</summary>
+    /// <exception cref="BrokerConfigException">A property is missing or cannot be obeyed. The message holds no secret.</exception>
+    public static RemoteStoreSettings Read(ConfigResolver resolver)
+    {
+        ConfigValues values = resolver.BrokerValues(DynamicBrokerConfigs.None);
+        string? builtIn = ConfigDefinitions.Broker.Find(MetadataClassProperty)!.Default;
+        if (values.Text(MetadataClassProperty) is var metadataClass && metadataClass != builtIn)
+        {
+            throw new BrokerConfigException(
+                $"{MetadataClassProperty}={metadataClass}: this Java class is not built in, and its metadata cannot be read. Only Kafka's "
+                + "default is, which uses the topic __remote_log_metadata.");
+        }
+
+        string prefix = values.Text("remote.log.storage.manager.impl.prefix")!;
+        return new RemoteStoreSettings(values.Text(ClassProperty), new StoreProperties(resolver.StaticConfigs, prefix));
+    }
+
+    /// <summary>Opens the store, without reading or writing.</summary>
+    /// <param name="openBucket">Null in a process that does not link the AWS SDK.</param>
+    /// <exception cref="BrokerConfigException">The store is a bucket, and the process cannot open one.</exception>
+    public IRemoteSegmentStore Open(Func<S3Settings, IObjectStore>? openBucket) => _hasKafkasLayout
+        ? new LocalTieredLayout(OpenObjects(openBucket)) : new AivenLayout(OpenObjects(openBucket), KeyPrefix, _chunkBytes);
+
+    /// <inheritdoc cref="Open"/>
+    public IObjectStore OpenObjects(Func<S3Settings, IObjectStore>? openBucket) =>
+        _bucket is null ? new DirectoryStore(_directory, createsRoot: _hasKafkasLayout)
+        : openBucket?.Invoke(_bucket) ?? throw new BrokerConfigException(
+            $"{ClassProperty}: an embedded broker has no S3 client. Use directory, or run the executable kafka-broker.");
+
+    private static bool IsS3(string? className, StoreProperties properties)
+    {
+        string backend = className switch
+        {
+            "s3" => S3Backend,
+            "directory" => DirectoryBackend,
+            AivensClass => properties.Required(Backend, $"the store, {S3Backend} or {DirectoryBackend}"),
+            null => throw new BrokerConfigException($"{ClassProperty} is missing: tiered storage needs {Choices}."),
+            _ => throw new BrokerConfigException(
+                $"{ClassProperty}={className}: this Java class is not built in, and its objects cannot be read. Use {Choices}."),
+        };
+        if (properties.Text(Backend) is { } named && named != backend)
+        {
+            throw properties.Invalid(Backend, $"it contradicts {ClassProperty}={className}");
+        }
+
+        return backend is S3Backend or DirectoryBackend
+            ? backend == S3Backend
+            : throw properties.Invalid(Backend, $"this Java class is not built in. Use {S3Backend} or {DirectoryBackend}");
+    }
+
+    private static void RefuseOtherFormats(StoreProperties properties)
+    {
+        properties.Refuse("compression.enabled", true, "compressed objects are not supported; use the topic's compression.type");
+        properties.Refuse("encryption.enabled", true, "encrypted objects are not supported; let the store encrypt them");
+        properties.Refuse("key.prefix.mask", true, "error messages show the keys of objects with their prefix");
+        if (properties.Text("segment.format") is { } format && !format.Equals("kafka", StringComparison.OrdinalIgnoreCase))
+        {
+            throw properties.Invalid("segment.format", "only kafka is supported");
+        }
+
+        if (properties.Text("upload.rate.limit.bytes.per.second") is not null)
+        {
+            throw properties.Invalid("upload.rate.limit.bytes.per.second", "use remote.log.manager.copy.max.bytes.per.second");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+using KafkaCompatBroker.Configuration;
+
+namespace KafkaCompatBroker.ObjectStorage.Settings;
+
+/// <summary>Where the credentials come from when the properties have neither keys nor a file.</summary>
+public enum S3CredentialSource
+{
+    /// <summary>The first that the AWS SDK finds.</summary>
+    DefaultChain,
+    Environment,
+    WebIdentity,
+    Container,
+    InstanceRole,
+}
+
+/// <summary>The settings of an S3 bucket, under the names of Aiven's plugin. Not a record, which would print its secrets.</summary>
+public sealed class S3Settings
+{
+    public const string AccessKeyName = "aws.access.key.id";
+    public const string SecretKeyName = "aws.secret.access.key";
+    public const string SessionTokenName = "aws.session.token";
+
+    private const int PartBytesLeast = 5 * 1024 * 1024;
+    private const int PartBytesDefault = 64 * 1024 * 1024;
+    private const string ProviderPackage = "software.amazon.awssdk.auth.credentials.";
+
+    public required string Bucket { get; init; }
+
+    /// <summary>Null leaves it to the environment.</summary>
+    public string? Region { get; init; }
+
+    /// <summary>Null for AWS.</summary>
+    public Uri? Endpoint { get; init; }
+
+    public bool UsesPathStyle { get; init; }
+
+    /// <summary>Null for the bucket's default.</summary>
+    public string? StorageClass { get; init; }
+
+    /// <summary>Larger objects are uploaded in parts of this size.</summary>
+    public int PartBytes { get; init; } = PartBytesDefault;
+
+    /// <summary>For a request with its retries.</summary>
+    public TimeSpan? CallTimeout { get; init; }
+
+    public TimeSpan? AttemptTimeout { get; init; }
+
+    /// <summary>Whether the SDK adds and validates S3's optional checksums, which some other stores refuse.</summary>
+    public bool UsesChecksums { get; init; }
+
+    public string? AccessKeyId { get; init; }
+
+    public string? SecretAccessKey { get; init; }
+
+    public string? SessionToken { get; init; }
+
+    /// <summary>A properties file with the keys. It may change while the node runs.</summary>
+    public string? CredentialsFile { get; init; }
+
+    public S3CredentialSource CredentialSource { get; init; }
+
+    internal static S3Settings Read(StoreProperties properties)
+    {
+        properties.Refuse(
+            "storage.aws.certificate.check.enabled", false, "certificates are always checked; set SSL_CERT_FILE for your own CA");
+        Uri? endpoint = ReadEndpoint(properties);
+        S3Settings settings = new()
+        {
+            Bucket = properties.Required("storage.s3.bucket.name", "the bucket for remote segments"),
+            Region = properties.Text("storage.s3.region"),
+            Endpoint = endpoint,
+            UsesPathStyle = properties.Boolean("storage.s3.path.style.access.enabled") ?? false,
+            StorageClass = ReadStorageClass(properties),
+            PartBytes = properties.Number("storage.s3.multipart.upload.part.size", PartBytesLeast) ?? PartBytesDefault,
+            CallTimeout = Duration(properties.Number("storage.s3.api.call.timeout", least: 1)),
+            AttemptTimeout = Duration(properties.Number("storage.s3.api.call.attempt.timeout", least: 1)),
+            UsesChecksums = properties.Boolean("storage.aws.checksum.check.enabled") ?? false,
+            AccessKeyId = properties.Text("storage." + AccessKeyName),
+            SecretAccessKey = properties.Text("storage." + SecretKeyName),
+            SessionToken = properties.Text("storage." + SessionTokenName),
+            CredentialsFile = properties.Text("storage.aws.credentials.file"),
+            CredentialSource = ReadCredentialSource(properties),
+        };
+        settings.CheckCredentials(properties.FullName("storage."));
+        return settings;
+    }
+
+    private static TimeSpan? Duration(int? milliseconds) => milliseconds is { } given ? TimeSpan.FromMilliseconds(given) : null;
+
+    // The message does not show the value, because a URL can hold a password.
+    private static Uri? ReadEndpoint(StoreProperties properties)
+    {
+        const string Name = "storage.s3.endpoint.url";
+        return properties.Text(Name) is not { } text ? null
+            : Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url is { Scheme: "http" or "https", UserInfo: "", Query: "" } ? url
+            : throw new BrokerConfigException($"{properties.FullName(Name)}: expected an http or https URL without a user or a query.");
+    }
+
+    private static string? ReadStorageClass(StoreProperties properties)
+    {
+        const string Name = "storage.s3.storage.class";
+        string? name = properties.Text(Name)?.ToUpperInvariant();
+        return name is "GLACIER" or "DEEP_ARCHIVE"
+            ? throw properties.Invalid(Name, "consumers could not read such objects without a restore; use GLACIER_IR") : name;
+    }
+
+    private static S3CredentialSource ReadCredentialSource(StoreProperties properties)
+    {
+        const string Name = "storage.aws.credentials.provider.class";
+        return properties.Text(Name) switch
+        {
+            null or ProviderPackage + "DefaultCredentialsProvider" => S3CredentialSource.DefaultChain,
+            ProviderPackage + "EnvironmentVariableCredentialsProvider" => S3CredentialSource.Environment,
+            ProviderPackage + "WebIdentityTokenFileCredentialsProvider" => S3CredentialSource.WebIdentity,
+            ProviderPackage + "ContainerCredentialsProvider" => S3CredentialSource.Container,
+            ProviderPackage + "InstanceProfileCredentialsProvider" => S3CredentialSource.InstanceRole,
+            _ => throw properties.Invalid(
+                Name, "this Java class is not built in; remove the property to use the environment, a web identity or a role"),
+        };
+    }
+
+    private void CheckCredentials(string prefix)
+    {
+        if ((AccessKeyId is null) != (SecretAccessKey is null) || (SessionToken is not null && AccessKeyId is null))
+        {
+            throw new BrokerConfigException($"{prefix}{AccessKeyName} and {prefix}{SecretKeyName} must be set together.");
+        }
+
+        bool[] sources = [AccessKeyId is not null, CredentialsFile is not null, CredentialSource != S3CredentialSource.DefaultChain];
+        if (sources.Count(static isSet => isSet) > 1)
+        {
+            throw new BrokerConfigException(
+                $"Only one of {prefix}{AccessKeyName}, {prefix}aws.credentials.file and "
+                + $"{prefix}aws.credentials.provider.class may be set.");
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using System.Runtime.ExceptionServices;
+using KafkaCompatBroker.ObjectStorage.Objects;
+
+namespace KafkaCompatBroker.S3;
+
+/// <summary>A range of an object's content as the body of a request. The SDK seeks back to retry.</summary>
+internal sealed class ContentStream(IObjectContent content, long start, long length, S3Call call) : Stream
+{
+    /// <summary>What the content threw. The SDK wraps it as if the store had failed.</summary>
+    public ExceptionDispatchInfo? Failure { get; private set; }
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => true;
+
+    public override bool CanWrite => false;
+
+    public override long Length => length;
+
+    public override long Position { get; set; }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        int count = (int)Math.Clamp(length - Position, 0, Math.Min(buffer.Length, IObjectContent.PieceBytes));
+        if (count == 0) return 0;
+        Failure?.Throw();
+        call.PauseTimeout();
+        try
+        {
+            await content.ReadAsync(start + Position, buffer[..count], call.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (!call.Token.IsCancellationRequested)
+        {
+            Failure = ExceptionDispatchInfo.Capture(failure);
+            throw;
+        }
+        finally
+        {
+            call.ExpectProgress();
+        }
+
+        Position += count;
+        return count;
+    }
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    // The SDK computes some checksums with blocking reads, on a thread of the pool.
+    public override int Read(byte[] buffer, int offset, int count) => ReadAsync(buffer, offset, count, call.Token).GetAwaiter().GetResult();
+
+    public override long Seek(long offset, SeekOrigin origin) =>
+        Position = offset + origin switch { SeekOrigin.Begin => 0, SeekOrigin.Current => Position, _ => length };
+
+    public override void Flush()
+    {
+    }
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+}

@@ -1,0 +1,99 @@
+using System.Net;
+using Amazon;
+using Amazon.Runtime;
+using Amazon.S3;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Settings;
+
+namespace KafkaCompatBroker.S3;
+
+/// <summary>Owns the SDK's client, gives each request its timeouts, and turns failures into messages without secrets.</summary>
+internal sealed class S3Calls(S3Settings settings) : IDisposable
+{
+    private const int Retries = 2;
+
+    // Other stores ignore the region, but a signature needs one.
+    private const string RegionOfOtherStores = "us-east-1";
+
+    private readonly Lock _creation = new();
+    private readonly PoolHttpClients _http = new(settings.AttemptTimeout);
+    private volatile AmazonS3Client? _client;
+
+    public string Location { get; } = $"s3://{settings.Bucket}" + (settings.Endpoint is { } url ? $" at {url.Authority}" : "");
+
+    public async Task<T> RunAsync<T>(string operation, Func<S3Call, Task<T>> request, CancellationToken cancellation)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        if (settings.CallTimeout is { } limit) timeout.CancelAfter(limit);
+        using var stall = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token);
+        stall.CancelAfter(S3Call.StallTimeout);
+        try
+        {
+            // The SDK looks for credentials with blocking calls that cannot be cancelled.
+            return await Task.Run(() => request(new S3Call(Client(), stall)), stall.Token).WaitAsync(stall.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is not (ObjectStoreException or OutOfMemoryException))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            (ObjectStoreError error, string reason) = Classify(failure);
+            throw new ObjectStoreException(error, $"Cannot {operation} in {Location}: {reason.ReplaceLineEndings(" ").TrimEnd('.', ' ')}.");
+        }
+    }
+
+    public void Dispose()
+    {
+        _client?.Dispose();
+        _http.Dispose();
+    }
+
+    // The text of a store's error may repeat parts of the request, such as the key's id or a token, so only its code is shown.
+    private static (ObjectStoreError Error, string Reason) Classify(Exception failure) => failure switch
+    {
+        AmazonServiceException { ErrorCode: "NoSuchKey" or "NoSuchUpload" } => (ObjectStoreError.NotFound, "it does not exist"),
+        AmazonServiceException { StatusCode: not 0 } response => (
+            IsRetriable(response) ? ObjectStoreError.Retriable : ObjectStoreError.Refused,
+            $"{(response is AmazonS3Exception ? "the store" : "the credential service")} responded with HTTP {(int)response.StatusCode} "
+                + response.ErrorCode),
+        OperationCanceledException or TimeoutException => (ObjectStoreError.Retriable, "the request timed out"),
+        AmazonClientException { InnerException: AmazonServiceException inner } => Classify(inner),
+        AmazonClientException or AmazonServiceException { InnerException: null } => (ObjectStoreError.Refused, failure.Message),
+        _ => (ObjectStoreError.Retriable, failure.GetBaseException().Message),
+    };
+
+    private static bool IsRetriable(AmazonServiceException response) =>
+        response.StatusCode is >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout
+            or < HttpStatusCode.Ambiguous
+        || response.ErrorCode is "RequestTimeout" or "OperationAborted";
+
+    // Made at the first request, and again after a failure: a node starts even while its credentials cannot be found.
+    private AmazonS3Client Client()
+    {
+        if (_client is { } client) return client;
+        lock (_creation) return _client ??= Create();
+    }
+
+    private AmazonS3Client Create()
+    {
+        AmazonS3Config config = new()
+        {
+            ForcePathStyle = settings.UsesPathStyle,
+            MaxErrorRetry = Retries,
+            HttpClientFactory = _http,
+            RequestChecksumCalculation =
+                settings.UsesChecksums ? RequestChecksumCalculation.WHEN_SUPPORTED : RequestChecksumCalculation.WHEN_REQUIRED,
+            ResponseChecksumValidation =
+                settings.UsesChecksums ? ResponseChecksumValidation.WHEN_SUPPORTED : ResponseChecksumValidation.WHEN_REQUIRED,
+        };
+        if (settings.Endpoint is { } endpoint)
+        {
+            config.ServiceURL = endpoint.AbsoluteUri;
+            config.AuthenticationRegion = settings.Region ?? RegionOfOtherStores;
+        }
+        else if (settings.Region is { } region)
+        {
+            config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
+        }
+
+        return S3Credentials.Of(settings) is { } credentials ? new AmazonS3Client(credentials, config) : new AmazonS3Client(config);
+    }
+}
