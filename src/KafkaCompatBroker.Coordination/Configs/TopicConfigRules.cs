@@ -22,9 +22,12 @@ public static class TopicConfigRules
                 + $"({values.Long("max.compaction.lag.ms")})");
         }
 
-        return values.Boolean("remote.storage.enable")
-            ? ConfigProblem.Config(
-                "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.")
-            : null;
+        return TieredTopicRules.Check(values, inherited.BrokerValues(dynamic)) is { } problem ? ConfigProblem.Config(problem) : null;
     }
+
+    /// <summary>Checks what depends on the former properties. The new ones must have passed <see cref="Check"/>.</summary>
+    public static ConfigProblem? CheckChange(
+        IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> after, ConfigResolver inherited) =>
+        TieredTopicRules.CheckSwitchOff(before, inherited.TopicValues(after, DynamicBrokerConfigs.None)) is { } problem
+            ? ConfigProblem.Config(problem) : null;
 }
