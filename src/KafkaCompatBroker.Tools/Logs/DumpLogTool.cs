@@ -34,9 +34,7 @@ internal static class DumpLogTool
             : given.Has("transaction-log-decoder") ? new CoordinatorDecoder(CoordinatorLog.Transaction)
             : given.Has("share-group-state-decoder") ? new CoordinatorDecoder(CoordinatorLog.Share)
             : given.Has("cluster-metadata-decoder") ? new MetadataDecoder()
-            : given.Has("remote-log-metadata-decoder")
-                ? throw new ToolFailure(
-                    JavaOnly.Class("org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde")) : null;
+            : given.Has("remote-log-metadata-decoder") ? new RemoteLogDecoder() : null;
         bool showsContents = special is not null || given.Has("print-data-log") || given.Has("key-decoder-class")
             || given.Has("value-decoder-class");
         SegmentDump segments =
