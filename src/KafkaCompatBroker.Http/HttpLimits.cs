@@ -17,6 +17,9 @@ public static class HttpLimits
     /// <summary>A Kafka record of the usual largest size fits, in Base64.</summary>
     public const int BodyBytesMax = 2 * 1024 * 1024;
 
+    /// <summary>The size lines and trailers of a chunked body together: enough for the largest body in chunks of 50 bytes.</summary>
+    public const int ChunkFramingBytesMax = 256 * 1024;
+
     /// <summary>Above this rate, over all connections, each request waits <see cref="OverloadDelay"/> before it is handled.</summary>
     public const int RequestsPerSecondMax = 2_000;
 

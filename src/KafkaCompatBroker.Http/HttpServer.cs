@@ -36,6 +36,7 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
         if (connection.OpenRequests > 0) return false;
         var parser = (RequestParser)connection.Framing!;
         (RequestHead? head, HttpResponse? refusal) = (parser.Head, parser.Refusal);
+        byte[] body = head is null ? [] : parser.CopyBody(frame.Span);
         parser.Reset();
         ResponseSlot slot = connection.OpenSlot();
         if (head is null)
@@ -46,7 +47,7 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
 
         HttpRequest request = new(head.Method, head.Target, head.Headers, ((IPEndPoint)connection.RemoteAddress).Address)
         {
-            Body = frame[^head.BodyBytes..].ToArray(),
+            Body = body,
             ClientCertificate = connection.PeerCertificate,
         };
         slot.ReleaseFrame();

@@ -18,7 +18,9 @@ internal sealed class RequestParser : IFraming
         [.. Enumerable.Range(0, ' ').Append(0x7F).Where(static code => code != '\t').Select(static code => (char)code)]);
 
     private int _searchedBytes;
+    private int _headBytes;
     private int _requestBytes;
+    private ChunkedBody? _chunks;
 
     /// <summary>Of the request that was measured; null when it is refused.</summary>
     public RequestHead? Head { get; private set; }
@@ -34,7 +36,19 @@ internal sealed class RequestParser : IFraming
 
     public int Measure(ReadOnlySpan<byte> buffered)
     {
-        if (_requestBytes > 0) return _requestBytes;
+        if (_headBytes == 0) MeasureHead(buffered);
+        if (_requestBytes == 0 && _chunks is not null) MeasureChunks(_chunks, buffered[_headBytes..]);
+        return _requestBytes;
+    }
+
+    /// <summary>The body of the measured request, given all its bytes.</summary>
+    public byte[] CopyBody(ReadOnlySpan<byte> request) => _chunks?.Decode(request[_headBytes..]) ?? request[_headBytes..].ToArray();
+
+    /// <summary>The measured request has been taken; the next bytes begin another.</summary>
+    public void Reset() => (_searchedBytes, _headBytes, _requestBytes, _chunks, Head, Refusal) = (0, 0, 0, null, null, null);
+
+    private void MeasureHead(ReadOnlySpan<byte> buffered)
+    {
         ReadOnlySpan<byte> allowed = buffered[..Math.Min(buffered.Length, HttpLimits.HeadBytesMax)];
         int from = Math.Max(0, _searchedBytes - HeadEnd.Length + 1);
         int found = allowed[from..].IndexOf(HeadEnd);
@@ -42,19 +56,29 @@ internal sealed class RequestParser : IFraming
         if (found >= 0)
         {
             Refusal = Parse(Encoding.Latin1.GetString(allowed[..(from + found)]));
-            _requestBytes = from + found + HeadEnd.Length + (Head?.BodyBytes ?? 0);
+            _headBytes = from + found + HeadEnd.Length;
+            if (_chunks is null) _requestBytes = _headBytes + (Head?.BodyBytes ?? 0);
         }
         else if (allowed.Length == HttpLimits.HeadBytesMax)
         {
             Refusal = Refuse(431, $"The request line and headers are longer than {HttpLimits.HeadBytesMax} bytes.");
-            _requestBytes = allowed.Length;
+            _requestBytes = _headBytes = allowed.Length;
         }
-
-        return _requestBytes;
     }
 
-    /// <summary>The measured request has been taken; the next bytes begin another.</summary>
-    public void Reset() => (_searchedBytes, _requestBytes, Head, Refusal) = (0, 0, null, null);
+    private void MeasureChunks(ChunkedBody chunks, ReadOnlySpan<byte> encoded)
+    {
+        ChunkStatus status = chunks.Advance(encoded);
+        if (status == ChunkStatus.Complete)
+        {
+            _requestBytes = _headBytes + chunks.EncodedBytes;
+        }
+        else if (status != ChunkStatus.Incomplete)
+        {
+            Refusal = status == ChunkStatus.TooLarge ? BodyTooLarge() : Refuse(400, "A chunk of the body is malformed.");
+            (Head, _requestBytes) = (null, _headBytes);
+        }
+    }
 
     private HttpResponse? Parse(string head)
     {
@@ -72,17 +96,25 @@ internal sealed class RequestParser : IFraming
         }
 
         if (ParseHeaders(lines.AsSpan(1)) is not { } headers) return Refuse(400, "A header is malformed or wrongly repeated.");
-        if (headers.ContainsKey("Transfer-Encoding")) return Refuse(400, "Transfer-Encoding is not supported: send Content-Length.");
+        bool isChunked = headers.TryGetValue("Transfer-Encoding", out string? encoding);
+        if (isChunked && (!"chunked".Equals(encoding, StringComparison.OrdinalIgnoreCase) || version != "HTTP/1.1"
+            || headers.ContainsKey("Content-Length")))
+        {
+            return Refuse(400, "The only Transfer-Encoding is chunked, with HTTP/1.1 and without Content-Length.");
+        }
+
         string length = headers.GetValueOrDefault("Content-Length", "0");
         if (length.Length == 0 || !length.All(char.IsAsciiDigit)) return Refuse(400, "Content-Length is not a number.");
         if (!int.TryParse(length, CultureInfo.InvariantCulture, out int bodyBytes) || bodyBytes > HttpLimits.BodyBytesMax)
         {
-            return Refuse(413, $"The body is longer than {HttpLimits.BodyBytesMax} bytes.");
+            return BodyTooLarge();
         }
 
-        if (bodyBytes > 0 && method is not ("POST" or "PUT" or "PATCH" or "DELETE")) return Refuse(400, "This method takes no body.");
+        bool takesBody = method is "POST" or "PUT" or "PATCH" or "DELETE";
+        if (!takesBody && (bodyBytes > 0 || isChunked)) return Refuse(400, "This method takes no body.");
         bool closes = headers.GetValueOrDefault("Connection", "").Contains("close", StringComparison.OrdinalIgnoreCase);
         Head = new(method, target, headers, bodyBytes, version == "HTTP/1.1" && !closes);
+        if (isChunked) _chunks = new();
         return null;
     }
 
@@ -104,6 +136,8 @@ internal sealed class RequestParser : IFraming
     }
 
     private static bool IsToken(string text) => text.Length > 0 && !text.AsSpan().ContainsAnyExcept(TokenCharacters);
+
+    private static HttpResponse BodyTooLarge() => Refuse(413, $"The body is longer than {HttpLimits.BodyBytesMax} bytes.");
 
     private static HttpResponse Refuse(int status, string reason) => HttpResponse.Of(status, reason + "\n");
 }

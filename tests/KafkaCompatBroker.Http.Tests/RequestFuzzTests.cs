@@ -11,6 +11,7 @@ public sealed class RequestFuzzTests
     [
         "GET /metrics?collect=broker&a=%20+b HTTP/1.1\r\nHost: localhost:9404\r\nAccept-Encoding: br, gzip;q=0.5\r\n\r\n",
         "PUT /subjects/a%2Fb/versions HTTP/1.1\r\nContent-Length: 7\r\nCookie: a=1\r\nCookie: b=2\r\n\r\n{\"a\":1}GET / HTTP/1.1\r\n\r\n",
+        "POST / HTTP/1.1\r\nTransfer-Encoding: Chunked\r\n\r\n3;a=b\r\n{\r\n\r\n0A\r\n\"a\":12345}\r\n0\r\nA: b\r\n\r\nGET / HTTP/1.1",
         "HEAD /files/a/b.js HTTP/1.0\r\nConnection: close\r\n\r\n",
     ];
 
@@ -30,9 +31,11 @@ public sealed class RequestFuzzTests
             for (int arrived = 1; arrived <= input.Length; arrived++) trickledLength = trickled.Measure(input.AsSpan(0, arrived));
             Assert.Equal((length, whole.Refusal?.Status), (trickledLength, trickled.Refusal?.Status));
             Assert.InRange(length, 0, HttpLimits.HeadBytesMax + HttpLimits.BodyBytesMax);
-            if (whole.Head is not { } head) return false;
+            if (length == 0 || whole.Head is not { } head) return false;
 
-            Assert.Equal(LengthForLenientProxy(Encoding.Latin1.GetString(input)), length);
+            (int proxyLength, string proxyBody) = ReadAsLenientProxy(Encoding.Latin1.GetString(input));
+            Assert.Equal(proxyLength, length);
+            if (length <= input.Length) Assert.Equal(proxyBody, Encoding.Latin1.GetString(trickled.CopyBody(input.AsSpan(0, length))));
             HttpRequest request = new(head.Method, head.Target, head.Headers, IPAddress.Loopback);
             Assert.InRange(request.Query.Count, 0, HttpLimits.QueryParametersMax);
             Assert.True(!request.AcceptsGzip || request.Header("Accept-Encoding") is not null);
@@ -42,17 +45,39 @@ public sealed class RequestFuzzTests
         quickSeeds: 20_000);
 
     // Takes a lone CR or LF as the end of a line, and ignores blanks around a header's name.
-    private static int LengthForLenientProxy(string text)
+    private static (int Length, string Body) ReadAsLenientProxy(string text)
     {
-        using StringReader lines = new(text);
-        int length = 2;
-        while (lines.ReadLine() is { Length: > 0 } line)
+        using StringReader reader = new(text);
+        (int length, int bodyLength, bool isChunked, string body) = (0, 0, false, "");
+        while (ReadLine() is { Length: > 0 } line)
         {
-            string[] header = line.Split(':', 2, StringSplitOptions.TrimEntries);
-            bool isLength = header[0].Equals("Content-Length", StringComparison.OrdinalIgnoreCase);
-            length += line.Length + 2 + (isLength ? int.Parse(header[1], CultureInfo.InvariantCulture) : 0);
+            string[] header = line.ToLowerInvariant().Split(':', 2, StringSplitOptions.TrimEntries);
+            if (header[0] == "content-length") bodyLength = int.Parse(header[1], CultureInfo.InvariantCulture);
+            isChunked |= header[0] == "transfer-encoding";
         }
 
-        return length;
+        ReadBody(bodyLength);
+        while (isChunked && Convert.ToInt32(ReadLine().Split(';')[0], 16) is > 0 and var size)
+        {
+            ReadBody(size);
+            ReadLine();
+        }
+
+        while (isChunked) isChunked = ReadLine().Length > 0;
+        return (length, body);
+
+        string ReadLine()
+        {
+            string line = reader.ReadLine() ?? "";
+            length += line.Length + 2;
+            return line;
+        }
+
+        void ReadBody(int count)
+        {
+            char[] read = new char[Math.Min(count, text.Length)];
+            body += new string(read, 0, reader.Read(read));
+            length += count;
+        }
     }
 }

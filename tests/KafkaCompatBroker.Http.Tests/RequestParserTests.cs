@@ -4,6 +4,8 @@ namespace KafkaCompatBroker.Http.Tests;
 
 public sealed class RequestParserTests
 {
+    private const string Chunked = "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n";
+
     [Theory]
     [InlineData("nonsense", 400)]
     [InlineData("GET http://elsewhere/ HTTP/1.1", 400)]
@@ -19,6 +21,18 @@ public sealed class RequestParserTests
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 5,5", 400)]
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 5\r\nContent-Length: 5", 400)]
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 5\r\nTransfer-Encoding: chunked", 400)]
+    [InlineData("POST / HTTP/1.1\r\nTransfer-Encoding: gzip, chunked", 400)]
+    [InlineData("POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\nTransfer-Encoding: chunked", 400)]
+    [InlineData("POST / HTTP/1.0\r\nTransfer-Encoding: chunked", 400)]
+    [InlineData("GET / HTTP/1.1\r\nTransfer-Encoding: chunked", 400)]
+    [InlineData(Chunked + "0x1\r\na\r\n0", 400)]
+    [InlineData(Chunked + "1 \r\na\r\n0", 400)]
+    [InlineData(Chunked + "1;a\nb\r\na\r\n0", 400)]
+    [InlineData(Chunked + "1\r\nab\r\n0", 400)]
+    [InlineData(Chunked + "10000000000000001\r\na\r\n0", 400)]
+    [InlineData(Chunked + "0\r\nGET / HTTP/1.1", 400)]
+    [InlineData(Chunked + "1\r\na\r\n200000", 413)]
+    [InlineData(Chunked + "FFFFFFFFFFFFFFFF", 413)]
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 2097153", 413)]
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 99999999999999999999", 413)]
     public void Requests_that_a_proxy_might_parse_differently_are_refused(string head, int status) => Assert.Equal(status, StatusOf(head));
@@ -31,6 +45,8 @@ public sealed class RequestParserTests
         Assert.Equal(414, StatusOf($"GET /?a{Repeat("&a", HttpLimits.QueryParametersMax)} HTTP/1.1"));
         Assert.Null(StatusOf("GET / HTTP/1.1\r\na:".PadRight(HttpLimits.HeadBytesMax - 4, 'x')));
         Assert.Equal(431, StatusOf("GET / HTTP/1.1\r\na:".PadRight(HttpLimits.HeadBytesMax - 3, 'x')));
+        Assert.Equal(400, StatusOf(Chunked + "1;".PadRight(2000, 'x')));
+        Assert.Equal(413, StatusOf(Chunked + Repeat("1\r\na\r\n", HttpLimits.ChunkFramingBytesMax / 4) + "0"));
     }
 
     [Fact]

@@ -32,6 +32,18 @@ public sealed class RouteTests
     }
 
     [Fact]
+    public async Task A_chunked_body_reaches_the_handler_whole_and_the_next_request_follows_it()
+    {
+        await using TestServer server = new(_clock, new HttpRoute("POST", "/", Describe));
+        string large = new('x', 0x100000);
+        string responses = await server.ExchangeAsync(
+            $"POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n100000\r\n{large}\r\n1\r\nc\r\n0\r\n\r\n"
+            + "POST / HTTP/1.1\r\nConnection: close\r\nContent-Length: 4\r\n\r\nnext");
+        Assert.Contains($" ab{large}cHTTP/1.1 200", responses, StringComparison.Ordinal);
+        Assert.EndsWith(" next", responses, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_condition_passes_a_request_on_and_a_guard_refuses_it()
     {
         await using TestServer server = new(
