@@ -14,4 +14,7 @@ public readonly record struct AppendContext(
 {
     /// <summary>Whether the caller flushes when <see cref="PartitionLog.IsFlushDue"/>, so that appends can share a flush.</summary>
     public bool DefersFlush { get; init; }
+
+    /// <summary>The offset at which the log must end, which the partition's writer checks; null for any.</summary>
+    public long? RequiredEndOffset { get; init; }
 }

@@ -196,6 +196,10 @@ public sealed class Partition
         ReadOnlyMemory<byte> records, short acks, long nowMs, bool allowsZstd, out PartitionView after, VerificationGuard? guard = null) =>
         Append(records, acks, new AppendContext(AnyEpoch, AppendOrigin.Client, nowMs, allowsZstd, guard), out after);
 
+    /// <summary>Appends a client's records if the log ends at the given offset.</summary>
+    public AppendOutcome AppendAt(long endOffset, ReadOnlyMemory<byte> records, short acks, long nowMs, out PartitionView after) =>
+        Append(records, acks, new AppendContext(AnyEpoch, AppendOrigin.Client, nowMs) { RequiredEndOffset = endOffset }, out after);
+
     /// <summary>Appends the records of a local coordinator, if this broker still leads in the epoch in which they were generated.</summary>
     /// <returns>NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS, or the errors of any append.</returns>
     public AppendOutcome AppendOfCoordinator(

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -51,6 +52,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
                 // An append that waited for this lock during a stall gets it before the watcher notices that the stall has ended.
                 ErrorCode refusal = Admit(context.LeaderEpoch, acks, refusesStalled: false, out after);
                 if (refusal != ErrorCode.None) return Refused(refusal);
+                if (context.RequiredEndOffset is { } end && end != state.Log.LogEndOffset) return Refused(ConditionalAppend.Conflict);
                 outcome = state.Log.Append(records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true });
                 lock (state.Lock)
                 {

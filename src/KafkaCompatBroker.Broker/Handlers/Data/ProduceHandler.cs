@@ -280,15 +280,17 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
             if (response.ErrorCode != ErrorCode.None) return;
         }
 
-        AppendOutcome outcome = partition.Append(
-            data.Records!.Value, request.Acks, context.NowMs, context.ApiVersion >= ZstdVersion, out PartitionView view, guard);
+        ReadOnlyMemory<byte> records = data.Records!.Value;
+        AppendOutcome outcome = context.ClientId == ConditionalAppend.ClientId && ConditionalAppend.Take(ref records) is { } endOffset
+            ? partition.AppendAt(endOffset, records, request.Acks, context.NowMs, out PartitionView view)
+            : partition.Append(records, request.Acks, context.NowMs, context.ApiVersion >= ZstdVersion, out view, guard);
         if (outcome.Error != ErrorCode.None && (response.ErrorCode = ShapeError(context, data)) != ErrorCode.None) return;
 
         response.ErrorCode = outcome.Error;
         response.LogStartOffset = IncludesLogStartOffset(outcome.Error) ? outcome.LogStartOffset : -1;
         if (outcome.Error != ErrorCode.None)
         {
-            host.AppendFailed(partition, outcome);
+            if (outcome.Error != ConditionalAppend.Conflict) host.AppendFailed(partition, outcome);
             Explain(context.ApiVersion, response, outcome, view, ref progress);
             if (outcome.Error == ErrorCode.OutOfOrderSequenceNumber
                 && LateRetry.Of(partition, view.LeaderEpoch, data.Records!.Value.Span, response) is { } retry)
