@@ -39,6 +39,9 @@ public sealed record BrokerConfig
     /// <summary>What the node does about full disks and dead brokers.</summary>
     public required FailureConfig Failures { get; init; }
 
+    /// <summary>The Schema Registry.</summary>
+    public required RegistryConfig Registry { get; init; }
+
     /// <inheritdoc cref="Network.NetworkOptions.Link"/>
     public NetworkLink? Link { get; init; }
 
@@ -80,6 +83,7 @@ public sealed record BrokerConfig
         ObservationConfig observation = ObservationConfig.Take(given);
         DamageConfig damage = DamageConfig.Take(given);
         FailureConfig failures = FailureConfig.Take(given);
+        RegistryConfig registry = RegistryConfig.Take(given);
         // KIP-1232: broker.id is the old name.
         if (!given.ContainsKey("node.id") && given.TryGetValue("broker.id", out string? brokerId)) given["node.id"] = brokerId;
         foreach (string required in (string[])["process.roles", "node.id"])
@@ -109,6 +113,7 @@ public sealed record BrokerConfig
             Observation = observation,
             Damage = damage,
             Failures = failures,
+            Registry = registry,
             MetadataDirectory = values.Text("metadata.log.dir") is { Length: > 0 } own ? DirectoryPath.Of(own) : directories[0],
         };
         return NodeRules.FindProblem(config) is { } problem ? throw new BrokerConfigException(problem) : config;

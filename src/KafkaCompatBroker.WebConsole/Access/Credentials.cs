@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Text;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
@@ -18,6 +20,11 @@ internal static class Credentials
     ];
 
     public static Func<ISaslClient>[] OfToken(string token) => [() => new OAuthClient(token, [])];
+
+    /// <summary>Checks the Basic or Bearer credentials of an Authorization header. Null when no listener accepts them.</summary>
+    public static SaslIdentity? Authenticate(IEnumerable<SaslListener> listeners, string authorization) =>
+        listeners.SelectMany(listener => OfHeader(authorization).Select(client => Authenticate(listener, client())))
+            .OfType<SaslIdentity>().FirstOrDefault();
 
     /// <summary>Runs the whole exchange. Null when the listener refuses the client or lacks its mechanism.</summary>
     public static SaslIdentity? Authenticate(SaslListener? listener, ISaslClient client)
@@ -40,5 +47,14 @@ internal static class Credentials
         }
 
         return null;
+    }
+
+    private static Func<ISaslClient>[] OfHeader(string header)
+    {
+        if (header.Split(' ', 2, StringSplitOptions.TrimEntries) is not [var scheme, { Length: > 0 } value]) return [];
+        if (scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)) return OfToken(value);
+        return scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) && Base64.IsValid(value)
+            && Encoding.UTF8.GetString(Convert.FromBase64String(value)).Split(':', 2) is [{ Length: > 0 } user, { Length: > 0 } password]
+            ? OfPassword(user, password) : [];
     }
 }

@@ -13,22 +13,20 @@ internal static class RequestOrigin
     /// <exception cref="RefusedCallException">The request may be another site's.</exception>
     public static void Check(HttpRequest request, BrokerConfig config)
     {
-        // To the browser, a site that points its name at this node has the same origin; only the Host header shows it.
-        string host = HostOf(request);
-        if (!IsOwn(host, config))
-        {
-            throw RefusedCallException.Forbidden($"This node is not known as {host}: add that name to {ConsoleConfig.HostsProperty}.");
-        }
-
-        if (!IsOfSameOrigin(request))
-        {
-            throw RefusedCallException.Forbidden("The console serves only its own page. A proxy has to pass on the Host header.");
-        }
-
+        if (FindProblem(request, config) is { } problem) throw RefusedCallException.Forbidden(problem);
         if (request.Method is not ("GET" or "HEAD") && request.Header(OwnHeader) is null)
         {
             throw RefusedCallException.Forbidden($"The header {OwnHeader} is missing.");
         }
+    }
+
+    /// <summary>Why a browser's request may come from another site; null if it does not.</summary>
+    public static string? FindProblem(HttpRequest request, BrokerConfig config)
+    {
+        // To the browser, a site that points its name at this node has the same origin; only the Host header shows it.
+        string host = HostOf(request);
+        if (!IsOwn(host, config)) return $"This node is not known as {host}: add that name to {ConsoleConfig.HostsProperty}.";
+        return IsOfSameOrigin(request) ? null : "This node serves no pages of other sites. A proxy has to pass on the Host header.";
     }
 
     /// <summary>Whether the user is on this machine, and not behind a proxy on it.</summary>

@@ -21,8 +21,10 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     // A page that lacks one broker is better than one that waits for it.
     private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(4);
 
-    // This node's advertised address may work only from outside, as with a container.
-    private readonly PeerConnections _brokers = new(listener, ClientId, () => node.Image)
+    private readonly PeerConnections _brokers = Connect(node, listener, ClientId);
+
+    /// <summary>Connections that reach this node at its bound address: the advertised one may work only from outside a container.</summary>
+    public static PeerConnections Connect(IConsoleNode node, PeerListener listener, string clientId) => new(listener, clientId, () => node.Image)
     {
         Shortcut = id => id == node.Config.NodeId && node.Endpoints.TryGetValue(listener.Name, out IPEndPoint? own) ? Reach(own) : null,
     };
