@@ -61,8 +61,11 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
     /// <summary>The console, and additional access to the HTTP endpoint.</summary>
     public ConsoleConfig Console { get; private init; } = new(ConsoleMode.Auto, null, [], IsOnKafkaListeners: false, HasTls: false);
 
+    public AuditConfig Audit { get; private init; } = new(AuditEvents.None, null, 0, 0);
+
     /// <summary>Whether a property is one of these. Those of OpenTelemetry are read by the executable.</summary>
     public static bool Owns(string property) => property.StartsWith("otel.", StringComparison.Ordinal) || ConsoleConfig.Owns(property)
+        || AuditConfig.Owns(property)
         || property is ListenerProperty or SeriesProperty or LevelsProperty or "log.format" or "log.slow.request.ms"
             or MetricsListenerProperty or MetricsAuthenticationProperty or "metrics.labels" or "metrics.jvm.names"
             or "metrics.topics.include" or "metrics.topics.exclude" or "metrics.groups.include" or "metrics.groups.exclude";
@@ -89,6 +92,7 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
             Groups = Filter("metrics.groups"),
             Console = ConsoleConfig.Read(properties),
         };
+        config = config with { Audit = AuditConfig.Take(properties, config) };
         foreach (string name in properties.Keys.Where(Owns).ToList()) properties.Remove(name);
         return config;
 

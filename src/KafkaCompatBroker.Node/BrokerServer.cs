@@ -20,6 +20,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Node.Audit;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
@@ -167,6 +168,7 @@ public sealed class BrokerServer : IAsyncDisposable
         NodeContext context = new(_config, timers, _loggers, _protection, _observation, _services)
         {
             Directories = directories.Logs.Directories,
+            Audit = OpenAuditLog(),
         };
         MetadataPublisher publisher = _publisher;
         _services.Stops.Add("images", _ => _publishing.Dispose());
@@ -203,6 +205,7 @@ public sealed class BrokerServer : IAsyncDisposable
         {
             Metrics = [quorumMetrics, new DirectoryMetrics(directories.Logs), new QuotaMetrics(quotas)],
         });
+        _services.Add(StartPhase.QuorumJoined, new TopicRuleWarnings(cluster, _logger).CreateService());
         BindListeners(context, directories.Logs, cluster, metadataLog, quotas, (brokers, controllers));
 
         ControllerActivation activation = new(
@@ -232,6 +235,14 @@ public sealed class BrokerServer : IAsyncDisposable
         _services.Start(StartPhase.Serving);
         if (_broker is not null) NodeLog.Running(_logger, NodeId);
         _observation.State = NodeState.Running;
+    }
+
+    // Opened before the listeners and the controller, so that it stops after them and has their last lines.
+    private AuditLog? OpenAuditLog()
+    {
+        AuditLog? audit = AuditLog.Open(_config, () => _publisher.Image, _time, _warnings);
+        if (audit is not null) _services.Stops.Add("audit log", _ => audit.StopAsync());
+        return audit;
     }
 
     /// <summary>Creates the channels to the active controller, for this node's own requests and for forwarded client requests.</summary>
@@ -328,9 +339,18 @@ public sealed class BrokerServer : IAsyncDisposable
             ListenerIdentity identity = _protection.Of(listener);
             return http.Join(new(
                 identity,
-                new RequestDispatcher(table, identity, _time, _observation.Requests, quotas, _loggers.CreateLogger<RequestDispatcher>()),
-                identity.Tls is { } tls ? new TlsTransportFactory(tls.Options, _time, _loggers.CreateLogger<NetworkServer>()) : null));
+                new RequestDispatcher(table, identity, _time, _observation.Requests, quotas, _loggers.CreateLogger<RequestDispatcher>())
+                {
+                    Audit = context.Audit,
+                },
+                identity.Tls is { } tls ? Transports(tls, listener.Name) : null));
         }
+
+        TlsTransportFactory Transports(TlsListener tls, string listener) => new(tls.Options, _time, _loggers.CreateLogger<NetworkServer>())
+        {
+            OnFailure = (remote, reason) =>
+                context.Audit?.OnAuthentication(remote, listener, clientId: null, "TLS", principal: null, reason),
+        };
     }
 
     private List<NodeEndpoint> Advertised(bool isController) =>

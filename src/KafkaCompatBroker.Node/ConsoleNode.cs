@@ -79,6 +79,9 @@ internal sealed class ConsoleNode(
         };
     }
 
+    public void AuditAuthentication(string purpose, Principal? user, IPAddress host) => node.Audit?.OnAuthentication(
+        new IPEndPoint(host, 0), HttpListenerName, clientId: null, purpose, user, user is null ? "the credentials are not accepted" : null);
+
     public void Add(ListenerIdentity listener) => _listeners[listener.Name] = listener;
 
     // Without an authorizer there are no ACLs to apply, so the user's principal is not forwarded.

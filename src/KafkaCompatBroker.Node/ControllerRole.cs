@@ -34,7 +34,10 @@ internal sealed class ControllerRole
             NameRules = node.Directories.Aggregate(
                 TopicNameRules.Unrestricted, static (rules, directory) => rules.And(directory.NameRules)),
         };
-        ControllerShell shell = Shell = new(new MetadataController(settings, RandomId.Next), metadataLog, publisher, node.Time);
+        ControllerShell shell = Shell = new(new MetadataController(settings, RandomId.Next), metadataLog, publisher, node.Time)
+        {
+            Audit = node.Audit,
+        };
         new ControllerHandlers(shell, cluster, metadataLog).AddTo(controllers);
         BrokerWatch watch = new(cluster.NodeId, shell, publisher, endpoints, node.Time, node.Logger);
         node.Stops.Add("watch over brokers", _ => watch.Stop());

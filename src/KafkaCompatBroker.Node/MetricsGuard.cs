@@ -49,7 +49,9 @@ internal sealed partial class MetricsGuard
 
     private async Task<HttpResponse?> AuthenticateAsync(HttpRequest request)
     {
-        if (Identify(request) is { } user)
+        Principal? user = Identify(request);
+        _node.AuditAuthentication("metrics", user, request.RemoteAddress);
+        if (user is not null)
         {
             return IsAuthorized(user, request.RemoteAddress) ? null : HttpResponse.Of(403, "Metrics need Describe on the cluster.\n");
         }

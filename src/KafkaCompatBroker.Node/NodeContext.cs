@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Types;
@@ -20,6 +21,9 @@ internal sealed record NodeContext(
 
     /// <summary>The log directories, including that of the metadata log.</summary>
     public required IReadOnlyList<LogDirectory> Directories { get; init; }
+
+    /// <summary>Null when the audit log is off.</summary>
+    public IAuditLog? Audit { get; init; }
 
     public TimeProvider Time => Timers.Time;
 

@@ -43,6 +43,9 @@ internal interface IConsoleNode
     /// <summary>Offsets of this node's replicas that wait for a repair or are lost. May wait for a disk.</summary>
     IEnumerable<DamagedRecords> FindDamage();
 
+    /// <summary>Reports an authentication over HTTP to the audit log. The user is null when it failed.</summary>
+    void AuditAuthentication(string purpose, Principal? user, IPAddress host);
+
     RecentWarnings Warnings { get; }
 
     TimeProvider Time { get; }

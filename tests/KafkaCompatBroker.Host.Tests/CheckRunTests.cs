@@ -48,6 +48,19 @@ public sealed class CheckRunTests
         Assert.StartsWith("Warning: confluent.license, confluent.support.metrics.enable: ignored", lines[0]);
     }
 
+    [Theory]
+    [InlineData("metrics.login.required=true", "nobody could log in")]
+    [InlineData("http.ssl.enable=true", "has no certificate")]
+    [InlineData("audit.events=everything", "audit.events")]
+    [InlineData("policy.a.refuse=create", "policy.a.refuse")]
+    public void What_would_stop_the_start_is_reported(string property, string finding)
+    {
+        (bool canStart, string[] lines) = Check(property);
+
+        Assert.False(canStart);
+        Assert.Contains(finding, Assert.Single(lines));
+    }
+
     [Fact]
     public void A_controller_that_could_not_format_itself_is_refused() =>
         Assert.Contains("KAFKA_INITIAL_CONTROLLERS", Check("controller.quorum.bootstrap.servers=localhost:9093,localhost:9193").Lines[0]);

@@ -78,6 +78,8 @@ public sealed class ExposureTests
 
         public string ClusterId => "";
 
+        public void AuditAuthentication(string purpose, Principal? user, IPAddress host) => throw new NotSupportedException();
+
         public MetadataImage Image => MetadataImage.Empty;
 
         public bool HasActiveController => false;

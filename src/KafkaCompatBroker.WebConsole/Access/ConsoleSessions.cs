@@ -99,10 +99,12 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
             }
 
             ConsoleLog.ConsoleLogIn(node.Logger, session.Principal.Text, caller.Address);
+            node.AuditAuthentication("console", session.Principal, caller.Address);
             return key;
         }
 
         ConsoleLog.ConsoleLogInFailed(node.Logger, caller.Address);
+        node.AuditAuthentication("console", user: null, caller.Address);
         await Task.Delay(access.FailureDelay, node.Time).ConfigureAwait(false);
         throw new RefusedCallException(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
     }

@@ -1,0 +1,125 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Node.Audit;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Security;
+
+public sealed class AuditLogTests
+{
+    private static readonly AuditLine Line = new("change", default, new("create-topic", "topic:" + new string('x', 1000)), "success");
+
+    [Fact]
+    public async Task Changes_have_one_line_each_with_their_user_and_without_secrets()
+    {
+        const string ClientId = "a\"b\n{\"event\":\"forged\"} \u00fc";
+        await using TestBroker broker = await StartAsync();
+        using TestClient root = await ConnectAsync(broker, "root", "secret");
+        root.ClientId = ClientId;
+        await root.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
+            new() { Topics = [new() { Name = "orders", NumPartitions = 3, ReplicationFactor = 1 }] }, 7);
+        await root.SetAsync(ConfigResourceType.Topic, "orders", "retention.ms", "1000");
+        await root.SetAsync(ConfigResourceType.Topic, "orders", "retention.ms", "2000");
+        await root.SetAsync(ConfigResourceType.Broker, "1", "listener.name.clients.plain.sasl.jaas.config", SecuredBroker.Users);
+        await root.SetAsync(ConfigResourceType.BrokerLogger, "1", "kafka", "WARN");
+        await root.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
+            new() { Topics = [new() { Name = "orders", Partitions = [new()] }], TimeoutMs = 10_000 }, 2);
+        await root.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TopicNames = ["orders"] }, 5);
+        await broker.AddUserAsync(ScramHash.Sha256, "carl", "secret");
+
+        JsonElement[] all = await StopAndReadAsync(broker);
+        JsonElement[] changes = [.. all.Where(line => Text(line, "event") == "change" && Text(line, "principal") == "User:root")];
+        Assert.Equal(
+            ["create-topic", "alter-config", "alter-config", "alter-config", "alter-config", "delete-records", "delete-topic"],
+            changes.Select(line => Text(line, "action")));
+        Assert.All(changes, line =>
+            Assert.Equal(("127.0.0.1", "CLIENTS", ClientId), (Text(line, "address"), Text(line, "listener"), Text(line, "clientId"))));
+        Assert.Equal("""{"name":"retention.ms","old":"1000","new":"2000"}""", changes[2].GetProperty("details").GetRawText());
+        Assert.Single(all, line => Text(line, "resource") == "user:carl");
+        Assert.DoesNotContain(all, line => line.GetRawText().Contains("secret", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Repeated_authentications_and_refusals_are_counted()
+    {
+        await using TestBroker broker = await StartAsync(("policy.all.name", "[a-z]+"));
+        for (int attempt = 0; attempt < 5; attempt++) (await ConnectAsync(broker, $"guess{attempt}", "wrong")).Dispose();
+        using TestClient bob = await ConnectAsync(broker, "bob", "secret");
+        for (int request = 0; request < 200; request++)
+        {
+            await bob.CallAsync<MetadataRequest, MetadataResponse>(
+                new() { Topics = [new() { Name = $"t{request}" }], AllowAutoTopicCreation = false }, 12);
+        }
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => broker.CreateTopicAsync("Orders"));
+
+        ILookup<string?, JsonElement> lines = (await StopAndReadAsync(broker)).ToLookup(line => Text(line, "outcome"));
+        Assert.Equal(200, lines["denied"].Sum(line => line.GetProperty("count").GetInt32()));
+        Assert.InRange(lines["denied"].Count(), 2, 10);
+        Assert.Equal(5, lines["failure"].Sum(line => line.GetProperty("count").GetInt32()));
+        Assert.Equal("User:guess0", Text(lines["failure"].First().GetProperty("details"), "claimed"));
+        Assert.Single(lines["success"], line => Text(line, "event") == "login" && Text(line, "principal") == "User:bob");
+        Assert.StartsWith("Rule 'all'", Text(Assert.Single(lines["policy-violation"]).GetProperty("details"), "reason"));
+    }
+
+    [Fact]
+    public async Task Only_the_first_read_of_a_topic_has_a_line()
+    {
+        await using TestBroker broker = await StartAsync(("audit.events", "access"));
+        await broker.CreateTopicAsync("orders");
+        using TestClient root = await ConnectAsync(broker, "root", "secret"), bob = await ConnectAsync(broker, "bob", "secret");
+        foreach (TestClient client in (TestClient[])[root, bob, root])
+        {
+            await client.CallAsync<FetchRequest, FetchResponse>(
+                new() { Topics = [new() { Topic = "orders", Partitions = [new() { PartitionMaxBytes = 1000 }] }] }, 12);
+        }
+
+        JsonElement line = Assert.Single(await StopAndReadAsync(broker));
+        Assert.Equal(("User:root", "read", "topic:orders"), (Text(line, "principal"), Text(line, "action"), Text(line, "resource")));
+    }
+
+    [Fact]
+    public async Task A_disk_that_stalls_and_then_fails_blocks_nobody_and_the_loss_is_reported()
+    {
+        const int Lines = 20_000;
+        ConcurrentQueue<JsonElement> written = [];
+        TaskCompletionSource stall = new();
+        int failures = 3;
+        AuditWriter writer = new(nodeId: 1, TimeProvider.System, line =>
+        {
+            stall.Task.Wait();
+            if (failures-- > 0) return false;
+            written.Enqueue(JsonDocument.Parse(line).RootElement);
+            return true;
+        });
+        for (int index = 0; index < Lines; index++) writer.Add(Line);
+        stall.SetResult();
+
+        await UntilAsync(() => written.Sum(line => line.GetProperty("count").GetInt32()) == Lines);
+        await writer.StopAsync();
+        Assert.InRange(written.Where(line => Text(line, "event") == "loss").Sum(line => line.GetProperty("count").GetInt32()), 1000, Lines);
+    }
+
+    private static Task<TestBroker> StartAsync(params (string Name, string Value)[] properties) =>
+        SecuredBroker.StartAsync([("audit.log.file", "{directory}/audit.log"), .. properties]);
+
+    private static async Task<TestClient> ConnectAsync(TestBroker broker, string user, string password)
+    {
+        TestClient client = await broker.ConnectAsync("CLIENTS");
+        await client.AuthenticateAsync(new PlainClient(user, password));
+        return client;
+    }
+
+    private static async Task<JsonElement[]> StopAndReadAsync(TestBroker broker)
+    {
+        await broker.Server.StopAsync();
+        string[] lines = await File.ReadAllLinesAsync(Path.Combine(broker.Directory, "audit.log"));
+        return Array.ConvertAll(lines, static line => JsonDocument.Parse(line).RootElement);
+    }
+
+    private static string? Text(JsonElement line, string field) => line.GetProperty(field).GetString();
+}
