@@ -35,7 +35,7 @@ public static class AclNames
         _ => operation.ToString().ToUpperInvariant(),
     };
 
-    /// <summary>An ACL as the audit log names it.</summary>
+    /// <summary>An ACL as the authorizer log names it.</summary>
     public static string Describe(AccessControlEntryRecord acl) =>
         $"StandardAcl[resourceType={Of((AclResourceType)acl.ResourceType)}, resourceName={acl.ResourceName}, "
         + $"patternType={Upper((AclPatternType)acl.PatternType)}, principal={acl.Principal}, host={acl.Host}, "

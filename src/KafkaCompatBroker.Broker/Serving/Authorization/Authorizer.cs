@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Serving.Authorization;
 
 /// <summary>
-/// Authorizes requests on this node against the ACLs of the newest image, and writes each decision to the audit log. Thread-safe.
+/// Authorizes requests on this node against the ACLs of the newest image, and writes each decision to the authorizer log. Thread-safe.
 /// </summary>
 public sealed class Authorizer
 {
@@ -51,7 +51,7 @@ public sealed class Authorizer
     /// <param name="properties">The properties of the node.</param>
     /// <param name="publisher">The source of the ACLs.</param>
     /// <param name="initialHighWatermark">How much of the metadata log was committed at this node's start; null while unknown.</param>
-    /// <param name="loggers">For the audit log.</param>
+    /// <param name="loggers">For kafka.authorizer.logger.</param>
     /// <exception cref="BrokerConfigException">An entry of super.users is malformed.</exception>
     public static Authorizer From(
         ConfigResolver properties, MetadataPublisher publisher, Func<long?> initialHighWatermark, ILoggerFactory loggers)
