@@ -14,7 +14,7 @@ public sealed class FolderOrderTests
         ["Coordination"] =
         [
             "Quotas", "Configs", "Security", "Image", "Coordinators", "Controller", "Partitions", "Groups", "Transactions",
-            "SharedPartitions", "Telemetry",
+            "SharedPartitions", "Telemetry", "Tiering",
         ],
     };
 

@@ -1,0 +1,93 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Coordination.Tiering;
+
+/// <summary>A segment in the remote store. Only its state changes. A broker may hold very many, so it has no names.</summary>
+public sealed class RemoteSegment
+{
+    public required Uuid Id { get; init; }
+
+    public long StartOffset { get; init; }
+
+    /// <summary>The offset after its last one.</summary>
+    public long NextOffset { get; init; }
+
+    public long MaxTimestampMs { get; init; }
+
+    /// <summary>When the copy started, by the clock of <see cref="BrokerId"/>.</summary>
+    public long StartedMs { get; init; }
+
+    public int SizeBytes { get; init; }
+
+    /// <summary>The broker that copied it.</summary>
+    public int BrokerId { get; init; }
+
+    public bool MayHaveAbortedTransactions { get; init; }
+
+    /// <summary>Oldest first. The first one begins after <see cref="StartOffset"/> if the log started inside the segment.</summary>
+    public IReadOnlyList<EpochEntry> Epochs { get; init; } = [];
+
+    public RemoteSegmentState State { get; internal set; }
+
+    public bool IsCopied => State == RemoteSegmentState.CopyFinished;
+
+    public int LastEpoch => Epochs.Count > 0 ? Epochs[^1].Epoch : -1;
+
+    public static RemoteSegment Of(RemoteLogSegmentMetadataRecord record) => new()
+    {
+        Id = record.RemoteLogSegmentId.Id,
+        StartOffset = record.StartOffset,
+        NextOffset = record.EndOffset + 1,
+        MaxTimestampMs = record.MaxTimestampMs,
+        StartedMs = record.EventTimestampMs,
+        SizeBytes = record.SegmentSizeInBytes,
+        BrokerId = record.BrokerId,
+        MayHaveAbortedTransactions = !record.TxnIndexEmpty,
+        Epochs = record.SegmentLeaderEpochs.Select(static entry => new EpochEntry(entry.LeaderEpoch, entry.Offset))
+            .OrderBy(static entry => entry.Epoch).ToArray(),
+        State = (RemoteSegmentState)record.RemoteLogSegmentState,
+    };
+
+    /// <summary>The record that adds this segment in its current state.</summary>
+    public RemoteLogSegmentMetadataRecord ToRecord(string topic, TopicIdPartition partition) => new()
+    {
+        RemoteLogSegmentId = new()
+        {
+            Id = Id,
+            TopicIdPartition = new() { Name = topic, Id = partition.TopicId, Partition = partition.Partition },
+        },
+        StartOffset = StartOffset,
+        EndOffset = NextOffset - 1,
+        BrokerId = BrokerId,
+        MaxTimestampMs = MaxTimestampMs,
+        EventTimestampMs = StartedMs,
+        SegmentLeaderEpochs =
+        [
+            .. Epochs.Select(static entry =>
+                new RemoteLogSegmentMetadataRecord.SegmentLeaderEpochEntry { LeaderEpoch = entry.Epoch, Offset = entry.StartOffset }),
+        ],
+        SegmentSizeInBytes = SizeBytes,
+        RemoteLogSegmentState = (sbyte)State,
+        TxnIndexEmpty = !MayHaveAbortedTransactions,
+    };
+
+    /// <summary>The leader epoch of an offset in the segment; -1 if it is not known.</summary>
+    public int EpochOf(long offset)
+    {
+        for (int at = Epochs.Count - 1; at >= 0; at--)
+        {
+            if (Epochs[at].StartOffset <= offset) return Epochs[at].Epoch;
+        }
+
+        return -1;
+    }
+}
+
+/// <summary>A remote segment as a part of one replica's log.</summary>
+/// <param name="Segment">The segment.</param>
+/// <param name="EndOffset">Records from here on are not those of the log.</param>
+public readonly record struct RemotePart(RemoteSegment Segment, long EndOffset)
+{
+    public bool IsWhole => EndOffset == Segment.NextOffset;
+}
