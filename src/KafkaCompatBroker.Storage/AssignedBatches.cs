@@ -47,7 +47,7 @@ internal readonly record struct AssignedBatches(
     public static void MakeRoomForFirst(ReadOnlySpan<byte> bytes, PartitionLog copy, long nowMs)
     {
         long end = copy.LogEndOffset;
-        if (end == copy.LogStartOffset
+        if (end == copy.Tier.LocalStartOffset
             && RecordBatchView.TryRead(bytes, out RecordBatchView first) == RecordBatchStatus.Ok
             && first.BaseOffset < end
             && first.LastOffset >= end

@@ -49,9 +49,9 @@ public sealed class FutureLogs
             source.TopicPartition.Topic, source.TopicPartition.Partition, Guid.NewGuid(), SegmentName.FutureDirectorySuffix);
         string path = Path.Combine(directory.Path, name);
         PartitionLog copy = Open(source, directory, path, default, nowMs, isNew: true);
-        if (source.LogStartOffset > 0)
+        if (source.Tier.LocalStartOffset > 0)
         {
-            copy.TruncateFullyAndStartAt(source.LogStartOffset, nowMs);
+            copy.RestartAsCopyOf(source, nowMs);
         }
 
         _copies[source.TopicPartition] = copy;
@@ -113,7 +113,7 @@ public sealed class FutureLogs
         }
         else if (!directory.WasCleanShutdown || !IsPartOf(copy, source))
         {
-            copy.TruncateFullyAndStartAt(source.LogStartOffset, nowMs);
+            copy.RestartAsCopyOf(source, nowMs);
         }
     }
 

@@ -109,15 +109,24 @@ internal sealed class Housekeeping(
         }
     }
 
+    /// <summary>Writes the log start offsets of a directory now, for a tiered log.</summary>
+    /// <exception cref="IOException">There is no room for the file, or the directory has failed.</exception>
+    public void RequireLogStarts(LogDirectory directory)
+    {
+        if (!WriteLogStarts(directory)) throw directory.Failure ?? (IOException)new DiskFullException(directory.Path);
+    }
+
     private bool WriteRecoveryPoints(LogDirectory directory)
         => directory.WriteCheckpoint(
             OffsetCheckpoint.RecoveryPointFile, Offsets(directory, static _ => true, static log => log.TrustedEnd), durable: true);
 
-    private void WriteLogStarts(LogDirectory directory)
+    private bool WriteLogStarts(LogDirectory directory)
     {
         // Also where a segment begins: the names of those before it may come back with the next loss of power.
-        var starts = Offsets(directory, static log => log.LogStartOffset > 0, static log => log.LogStartOffset);
-        directory.WriteCheckpoint(OffsetCheckpoint.LogStartFile, starts, durable: true);
+        // An entry of 0 marks a tiered log, which a broker without tiered storage then refuses to open.
+        var starts = Offsets(
+            directory, static log => log.LogStartOffset > 0 || log.Config.Tiering is not null, static log => log.LogStartOffset);
+        return directory.WriteCheckpoint(OffsetCheckpoint.LogStartFile, starts, durable: true);
     }
 
     private void WriteHighWatermarks(LogDirectory directory)

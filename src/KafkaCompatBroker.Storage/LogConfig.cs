@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Remote;
 
 namespace KafkaCompatBroker.Storage;
 
@@ -81,6 +82,12 @@ public sealed record LogConfig
 
     /// <summary>producer.id.expiration.check.interval.ms of the broker</summary>
     public long ProducerExpirationCheckMs { get; init; } = 600_000;
+
+    /// <summary>Null unless the log may have a remote part.</summary>
+    public TieredLogConfig? Tiering { get; init; }
+
+    /// <summary>remote.log.delete.on.disable</summary>
+    public bool DeletesRemoteOnDisable { get; init; }
 
     /// <summary>How long a segment is appended to at most.</summary>
     internal long SegmentMsMax => IsCompacted && MaxCompactionLagMs > 0 ? Math.Min(MaxCompactionLagMs, SegmentMs) : SegmentMs;

@@ -47,6 +47,11 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     /// <inheritdoc cref="LogStore.WatchFlushes"/>
     internal event Action<TimeSpan>? Flushed;
 
+    /// <summary>Raised when the log start offsets must be durable now. A handler throws an <see cref="IOException"/> if it fails.</summary>
+    internal event Action? LogStartsRequired;
+
+    internal void WriteLogStarts() => LogStartsRequired?.Invoke();
+
     /// <summary>Called once, with the first failure.</summary>
     public event Action<StorageException>? Failed;
 

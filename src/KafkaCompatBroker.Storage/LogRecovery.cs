@@ -72,7 +72,7 @@ internal sealed class LogRecovery
         _indexed = files.Indexed;
         _epochs.Load();
         _segments.Replace([.. files.BaseOffsets.Select(OpenSegment)]);
-        long logStartOffset = Math.Max(checkpoint.LogStartOffset, files.BaseOffsets.Length > 0 ? files.BaseOffsets[0] : 0);
+        long logStartOffset = Math.Max(checkpoint.LogStartOffset, MayHaveRemotePart(files) ? 0 : files.BaseOffsets.FirstOrDefault());
         if (files.BaseOffsets.Length == 0)
         {
             AddEmpty(logStartOffset);
@@ -115,6 +115,11 @@ internal sealed class LogRecovery
             IsCheckpointBeyondEnd = checkpoint.RecoveryPoint > logEndOffset,
         };
     }
+
+    // A remote part leaves its epochs and a producer snapshot behind. A log that was emptied and restarted at an offset has neither.
+    private bool MayHaveRemotePart(LogFiles files) =>
+        _config.Tiering is not null && files.BaseOffsets is [var first, ..]
+        && (files.Snapshots.Contains(first) || _epochs.History.EpochOf(first - 1) >= 0);
 
     private Segment OpenSegment(long baseOffset)
         => new(_environment.Store, _directory, baseOffset, _config, _nowMs,

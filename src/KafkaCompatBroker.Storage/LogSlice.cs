@@ -20,6 +20,9 @@ public enum ReadStatus
 
     /// <summary>The bytes or their index are on the device only, and the reader may not wait for it.</summary>
     Cold,
+
+    /// <summary>The offset is in the log, but only in the remote store.</summary>
+    Remote,
 }
 
 /// <summary>
@@ -46,6 +49,8 @@ public readonly record struct LogSlice(
     internal static LogSlice Corrupt { get; } = new(ReadStatus.Corrupt, default, SegmentLease.None, -1, -1);
 
     internal static LogSlice Cold { get; } = new(ReadStatus.Cold, default, SegmentLease.None, -1, -1);
+
+    internal static LogSlice Remote { get; } = new(ReadStatus.Remote, default, SegmentLease.None, -1, -1);
 
     internal static LogSlice Failed { get; } = new(ReadStatus.Failed, default, SegmentLease.None, -1, -1);
 

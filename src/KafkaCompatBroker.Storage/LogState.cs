@@ -17,6 +17,7 @@ internal sealed class LogState
     private long _highWatermark;
     private long _firstUnstableOffset;
     private long _cleanedUpTo;
+    private long _copiedEndOffset;
     private long _notedSegment = -1;
     private bool _isChanged;
 
@@ -33,7 +34,7 @@ internal sealed class LogState
         _rules = config.ToValidationRules();
         _logStartOffset = loaded.LogStartOffset;
         _logEndOffset = loaded.LogEndOffset;
-        _highWatermark = Math.Clamp(loaded.HighWatermark, loaded.LogStartOffset, loaded.LogEndOffset);
+        _highWatermark = Math.Clamp(loaded.HighWatermark, LocalStartOffset, loaded.LogEndOffset);
         Producers.States.HighWatermarkMovedTo(_highWatermark);
         _firstUnstableOffset = Producers.States.FirstUnstableOffset;
         environment.LogOpened(topicPartition);
@@ -69,6 +70,7 @@ internal sealed class LogState
         set
         {
             Volatile.Write(ref _rules, value.ToValidationRules());
+            if (value.Tiering is null && _config.Tiering is not null) DropRemotePart();
             Volatile.Write(ref _config, value);
         }
     }
@@ -108,6 +110,18 @@ internal sealed class LogState
     {
         get => Volatile.Read(ref _logStartOffset);
         set => Volatile.Write(ref _logStartOffset, value);
+    }
+
+    /// <summary>The first offset on this disk. It is above the log start offset only if older records are in the remote store.</summary>
+    public long LocalStartOffset => Config.Tiering is null ? LogStartOffset : Math.Max(LogStartOffset, Segments.First.BaseOffset);
+
+    /// <summary>
+    /// Local records below it are in the remote store too; 0 while that is not known. Set under <see cref="MemoryLock"/>.
+    /// </summary>
+    public long CopiedEndOffset
+    {
+        get => Volatile.Read(ref _copiedEndOffset);
+        set => Volatile.Write(ref _copiedEndOffset, value);
     }
 
     public long LogEndOffset
@@ -164,6 +178,23 @@ internal sealed class LogState
 
     /// <summary>Notes the epoch of what is appended at an offset, or of a leadership that begins there.</summary>
     public void NoteEpoch(int epoch, long startOffset) => Epochs.Changed(Epochs.History.Assign(epoch, startOffset));
+
+    /// <summary>Moves the log start offset forward, and forgets the epochs before it.</summary>
+    public void MoveStart(long offset)
+    {
+        lock (MemoryLock)
+        {
+            if (offset <= LogStartOffset) return;
+            LogStartOffset = offset;
+            Epochs.Changed(Epochs.History.TruncateFromStart(offset));
+        }
+    }
+
+    private void DropRemotePart()
+    {
+        MoveStart(Segments.First.BaseOffset);
+        lock (MemoryLock) CopiedEndOffset = 0;
+    }
 
     private void Change(ref long offset, long value)
     {

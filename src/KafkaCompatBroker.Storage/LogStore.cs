@@ -48,6 +48,7 @@ public sealed class LogStore : IDisposable
         {
             directory.Environment.Failed += _ => OnDirectoryFailed();
             directory.Environment.RecoveryPointLowered += () => _housekeeping.WriteLoweredRecoveryPoint(directory);
+            directory.Environment.LogStartsRequired += () => _housekeeping.RequireLogStarts(directory);
         }
 
         _cleaner = new LogCleaner(

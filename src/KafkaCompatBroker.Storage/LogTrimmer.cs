@@ -1,5 +1,7 @@
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
@@ -23,7 +25,8 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
 
         if (offset < log.Segments.First.BaseOffset)
         {
-            Restart(offset, nowMs);
+            // A log that began at the offset would forget its remote part. An empty one restores it from the leader.
+            Restart(log.LogStartOffset < Math.Min(offset, log.LocalStartOffset) ? 0 : offset, nowMs);
             return;
         }
 
@@ -48,22 +51,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
     public void Restart(long offset, long nowMs)
     {
-        Segment[] old = NewestFirst(log.Segments.All.ToArray());
-        log.Environment.CompleteOrFence("truncate", () => DelayedDeletions.MarkNow(old));
-        try
-        {
-            log.Segments.Replace([appender.NewSegment(offset, nowMs)]);
-        }
-        catch (DiskFullException)
-        {
-            // The log goes on as it was, and the next start must find it.
-            log.Environment.CompleteOrFence("truncate", () =>
-            {
-                foreach (Segment segment in log.Segments.All) segment.Rename(life: "");
-            });
-            throw;
-        }
-
+        Segment[] old = ReplaceSegments(offset, nowMs);
         log.Environment.CompleteOrFence("truncate", () =>
         {
             log.Producers.RemoveAll(offset);
@@ -74,6 +62,61 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             SettleAfterTruncation(offset);
             Drop(old);
         });
+    }
+
+    /// <summary>
+    /// Removes everything; the log continues after its remote part. The epochs and the snapshot are durable before the segment that needs
+    /// them exists. A crash before that leaves an empty log, whose recovery discards both.
+    /// </summary>
+    public void RestartAfter(LogHead head, long nowMs)
+    {
+        Restart(0, nowMs);
+        IFileStore store = log.Environment.Store;
+        string snapshot = Path.Combine(log.Directory, SegmentName.Of(head.NextOffset, SegmentName.SnapshotSuffix));
+        Segment[] empty;
+        try
+        {
+            log.Epochs.Changed(true);
+            store.Write(snapshot, head.Snapshot, durable: true);
+            EpochCheckpoint.Write(store, log.Directory, head.Epochs, durable: true);
+            empty = ReplaceSegments(head.NextOffset, nowMs, () => store.SyncDirectory(log.Directory));
+        }
+        catch (DiskFullException)
+        {
+            log.Environment.CompleteOrFence("truncate", () => store.Delete(snapshot));
+            throw;
+        }
+
+        log.Environment.CompleteOrFence("truncate", () =>
+        {
+            log.LogEndOffset = head.NextOffset;
+            log.Epochs.History.Load(head.Epochs);
+            log.MoveStart(Math.Min(head.LogStartOffset, head.NextOffset));
+            log.HighWatermark = head.NextOffset;
+            log.Producers.Found([head.NextOffset]);
+            LogRecovery.RebuildProducers(log.Producers, log.Segments, log.LogStartOffset, head.NextOffset, log.Config, nowMs);
+            SettleAfterTruncation(head.NextOffset);
+            Drop(empty);
+        });
+    }
+
+    /// <summary>
+    /// Deletes the oldest local segment of a tiered log if it is due and copied; false if it stays. An active segment that is due is
+    /// rolled, so that it can be copied.
+    /// </summary>
+    public bool DeleteCopiedSegment(TieredLogConfig tiering, long nowMs)
+    {
+        ReadOnlySpan<Segment> all = log.Segments.All;
+        LogConfig local =
+            log.Config with { IsDeleted = true, RetentionMs = tiering.LocalRetentionMs, RetentionBytes = tiering.LocalRetentionBytes };
+        if (!IsDue(all, 0, local, log.Segments.SizeBytes, nowMs)) return false;
+        if (all.Length == 1) appender.Roll(log.LogEndOffset, nowMs);
+        if (log.Segments.All[1].BaseOffset > Math.Max(log.CopiedEndOffset, log.LogStartOffset)) return false;
+        Segment[] removed = log.Segments.RemoveFirst(1);
+        log.Environment.CompleteOrFence(
+            "delete segments", () => Deletions.Schedule(removed, log.Producers, nowMs + local.FileDeleteDelayMs));
+        StorageLog.SegmentsDeleted(log.Environment.Logger, 1, log.Directory, log.LogStartOffset);
+        return true;
     }
 
     /// <summary>Deletes the segments that are due; returns how many.</summary>
@@ -100,7 +143,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         }
 
         Segment[] removed = log.Segments.RemoveFirst(due);
-        MoveStart(log.Segments.First.BaseOffset);
+        log.MoveStart(log.Segments.First.BaseOffset);
         log.Environment.CompleteOrFence(
             "delete segments", () => Deletions.Schedule(removed, log.Producers, nowMs + log.Config.FileDeleteDelayMs));
         StorageLog.SegmentsDeleted(log.Environment.Logger, due, log.Directory, log.LogStartOffset);
@@ -118,12 +161,25 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
                 || (RetentionPolicy.UsesTime(config) && RetentionPolicy.IsTooOld(config, all[at].RetentionTimestampMs(), nowMs)));
     }
 
-    public void MoveStart(long offset)
+    // Returns the old segments, which are marked as deleted.
+    private Segment[] ReplaceSegments(long offset, long nowMs, Action? beforeCreation = null)
     {
-        if (offset > log.LogStartOffset)
+        Segment[] old = NewestFirst(log.Segments.All.ToArray());
+        log.Environment.CompleteOrFence("truncate", () => DelayedDeletions.MarkNow(old));
+        try
         {
-            log.LogStartOffset = offset;
-            lock (log.MemoryLock) log.Epochs.Changed(log.Epochs.History.TruncateFromStart(offset));
+            beforeCreation?.Invoke();
+            log.Segments.Replace([appender.NewSegment(offset, nowMs)]);
+            return old;
+        }
+        catch (DiskFullException)
+        {
+            // The log goes on as it was, and the next start must find it.
+            log.Environment.CompleteOrFence("truncate", () =>
+            {
+                foreach (Segment segment in log.Segments.All) segment.Rename(life: "");
+            });
+            throw;
         }
     }
 
@@ -152,6 +208,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     private void SettleAfterTruncation(long offset)
     {
         log.CleanedUpTo = Math.Min(log.CleanedUpTo, offset);
+        log.CopiedEndOffset = 0;
         log.Truncations++;
         log.NoteLastSegment();
         log.HighWatermark = Math.Min(log.HighWatermark, offset);

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
@@ -81,6 +82,8 @@ public sealed class PartitionLog : IDisposable
 
     public LogDamage Damage { get; }
 
+    public LogTier Tier => new(_log, Damage);
+
     public IReadOnlyList<EpochStart> Epochs => _log.Epochs.History.Entries;
 
     /// <summary>Everything below went through a round of compaction; 0 before the first.</summary>
@@ -152,10 +155,8 @@ public sealed class PartitionLog : IDisposable
             return LogSlice.OutOfRange;
         }
 
-        if (offset >= endOffsetExclusive || offset == end)
-        {
-            return LogSlice.Empty;
-        }
+        if (offset >= endOffsetExclusive || offset == end) return LogSlice.Empty;
+        if (offset < _log.LocalStartOffset) return LogSlice.Remote;
 
         LogSlice slice;
         try
@@ -171,14 +172,14 @@ public sealed class PartitionLog : IDisposable
         }
 
         if (slice.Status == ReadStatus.Corrupt) Damage.Report();
-        if (offset >= LogStartOffset)
+        if (offset >= _log.LocalStartOffset)
         {
             return slice;
         }
 
-        // Retention moved the log start offset past this read, which may have returned a later segment.
+        // Retention has deleted the segment of this read, which may have returned a later one.
         slice.Lease.Dispose();
-        return LogSlice.OutOfRange;
+        return offset < LogStartOffset ? LogSlice.OutOfRange : LogSlice.Remote;
     }
 
     /// <summary>The first record whose timestamp is not below the given one; null when there is none.</summary>
@@ -243,6 +244,16 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
     public void TruncateFullyAndStartAt(long offset, long nowMs) => Truncate(() => _trimmer.Restart(offset, nowMs));
 
+    /// <summary>Removes everything; the log continues after a remote part, with its epochs and producers.</summary>
+    public void RestartAfter(LogHead head, long nowMs) => Truncate(() => _trimmer.RestartAfter(head, nowMs));
+
+    /// <summary>Removes everything; the log continues where the local files of another begin.</summary>
+    public void RestartAsCopyOf(PartitionLog source, long nowMs)
+    {
+        if (source.Tier.Head(nowMs) is { } head) RestartAfter(head, nowMs);
+        else TruncateFullyAndStartAt(source.LogStartOffset, nowMs);
+    }
+
     /// <summary>
     /// Moves the start forward (DeleteRecords); segments below go at the next clean-up. False when it is above the high watermark.
     /// </summary>
@@ -255,7 +266,7 @@ public sealed class PartitionLog : IDisposable
                 return false;
             }
 
-            _trimmer.MoveStart(offset);
+            _log.MoveStart(offset);
             return true;
         }
     }
@@ -268,8 +279,19 @@ public sealed class PartitionLog : IDisposable
     public int DeleteOldSegments(long nowMs)
     {
         int count = 0;
-        Exclusive("delete segments", () => count = _trimmer.DeleteDueSegments(nowMs));
-        return count;
+        if (Config.Tiering is not { IsCopyDisabled: false } tiering)
+        {
+            Exclusive("delete segments", () => count = _trimmer.DeleteDueSegments(nowMs));
+            return count;
+        }
+
+        // No checkpoint has the local start offset, so each deletion is durable before the next: a power loss must leave no gap.
+        for (bool isDeleted = false; ; count++)
+        {
+            Exclusive("delete segments", () => isDeleted = _trimmer.DeleteCopiedSegment(tiering, nowMs));
+            if (!isDeleted) return count;
+            _log.Flusher.Quietly("delete segments", () => Environment.Store.SyncDirectory(DirectoryPath));
+        }
     }
 
     /// <summary>

@@ -19,6 +19,9 @@ public static class EpochCheckpoint
         => store.ReadAll(Path.Combine(directory, FileName)) is { } content ? Parse(content) : [];
 
     public static void Write(IFileStore store, string directory, IReadOnlyList<EpochStart> epochs, bool durable)
+        => store.Replace(Path.Combine(directory, FileName), ToBytes(epochs), durable);
+
+    public static byte[] ToBytes(IReadOnlyList<EpochStart> epochs)
     {
         var text = new StringBuilder();
         text.Append(CultureInfo.InvariantCulture, $"{Version}\n{epochs.Count}\n");
@@ -27,7 +30,7 @@ public static class EpochCheckpoint
             text.Append(CultureInfo.InvariantCulture, $"{entry.Epoch} {entry.StartOffset}\n");
         }
 
-        store.Replace(Path.Combine(directory, FileName), Encoding.UTF8.GetBytes(text.ToString()), durable);
+        return Encoding.UTF8.GetBytes(text.ToString());
     }
 
     public static List<EpochStart> Parse(byte[] content)

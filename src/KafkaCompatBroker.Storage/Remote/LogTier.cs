@@ -1,0 +1,126 @@
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Segments;
+
+namespace KafkaCompatBroker.Storage.Remote;
+
+/// <summary>A local segment. <see cref="NextOffset"/> is where the next one begins, or the end of the log.</summary>
+public readonly record struct LocalSegment(long BaseOffset, long NextOffset, int SizeBytes, bool IsActive);
+
+/// <summary>The local side of a tiered log (KIP-405). Storage itself never calls a remote store.</summary>
+public readonly struct LogTier
+{
+    private readonly LogState _log;
+    private readonly LogDamage _damage;
+
+    internal LogTier(LogState state, LogDamage damage) => (_log, _damage) = (state, damage);
+
+    /// <inheritdoc cref="LogState.LocalStartOffset"/>
+    public long LocalStartOffset => _log.LocalStartOffset;
+
+    /// <inheritdoc cref="LogState.CopiedEndOffset"/>
+    public long CopiedEndOffset => _log.CopiedEndOffset;
+
+    public bool HasRemotePart => _log.LogStartOffset < _log.LocalStartOffset;
+
+    /// <summary>The local segments that have records from an offset on, oldest first, and the active one.</summary>
+    public List<LocalSegment> SegmentsFrom(long offset)
+    {
+        List<LocalSegment> found = [];
+        ReadOnlySpan<Segment> all = _log.Segments.All;
+        for (int at = Math.Max(0, SegmentList.Floor(all, offset)); at < all.Length; at++)
+        {
+            bool isActive = at == all.Length - 1;
+            found.Add(new(all[at].BaseOffset, isActive ? _log.LogEndOffset : all[at + 1].BaseOffset, all[at].SizeBytes, isActive));
+        }
+
+        return found;
+    }
+
+    /// <summary>The timestamp by which a segment ages. It may wait for the disk.</summary>
+    public long TimestampOf(LocalSegment segment) => Find(segment).RetentionTimestampMs();
+
+    /// <summary>
+    /// Lets the local segments below an offset be deleted, unless the log was truncated after the caller looked at it. It waits for the
+    /// disk: the producer snapshots, the epochs and the log start offset must be durable before the records that they replace are gone.
+    /// </summary>
+    /// <param name="endOffset">The new <see cref="CopiedEndOffset"/>.</param>
+    /// <param name="truncations">The value of <see cref="PartitionLog.Truncations"/> from which it was computed.</param>
+    public void NoteCopied(long endOffset, int truncations)
+    {
+        if (endOffset > _log.CopiedEndOffset)
+        {
+            _log.Flusher.Flush(_log.Lock, endOffset);
+            PersistLogStart();
+        }
+
+        lock (_log.MemoryLock)
+        {
+            if (_log.Truncations == truncations && _log.Config.Tiering is not null) _log.CopiedEndOffset = endOffset;
+        }
+    }
+
+    /// <summary>Writes the log start offset to its checkpoint, since the names of the local files do not show it.</summary>
+    /// <exception cref="IOException">The disk is full or has failed.</exception>
+    public void PersistLogStart() => _log.Environment.WriteLogStarts();
+
+    /// <summary>Flushes a full segment and checks its batches, because the copy will be the only one. It waits for the disk.</summary>
+    /// <exception cref="IOException">The segment is damaged or gone, or the disk has failed.</exception>
+    public CopyableSegment PrepareCopy(LocalSegment full, long nowMs)
+    {
+        _log.Flusher.Flush(_log.Lock, full.NextOffset);
+        Segment segment = Find(full);
+        if (BatchScanner.Scan(
+            segment.File, 0, full.BaseOffset, full.NextOffset, static (in RecordBatchView _, int _) => { }) < full.SizeBytes)
+        {
+            segment.FindDamage();
+        }
+
+        if (!segment.Damage.IsEmpty) _damage.Report();
+        if (!segment.Damage.IsEmpty || _damage.AreTransactionsInDoubt)
+        {
+            throw new IOException($"The local segment at offset {full.BaseOffset} is copied when the damage in its log is repaired.");
+        }
+
+        return new CopyableSegment(segment)
+        {
+            ProducerSnapshot = SnapshotAt(full.NextOffset, nowMs),
+            LeaderEpochs = EpochCheckpoint.ToBytes(EpochsBefore(full.NextOffset)),
+        };
+    }
+
+    /// <summary>What a copy of the local files needs of the remote part; null if there is none.</summary>
+    internal LogHead? Head(long nowMs)
+    {
+        while (true)
+        {
+            (long start, long localStart) = (_log.LogStartOffset, _log.LocalStartOffset);
+            if (start >= localStart) return null;
+            LogHead head = new(start, localStart, EpochsBefore(localStart), SnapshotAt(localStart, nowMs));
+
+            // Retention deletes a segment's snapshot together with the segment.
+            if (_log.LocalStartOffset == localStart) return head;
+        }
+    }
+
+    private EpochStart[] EpochsBefore(long offset) => [.. _log.Epochs.History.Entries.Where(entry => entry.StartOffset < offset)];
+
+    private byte[] SnapshotAt(long offset, long nowMs)
+    {
+        _log.Flusher.Flush(_log.Lock, offset);
+        ProducerStates states;
+        lock (_log.Lock) states = _log.Producers.ReadBefore(offset, nowMs, expirationMs: long.MaxValue);
+        ProducerReplay.Run(states, _log.Segments.All, states.EndOffset, offset);
+        return ProducerSnapshot.ToBytes(states.Producers);
+    }
+
+    private Segment Find(LocalSegment wanted)
+    {
+        ReadOnlySpan<Segment> all = _log.Segments.All;
+        return SegmentList.Floor(all, wanted.BaseOffset) is >= 0 and var at && all[at].BaseOffset == wanted.BaseOffset
+            ? all[at]
+            : throw new IOException($"The local segment at offset {wanted.BaseOffset} has been deleted.");
+    }
+}

@@ -1,0 +1,54 @@
+using System.Buffers.Binary;
+using KafkaCompatBroker.Storage.Segments;
+
+namespace KafkaCompatBroker.Storage.Remote;
+
+/// <summary>Searches index files that come from a remote store. The caller must confirm a result with the batch that it leads to.</summary>
+public static class RemoteIndexes
+{
+    /// <summary>The position of a batch that ends at or before an offset, and its last offset; (0, -1) without one.</summary>
+    public static (int Position, long LastOffset) FindPosition(byte[] offsetIndex, long baseOffset, long offset)
+    {
+        int at = LastBelow(offsetIndex.Length / OffsetIndex.EntryBytes, entry => LastOffsetOf(entry) <= offset);
+        return at < 0 ? (0, -1) : (ReadInt32(offsetIndex, (at * OffsetIndex.EntryBytes) + sizeof(int)), LastOffsetOf(at));
+
+        long LastOffsetOf(int entry) => baseOffset + ReadInt32(offsetIndex, entry * OffsetIndex.EntryBytes);
+    }
+
+    /// <summary>An offset before which every record is older than a timestamp. A malformed index gives the base offset.</summary>
+    public static long FindOffset(byte[] timeIndex, long baseOffset, long nextOffset, long timestampMs) =>
+        TimeIndex.TryParse(baseOffset, timeIndex, nextOffset)?.Lookup(timestampMs - 1)?.Offset ?? baseOffset;
+
+    /// <summary>
+    /// Adds the aborted transactions that a reader of [from, to) needs. True if later segments cannot have more of them; null if the index
+    /// is malformed.
+    /// </summary>
+    /// <param name="transactionIndex">The file.</param>
+    /// <param name="segment">The offsets of its segment, and the offset from which its markers are not those of the reader's log.</param>
+    /// <param name="from">The first offset that is read.</param>
+    /// <param name="to">The offset after the last.</param>
+    /// <param name="found">Receives the transactions.</param>
+    public static bool? CollectAborted(
+        byte[] transactionIndex, (long BaseOffset, long NextOffset, long ValidEnd) segment, long from, long to,
+            List<AbortedTransaction> found)
+    {
+        TransactionIndex? index = TransactionIndex.TryParse(segment.BaseOffset, segment.NextOffset, transactionIndex);
+        index?.Truncate(segment.ValidEnd);
+        return index?.Collect(from, to, found);
+    }
+
+    private static int ReadInt32(byte[] bytes, int position) => BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(position));
+
+    private static int LastBelow(int count, Func<int, bool> isBelow)
+    {
+        (int low, int high) = (0, count);
+        while (low < high)
+        {
+            int middle = (low + high) >>> 1;
+            if (isBelow(middle)) low = middle + 1;
+            else high = middle;
+        }
+
+        return low - 1;
+    }
+}
