@@ -94,6 +94,7 @@ internal sealed class BrokerRole
                 Metrics = [new FetchMetrics(sessions, node.Timers, fetchers, node.Time)],
             },
             .. RepairServices(peers, replicaLogger),
+            .. TieringServices.Compose(node, directories, host, cluster, creation, peers),
             NodeService.Of("ISR expiration", lagKeeper.Start, lagKeeper.Stop),
             NodeService.Of("groups", () => groups.Follow(publisher), groups.Stop),
             NodeService.Of("share groups", () => shares.Follow(publisher), shares.Stop),

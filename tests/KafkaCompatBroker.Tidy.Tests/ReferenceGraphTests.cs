@@ -20,7 +20,9 @@ public sealed class ReferenceGraphTests
         ["Client"] = ["Protocol", "Coordination", "Network", "Security"],
         ["Http"] = ["Network"],
         ["Quorum"] = ["Client", "Raft", "Storage"],
-        ["Broker"] = ["Protocol", "Network", "Storage", "Raft", "Coordination", "Configuration", "Security", "Client", "Quorum"],
+        ["Tiering"] = ["Client", "ObjectStorage", "Storage"],
+        ["Broker"] =
+            ["Protocol", "Network", "Storage", "Raft", "Coordination", "Configuration", "Security", "Client", "Quorum", "Tiering"],
         ["Metrics"] = ["Broker", "Http"],
         ["WebConsole"] = ["Client", "Http"],
         ["Tools"] = ["Client", "ObjectStorage", "Storage"],

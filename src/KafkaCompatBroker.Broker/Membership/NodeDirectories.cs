@@ -40,7 +40,7 @@ internal sealed record NodeDirectories(
     /// <exception cref="BrokerStartException">One is in use, not formatted, tiered, or belongs to another node or cluster.</exception>
     public static NodeDirectories Open(BrokerConfig config, TimeProvider time, ILoggerFactory loggers)
     {
-        TieredLogs tiered = new(config.NodeId, config.LogDirectories);
+        TieredLogs tiered = new(config.NodeId, config.LogDirectories, config.Values.Boolean("remote.log.storage.system.enable"));
         tiered.ThrowIfAny(MetadataImage.Empty);
         LogStore logs;
         try

@@ -1,5 +1,7 @@
+using KafkaCompatBroker.Broker.Partitions.Remote;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
@@ -7,20 +9,19 @@ using KafkaCompatBroker.Storage.Segments;
 namespace KafkaCompatBroker.Broker.Membership;
 
 /// <summary>
-/// Refuses to open logs that Apache Kafka has moved in part to remote storage (KIP-405). This broker would record the first local offset as
-/// the log start offset, and Kafka would then delete the remote segments below it.
+/// Refuses to open tiered logs (KIP-405) while tiered storage is switched off. The broker would record the first local offset as the log
+/// start offset, and the remote segments below it would be deleted later.
 /// </summary>
 internal sealed class TieredLogs
 {
-    private const string RemoteMetadataTopic = "__remote_log_metadata";
-
     private readonly int _brokerId;
+    private readonly bool _isSupported;
     private readonly List<RecordedStart> _starts = [];
 
     /// <summary>Reads the log start offsets that the last run recorded. Changes nothing on disk.</summary>
-    public TieredLogs(int brokerId, IEnumerable<string> logDirectories)
+    public TieredLogs(int brokerId, IEnumerable<string> logDirectories, bool isSupported = false)
     {
-        _brokerId = brokerId;
+        (_brokerId, _isSupported) = (brokerId, isSupported);
         foreach (string directory in logDirectories)
         {
             foreach (((string topic, int partition), long offset) in ReadCheckpoint(directory) ?? [])
@@ -34,28 +35,27 @@ internal sealed class TieredLogs
     /// <exception cref="BrokerStartException">This broker has a replica of a tiered topic.</exception>
     public void ThrowIfAny(MetadataImage image)
     {
+        if (_isSupported) return;
+
         // A crash after retention also leaves a recorded start below the first segment, but only a tiered log has 0 recorded.
-        string? topic = _starts.Find(start => (start.Offset == 0 || IsEnabled(image, start.Topic)) && start.IsBelowFirstSegment())?.Topic;
+        string? topic = _starts.Find(start => (start.Offset == 0 || UnsupportedTopics.IsTiered(image, start.Topic))
+            && start.IsBelowFirstSegment())?.Topic;
 
         // Earlier releases of this broker accepted remote.storage.enable and kept everything locally; they never made the metadata topic.
-        if (topic is null && image.Topic(RemoteMetadataTopic) is not null)
+        if (topic is null && image.Topic(RemoteLogRecords.Topic) is not null)
         {
-            topic = image.TopicsByName.Values.FirstOrDefault(candidate => IsEnabled(image, candidate.Name)
+            topic = image.TopicsByName.Values.FirstOrDefault(candidate => UnsupportedTopics.IsTiered(image, candidate.Name)
                 && candidate.Partitions.Any(partition => partition.Replicas.Contains(_brokerId)))?.Name;
         }
 
         if (topic is not null)
         {
             throw new BrokerStartException(
-                $"Topic {topic} uses tiered storage (remote.storage.enable=true), which this broker does not support: its remote records "
-                + "would be lost. Keep Apache Kafka on this node, or first use Apache Kafka to delete the tiered topics, move them to "
+                $"Topic {topic} uses tiered storage (remote.storage.enable=true), but remote.log.storage.system.enable is false: "
+                + "its remote records would be lost. Switch it on. To do without it, first delete the tiered topics, move them to "
                 + "other brokers, or set remote.storage.enable=false with remote.log.delete.on.disable=true.");
         }
     }
-
-    private static bool IsEnabled(MetadataImage image, string topic) =>
-        bool.TryParse(image.ConfigsOf(ConfigResource.Topic(topic)).GetValueOrDefault("remote.storage.enable"), out bool isEnabled)
-        && isEnabled;
 
     private static Dictionary<(string Topic, int Partition), long>? ReadCheckpoint(string directory)
     {

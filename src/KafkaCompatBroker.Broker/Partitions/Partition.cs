@@ -1,9 +1,11 @@
 using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Broker.Partitions.Remote;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Tiering;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -55,6 +57,11 @@ public sealed class Partition
 
     /// <summary>The topic's metrics on this broker.</summary>
     public TopicCounts Counts { get; init; } = new();
+
+    /// <summary>The broker's tiered storage; null if it is switched off.</summary>
+    public TieredStorage? Tier { get; init; }
+
+    internal RemoteEndWait RemoteEnd => new(_state, _writer);
 
     /// <summary>In which roles a throttle applies to this replica.</summary>
     public ThrottledRoles Throttled { get; set; }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions.Directories;
 using KafkaCompatBroker.Broker.Partitions.Following;
+using KafkaCompatBroker.Broker.Partitions.Remote;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
@@ -11,6 +12,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Tiering;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions;
@@ -30,6 +32,7 @@ public sealed class PartitionHost(
     private readonly Lock _applying = new();
     private readonly Lock _counting = new();
     private readonly HashSet<Uuid> _topicsWithOfflineReplicas = [];
+    private readonly UnsupportedTopics _tieredTopics = new();
     private readonly ReplicaLogs _replicaLogs = new(logs);
     private readonly List<(TopicIdPartition Id, ReplicaFaults Fault)> _unreportedFaults = [];
     private TopicTraffic _ofDeletedTopics;
@@ -43,6 +46,9 @@ public sealed class PartitionHost(
 
     /// <summary>The replica fetchers; null if this broker does not replicate.</summary>
     public ReplicaFetchers? Fetchers => fetchers;
+
+    /// <summary>Null if tiered storage is switched off. It uses this object, so it is set afterwards, before the logs are loaded.</summary>
+    public TieredStorage? Tier { get; set; }
 
     /// <summary>The broker whose replicas these are.</summary>
     public int BrokerId => _brokerId;
@@ -191,8 +197,10 @@ public sealed class PartitionHost(
     /// Loads all logs on disk, even those that are no longer assigned to this broker. The image may be stale, so producers do not expire
     /// under it; logs get their current configuration when their replicas are opened.
     /// </summary>
-    public void Load(MetadataImage image) =>
-        logs.Load(name => _settings.Of(image, name.Topic).Log with { ProducerExpirationMs = long.MaxValue });
+    /// <remarks>For the same reason any log may be tiered. One that is not moves its start to its first segment when it is
+    /// opened.</remarks>
+    public void Load(MetadataImage image) => logs.Load(name =>
+        _settings.Of(image, name.Topic).Log with { ProducerExpirationMs = long.MaxValue, Tiering = Tier is null ? null : new() });
 
     /// <summary>Sets aside stray logs: those that are no longer assigned to this broker.</summary>
     public void SetAsideStrays(MetadataImage image) => logs.SetAside((name, id) =>
@@ -370,11 +378,12 @@ public sealed class PartitionHost(
     private Partition? Open(MetadataImage image, TopicImage topic, int index, TopicSettings settings, TopicCounts counts)
     {
         TopicPartition name = new(topic.Name, index);
+        if (Tier is null && _tieredTopics.MustStayOffline(_image, image, topic, logger)) return null;
         try
         {
             if (_replicaLogs.Open(image, topic, index, settings.Log, Directories) is { } log)
             {
-                return new Partition(name, topic.Id, _brokerId, log, Context) { Counts = counts };
+                return new Partition(name, topic.Id, _brokerId, log, Context) { Counts = counts, Tier = Tier };
             }
 
             _unreportedFaults.Add((new(topic.Id, index), ReplicaFaults.DiskStalled));

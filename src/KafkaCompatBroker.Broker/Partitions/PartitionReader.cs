@@ -90,6 +90,12 @@ internal static class PartitionReader
             return false;
         }
 
+        if (parameters.IsFollower && partition.Tier is not null && requested.FetchOffset < partition.Log.Tier.LocalStartOffset)
+        {
+            read.Error = ErrorCode.OffsetMovedToTieredStorage;
+            return false;
+        }
+
         if (parameters.IsFollower && notesProgress && NoteProgress(ref read, partition, parameters) is not ErrorCode.None and var refusal)
         {
             SetError(ref read, view, refusal);
@@ -157,6 +163,12 @@ internal static class PartitionReader
         LogSlice slice = read.Partition!.Log.Read(
             read.Requested.FetchOffset, budget.BytesMax, view.EndOffset, budget.NeedsBatch, isToSend: !parameters.LooksInside,
             onlyCached: !parameters.MayBlock);
+        if (slice.Status == ReadStatus.Remote && !parameters.IsFollower)
+        {
+            read.IsRemote = read.IsCold = read.CannotGrow = true;
+            return slice;
+        }
+
         read.IsCold = slice.Status == ReadStatus.Cold;
         read.AvailableBytes = Math.Max(slice.Length, Math.Min(slice.AvailableBytes, read.Requested.BytesMax));
         if (slice.Status is not (ReadStatus.Ok or ReadStatus.Cold)) SetError(ref read, view, ErrorOf(slice.Status, parameters.ReplicaId));
@@ -168,6 +180,7 @@ internal static class PartitionReader
         // A repair is under way. A consumer retries this error by itself, while it would pass CORRUPT_MESSAGE on to its application.
         ReadStatus.Corrupt when replicaId == FetchParameters.ConsumerId => ErrorCode.KafkaStorageError,
         ReadStatus.Corrupt => ErrorCode.CorruptMessage,
+        ReadStatus.Remote => ErrorCode.OffsetMovedToTieredStorage,
         ReadStatus.Failed => ErrorCode.KafkaStorageError,
         // Retention or DeleteRecords removed the offset during this read.
         _ => ErrorCode.OffsetOutOfRange,

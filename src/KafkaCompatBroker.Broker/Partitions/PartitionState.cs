@@ -41,18 +41,29 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica)
     /// <summary>Whether <see cref="Replica"/> is the leader of an epoch that has ended.</summary>
     public bool HasLostLeadership => Replica.IsLeader && (Replica.LeaderEpoch <= EndedLeaderEpoch || Deferred is not null);
 
+    /// <summary>
+    /// The last epoch in which an empty log was compared with the remote store. A topic in its first epoch has nothing there.
+    /// </summary>
+    public int ResumedLeaderEpoch { get; set; }
+
+    /// <summary>
+    /// Whether the replica leads with an empty log, which may have to continue after remote segments because a disk was lost.
+    /// </summary>
+    public bool AwaitsRemoteEnd =>
+        Replica.LogEndOffset == 0 && Replica.IsLeader && Replica.LeaderEpoch > ResumedLeaderEpoch && Log.Config.Tiering is not null;
+
     /// <summary>The error that every request gets now; None while requests are served.</summary>
     public ErrorCode RequestError =>
         Abandoned != ErrorCode.None ? Abandoned
         : Log.IsOffline ? ErrorCode.KafkaStorageError
-        : _isWithdrawn || Deferred is not null || HasLostLeadership ? ErrorCode.NotLeaderOrFollower
+        : _isWithdrawn || Deferred is not null || HasLostLeadership || AwaitsRemoteEnd ? ErrorCode.NotLeaderOrFollower
         : ErrorCode.None;
 
     /// <summary>The current offsets. An error omits the leader if it would wrongly send the client back to this broker.</summary>
     public PartitionView View(ErrorCode error, ReadLimit limit, NearbyReader? reader = null, long offset = 0)
     {
         PartitionView view = PartitionView.Of(Replica, error, limit, reader, offset);
-        return error != ErrorCode.None && HasLostLeadership ? view with { Leader = -1 } : view;
+        return error != ErrorCode.None && (HasLostLeadership || AwaitsRemoteEnd) ? view with { Leader = -1 } : view;
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Remote;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -27,6 +28,7 @@ public sealed record TopicSettings(
     {
         IReadOnlyList<string> policies = values.List("cleanup.policy");
         (CompressionType? codec, int? level) = Compression(values);
+        bool hasTieredStorage = broker.Boolean("remote.log.storage.system.enable");
         LogConfig log = new()
         {
             SegmentBytes = values.IntOrNull("internal.segment.bytes") ?? values.Int("segment.bytes"),
@@ -56,12 +58,30 @@ public sealed record TopicSettings(
             ProducerExpirationMs = broker.Int("producer.id.expiration.ms"),
             ProducerExpirationCheckMs = broker.Int("producer.id.expiration.check.interval.ms"),
             VerifiesTransactions = broker.Boolean("transaction.partition.verification.enable"),
+            Tiering = hasTieredStorage && values.Boolean("remote.storage.enable") && !policies.Contains("compact") ? Tiering(values) : null,
+            DeletesRemoteOnDisable = hasTieredStorage && values.Boolean("remote.log.delete.on.disable"),
         };
         return new(
             log,
             values.Int("min.insync.replicas"),
             ThrottledReplicas.Of(values.List("leader.replication.throttled.replicas"), brokerId),
             ThrottledReplicas.Of(values.List("follower.replication.throttled.replicas"), brokerId));
+    }
+
+    private static TieredLogConfig Tiering(ConfigValues values)
+    {
+        long localMs = Inherit("local.retention.ms", -2, values.Long("retention.ms"));
+        long localBytes = Inherit("local.retention.bytes", -2, values.Long("retention.bytes"));
+        return new TieredLogConfig
+        {
+            LocalRetentionMs = localMs,
+            LocalRetentionBytes = localBytes,
+            IsCopyDisabled = values.Boolean("remote.log.copy.disable"),
+            CopyLagMs = Inherit("remote.copy.lag.ms", -1, localMs),
+            CopyLagBytes = Inherit("remote.copy.lag.bytes", -1, localBytes),
+        };
+
+        long Inherit(string name, long marker, long inherited) => values.Long(name) is var own && own != marker ? own : inherited;
     }
 
     private static (CompressionType? Codec, int? Level) Compression(ConfigValues values)

@@ -1,3 +1,6 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
 
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
@@ -15,9 +18,11 @@ public sealed class TopicSettingsSource(ConfigResolver resolver, int brokerId)
     public TopicSettings Of(MetadataImage image, string topic)
     {
         Inherited inherited = InheritedAt(image);
-        return image.Configs.TryGetValue(ConfigResource.Topic(topic), out var own)
+        TopicSettings settings = image.Configs.TryGetValue(ConfigResource.Topic(topic), out var own)
             ? TopicSettings.Of(resolver.TopicValues(own, inherited.Dynamic), inherited.Broker, brokerId)
             : inherited.Topic;
+        bool isInternal = TopicName.IsInternal(topic) || topic == RemoteLogRecords.Topic;
+        return isInternal && settings.Log.Tiering is not null ? settings with { Log = settings.Log with { Tiering = null } } : settings;
     }
 
     private Inherited InheritedAt(MetadataImage image)

@@ -90,13 +90,6 @@ public static class BrokerConfigRules
     public static string? CheckTogether(ConfigValues values)
     {
         const long BytesPerCleanerLeast = 1024 * 1024;
-        if (values.Boolean("remote.log.storage.system.enable"))
-        {
-            return "remote.log.storage.system.enable=true: tiered storage is not supported, so remote records could not be read and all "
-                + "records would stay on local disks. Remove the property if no topic has remote.storage.enable=true; otherwise keep "
-                + "Apache Kafka on this node.";
-        }
-
         int cleaners = values.Int("log.cleaner.threads");
         if (cleaners > 0 && values.Long("log.cleaner.dedupe.buffer.size") / cleaners <= BytesPerCleanerLeast)
         {

@@ -14,6 +14,9 @@ public enum FollowerStepKind
     /// <summary>Requests the leader's log start and end offsets, because the fetch offset is out of range.</summary>
     FindOffsets,
 
+    /// <summary>Continues after a remote segment, because the leader has the fetch offset only in the remote store (KIP-405).</summary>
+    Restore,
+
     /// <summary>Nothing: the partition backs off after an error.</summary>
     Rest,
 }

@@ -154,6 +154,8 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                 return new(isDiverging ? FollowerStepKind.Truncate : FollowerStepKind.Append, replica, partition);
             case ErrorCode.OffsetOutOfRange:
                 return new(FollowerStepKind.FindOffsets, replica, partition);
+            case ErrorCode.OffsetMovedToTieredStorage:
+                return new(FollowerStepKind.Restore, replica, partition);
             case ErrorCode.UnknownLeaderEpoch or ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition
                 or ErrorCode.NotLeaderOrFollower:
                 // The leader's metadata is behind this broker's and will catch up soon. Retry quickly, because producers are waiting for

@@ -6,22 +6,21 @@ namespace KafkaCompatBroker.Compatibility.Tests.Startup;
 public sealed class TieredDirectoryTests
 {
     [GoldenDataDirTheory]
-    [InlineData(true, true, "remote.log.storage.system.enable=true")]
-    [InlineData(false, true, "uses tiered storage")]
-    [InlineData(false, false, "uses tiered storage")]
-    public async Task The_start_is_refused_and_no_log_start_offset_is_recorded(bool isEnabled, bool hasCheckpoint, string reason)
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Without_tiered_storage_the_start_is_refused_and_no_log_start_offset_is_recorded(bool hasCheckpoint)
     {
         using var scratch = new ScratchDirectory();
         (await CommandResult.RunAsync("tar", ["-xzf", $"{Requirements.GoldenHome}/tiered/set.tar.gz", "-C", scratch.Path])).Succeeded();
         string checkpoint = scratch["data/log-start-offset-checkpoint"];
         if (!hasCheckpoint) File.Delete(checkpoint);
         string? before = hasCheckpoint ? File.ReadAllText(checkpoint) : null;
-        using var node = new BrokerNode([$"remote.log.storage.system.enable={isEnabled}"], scratch["data"], staticVoters: true);
+        using var node = new BrokerNode(["remote.log.storage.system.enable=false"], scratch["data"], staticVoters: true);
 
         var result = await CommandResult.RunAsync(BrokerNode.Script("kafka-server-start.sh"), [node.PropertiesFile]);
 
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains(reason, result.Errors, StringComparison.Ordinal);
+        Assert.Contains("uses tiered storage", result.Errors, StringComparison.Ordinal);
         Assert.Equal(before, File.Exists(checkpoint) ? File.ReadAllText(checkpoint) : null);
     }
 }

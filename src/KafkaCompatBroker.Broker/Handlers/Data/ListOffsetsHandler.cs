@@ -15,7 +15,7 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 /// <summary>
 /// ListOffsets (key 2), v1-v11: offsets by time or by a special timestamp. v2 isolation level (KIP-98), v4 current leader epoch (KIP-320),
 /// v5 OFFSET_NOT_AVAILABLE (KIP-207), v7 -3 largest timestamp (KIP-734), v8 -4 earliest local (KIP-405), v9 -5 latest tiered (KIP-1005),
-/// v10 timeout (KIP-1075), v11 -6 earliest not yet tiered (KIP-1023). Without tiered storage everything is local. KAFKA_STORAGE_ERROR or
+/// v10 timeout (KIP-1075), v11 -6 earliest not yet tiered (KIP-1023). By time, remote segments are searched too. KAFKA_STORAGE_ERROR or
 /// CORRUPT_MESSAGE when a search by time cannot read the log. Such searches run on the read threads of their directories.
 /// </summary>
 public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IRequestHandler<ListOffsetsRequest, ListOffsetsResponse>
@@ -74,10 +74,34 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
         };
         if (searches.Count > 0)
         {
-            await Task.WhenAll(searches.GroupBy(static search => search.Log.LogDirectory).Select(SearchOnDiskAsync)).ConfigureAwait(false);
+            var byTier = searches.ToLookup(static search => search.Timestamp >= 0 && search.Log.Config.Tiering is not null);
+            await Task.WhenAll(byTier[false].GroupBy(static search => search.Log.LogDirectory).Select(SearchOnDiskAsync)
+                .Append(SearchTieredAsync(byTier[true], request.TimeoutMs))).ConfigureAwait(false);
         }
 
         return response;
+    }
+
+    // A few at a time, so that one request does not fill remote.log.reader.max.pending.tasks. They share the request's timeout.
+    private async Task SearchTieredAsync(IEnumerable<Search> searches, int timeoutMs)
+    {
+        const int SearchesAtOnce = 16;
+        if (!searches.Any()) return;
+        using CancellationTokenSource timeout = host.Tier!.Reads.StartSearchTimeout(timeoutMs);
+        foreach (Search[] some in searches.Chunk(SearchesAtOnce)) await Task.WhenAll(some.Select(SearchAsync)).ConfigureAwait(false);
+
+        async Task SearchAsync(Search search)
+        {
+            (search.Response.ErrorCode, TimestampedOffset? found) =
+                await host.Tier.Reads.FindByTimestampAsync(search.Log, search.Timestamp, timeout.Token).ConfigureAwait(false);
+            Report(search, OffsetSearch.Visible(found, search.View));
+        }
+    }
+
+    private static void Report(in Search search, FoundOffset found)
+    {
+        (search.Response.Timestamp, search.Response.Offset) = (found.TimestampMs, found.Offset);
+        search.Response.LeaderEpoch = search.Version >= LeaderEpochVersion ? found.LeaderEpoch : -1;
     }
 
     private Task SearchOnDiskAsync(IGrouping<string, Search> directory)
@@ -116,9 +140,7 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
         ListOffsetsResponse.ListOffsetsPartitionResponse response = search.Response;
         try
         {
-            FoundOffset found = OffsetSearch.Find(search.Log, search.View, search.Timestamp);
-            (response.Timestamp, response.Offset) = (found.TimestampMs, found.Offset);
-            response.LeaderEpoch = search.Version >= LeaderEpochVersion ? found.LeaderEpoch : -1;
+            Report(search, OffsetSearch.Find(search.Log, search.View, search.Timestamp));
         }
         catch (StorageException)
         {

@@ -42,15 +42,25 @@ internal static class OffsetSearch
         {
             case Latest:
                 return new(-1, view.EndOffset, view.LeaderEpoch);
-            case Earliest or EarliestLocal:
-                return new(-1, view.LogStartOffset, log.EpochOf(view.LogStartOffset));
-            case LatestTiered or EarliestPendingUpload:
-                return FoundOffset.None;
+            case Earliest:
+                return At(log, view.LogStartOffset);
+            case EarliestLocal:
+                return At(log, Math.Max(view.LogStartOffset, log.Tier.LocalStartOffset));
+            case LatestTiered:
+                return At(log, log.Tier.CopiedEndOffset - 1);
+            case EarliestPendingUpload:
+                long pending = Math.Max(log.Tier.CopiedEndOffset, view.LogStartOffset);
+                return log.Config.Tiering is not null && pending >= log.Tier.LocalStartOffset && pending < view.EndOffset
+                    ? At(log, pending) : FoundOffset.None;
         }
 
-        TimestampedOffset? found = timestamp == LargestTimestamp ? log.MaxTimestamp() : log.FindByTimestamp(timestamp);
-        return found is { } record && record.Offset < view.EndOffset
-            ? new(record.TimestampMs, record.Offset, record.LeaderEpoch)
-            : FoundOffset.None;
+        return Visible(timestamp == LargestTimestamp ? log.MaxTimestamp() : log.FindByTimestamp(timestamp), view);
     }
+
+    /// <summary>A record that the client may not read yet counts as not found.</summary>
+    public static FoundOffset Visible(TimestampedOffset? found, in PartitionView view) =>
+        found is { } record && record.Offset < view.EndOffset ? new(record.TimestampMs, record.Offset, record.LeaderEpoch)
+            : FoundOffset.None;
+
+    private static FoundOffset At(PartitionLog log, long offset) => new(-1, offset, log.EpochOf(offset));
 }

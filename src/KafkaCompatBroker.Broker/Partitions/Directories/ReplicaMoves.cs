@@ -132,7 +132,7 @@ public sealed class ReplicaMoves(
     {
         PartitionLog source = partition.Log;
         copied = 0;
-        if (IsStale(source, copy)) copy.TruncateFullyAndStartAt(source.LogStartOffset, NowMs);
+        if (IsStale(source, copy)) copy.RestartAsCopyOf(source, NowMs);
         if (copy.LogEndOffset < source.LogEndOffset) return TryAppend(source, copy, out copied);
 
         copy.Flush();
@@ -151,7 +151,7 @@ public sealed class ReplicaMoves(
         // A future log from before the restart has seen none of the truncations since the restart.
         bool isCut = _truncationsSeen.GetValueOrDefault(source.TopicPartition) != source.Truncations;
         _truncationsSeen[source.TopicPartition] = source.Truncations;
-        return isCut || copy.LogEndOffset < source.LogStartOffset || copy.LogEndOffset > source.LogEndOffset;
+        return isCut || copy.LogEndOffset < source.Tier.LocalStartOffset || copy.LogEndOffset > source.LogEndOffset;
     }
 
     private bool TryAppend(PartitionLog source, PartitionLog copy, out int copied)

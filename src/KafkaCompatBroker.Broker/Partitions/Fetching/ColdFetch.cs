@@ -1,19 +1,26 @@
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Tiering.Reading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
 /// <summary>
 /// Reads the partitions of a fetch whose records are not in the page cache, on the read threads of their directories. A fetch that also has
-/// partitions in other directories waits at most a second for such a read, and not at all if the directory has stalled.
+/// partitions in other directories waits at most a second for such a read, and not at all if the directory has stalled. Records in
+/// the remote store are read beside them, and waited for up to remote.fetch.max.wait.ms.
 /// </summary>
 internal sealed class ColdFetch : TimerEntry, IDisposable
 {
     private const int WaitMsMax = 1_000;
 
+    // One fetch must not fill remote.log.reader.max.pending.tasks. Its other partitions get their turn in a later fetch.
+    private const int RemoteReadsMax = 32;
+
     private readonly Dictionary<int, ColdRead> _reads = [];
     private readonly List<Task> _loads = [];
     private readonly TimerQueue _timers;
     private readonly Wakeup _wakeup;
+    private CancellationTokenSource? _remoteReads;
     private volatile bool _hasTimedOut;
 
     /// <summary>Starts to load the partitions that the last read found cold.</summary>
@@ -30,12 +37,11 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
             if (hasOthers && waiting.Disk.IsStalled(directory)) continue;
 
             Task load = waiting.Disk.RunAsync(directory, () => Load(cold, parameters with { MayBlock = true }));
-            _loads.Add(load);
-            foreach (ColdRead read in cold) (_reads[read.Index] = read).Load = load;
-            if (!load.IsCompleted) load.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(wakeup.Signal);
+            Await(load, cold);
         }
 
-        if (hasOthers) _timers.Add(this, WaitMsMax);
+        if (LoadRemote(reads, parameters) is { } remoteWaitMs) _timers.Add(this, remoteWaitMs);
+        else if (hasOthers) _timers.Add(this, WaitMsMax);
     }
 
     /// <summary>Whether the wait for the disk has timed out.</summary>
@@ -60,6 +66,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
     public void Dispose()
     {
         _timers.Cancel(this);
+        _remoteReads?.Cancel();
         foreach (ColdRead left in _reads.Values)
         {
             _ = left.Load!.ContinueWith(
@@ -73,6 +80,35 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
         _wakeup.Signal();
     }
 
+    private void Await(Task load, List<ColdRead> reads)
+    {
+        _loads.Add(load);
+        foreach (ColdRead read in reads) (_reads[read.Index] = read).Load = load;
+        if (!load.IsCompleted) load.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(_wakeup.Signal);
+    }
+
+    // Returns how long to wait; null if nothing is remote. The reads run side by side, so each is assumed to use its whole budget.
+    private int? LoadRemote(FetchRead[] reads, in FetchParameters parameters)
+    {
+        (long usedBytes, int count, int? waitMs) = (0, 0, null);
+        for (int index = 0; index < reads.Length && count < RemoteReadsMax; index++)
+        {
+            usedBytes += reads[index].Records.Length;
+            if (!reads[index].IsRemote) continue;
+            ReadBudget budget = ReadBudget.After(usedBytes, reads[index].Requested, parameters);
+            if (!budget.Allows(1)) continue;
+            ColdRead remote = new(index, usedBytes);
+            Await(LoadAsync(remote, reads[index], parameters.Limit, budget.BytesMax, (_remoteReads ??= new()).Token), [remote]);
+            usedBytes += Math.Min(budget.BytesMax, RemoteReads.BytesMax);
+            (count, waitMs) = (count + 1, reads[index].Partition!.Tier!.Reads.FetchWaitMsMax);
+        }
+
+        return waitMs;
+
+        static async Task LoadAsync(ColdRead remote, FetchRead found, ReadLimit limit, int bytesMax, CancellationToken cancellation) =>
+            remote.Read = await RemoteFetch.ReadAsync(found, limit, bytesMax, cancellation).ConfigureAwait(false);
+    }
+
     private static Dictionary<string, List<ColdRead>> ByDirectory(FetchRead[] reads)
     {
         Dictionary<string, List<ColdRead>> directories = [];
@@ -80,7 +116,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
         for (int index = 0; index < reads.Length; index++)
         {
             cachedBytes += reads[index].Records.Length;
-            if (!reads[index].IsCold) continue;
+            if (!reads[index].IsCold || reads[index].IsRemote) continue;
 
             string directory = reads[index].Partition!.Log.LogDirectory;
             if (!directories.TryGetValue(directory, out List<ColdRead>? cold)) directories[directory] = cold = [];

@@ -32,6 +32,9 @@ public struct FetchRead
     /// <summary>There are records, but they are not in the page cache.</summary>
     public bool IsCold;
 
+    /// <summary>The records are cold because they are only in the remote store.</summary>
+    public bool IsRemote;
+
     /// <summary>Aborted transactions in <see cref="Records"/>, by first offset; null unless the fetcher reads committed data.</summary>
     public FetchResponse.AbortedTransaction[]? AbortedTransactions;
 
@@ -77,7 +80,7 @@ public struct FetchRead
         Lease?.Dispose();
         Lease = null;
         Records = default;
-        IsCold = CannotGrow = false;
+        IsCold = IsRemote = CannotGrow = false;
         AvailableBytes = 0;
         AbortedTransactions = null;
         Error = ErrorCode.None;

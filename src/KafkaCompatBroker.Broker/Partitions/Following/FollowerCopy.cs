@@ -15,6 +15,7 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
 {
     private volatile bool _hasCaughtUp;
     private volatile bool _isRetired;
+    private volatile bool _isRestoring;
 
     public Partition Partition { get; } = partition;
 
@@ -30,7 +31,8 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
     /// throttled, because it would drop out of the ISR.
     /// </summary>
     public override bool IsThrottled =>
-        !Partition.IsReadyToFetch || (!_hasCaughtUp && Partition.Throttled.HasFlag(ThrottledRoles.Follower) && throttle.IsExceeded);
+        _isRestoring || !Partition.IsReadyToFetch
+        || (!_hasCaughtUp && Partition.Throttled.HasFlag(ThrottledRoles.Follower) && throttle.IsExceeded);
 
     /// <summary>Rejects all further changes, so that another object may follow for the same replica in the same epoch.</summary>
     public void Retire() => _isRetired = true;
@@ -102,6 +104,41 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
         return before == new FollowerPosition(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch)
             ? ErrorCode.OffsetOutOfRange : ErrorCode.None;
     });
+
+    /// <summary>Whether a step needs <see cref="RestoreAsync"/>. An empty tiered log goes there at once, for KIP-1023.</summary>
+    public bool MustRestore(FollowerStepKind step) => Partition.Log.Config.Tiering is not null
+        && (step == FollowerStepKind.Restore || (step == FollowerStepKind.FindOffsets && Partition.Log.LogEndOffset == 0));
+
+    /// <summary>Empties the log and continues after a remote segment. The replica is left out of fetches meanwhile.</summary>
+    /// <returns>False if it has to be tried again.</returns>
+    /// <exception cref="IOException">The disk is full or has failed.</exception>
+    public async Task<bool> RestoreAsync(Func<long> nowMs)
+    {
+        _isRestoring = true;
+        try
+        {
+            if (await Partition.Tier!.Restore.FindFollowerStartAsync(Partition.Log, LeaderId, LeaderEpoch).ConfigureAwait(false)
+                is not { } start)
+            {
+                return false;
+            }
+
+            long end = start.Head?.NextOffset ?? start.LogStartOffset;
+            return Follow(Restart, new LeaderOffsets(end, start.LogStartOffset, CopiedBytes: 0)) == ErrorCode.None;
+
+            ErrorCode Restart(PartitionLog log)
+            {
+                if (end <= log.LogEndOffset) return ErrorCode.OffsetOutOfRange;
+                if (start.Head is { } head) log.RestartAfter(head, nowMs());
+                else log.TruncateFullyAndStartAt(end, nowMs());
+                return ErrorCode.None;
+            }
+        }
+        finally
+        {
+            _isRestoring = false;
+        }
+    }
 
     private ErrorCode Follow(Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader = null) =>
         Partition.Follow(LeaderEpoch, log => _isRetired ? ErrorCode.FencedLeaderEpoch : change(log), leader);

@@ -187,6 +187,14 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
     private async Task ApplyStepAsync(FollowerStep step)
     {
         FollowerCopy copy = (FollowerCopy)step.Replica;
+        if (copy.MustRestore(step.Kind))
+        {
+            // The store may be slow, and the other partitions of this fetcher must not wait for it.
+            lock (_lock) _fetches.BackOff(copy, context.NowMs);
+            _ = RestoreAsync(copy);
+            return;
+        }
+
         ErrorCode error;
         string? reason = null;
         try
@@ -233,6 +241,21 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             {
                 _fetches.BackOff(copy, context.NowMs);
             }
+        }
+    }
+
+    private async Task RestoreAsync(FollowerCopy copy)
+    {
+        Task<bool> restoring = copy.RestoreAsync(() => context.NowMs);
+        await ((Task)restoring).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        long end = copy.Position.LogEndOffset;
+        if (restoring.Exception?.InnerException is { } cause)
+        {
+            BrokerLog.CopyFailed(context.Logger, copy.Partition.Name, leaderId, end, ErrorCode.KafkaStorageError, cause.Message);
+        }
+        else if (restoring.Result)
+        {
+            BrokerLog.ReplicaTruncated(context.Logger, copy.Partition.Name, end, leaderId);
         }
     }
 

@@ -22,9 +22,10 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
     /// <summary>
     /// Builds a batch of the first dead letters, at least one. Keys and values that are deleted or too large for the topic are not copied.
     /// </summary>
-    public RecordBatchBuilder Build(IReadOnlyList<DeadLetter> letters, bool copies, long nowMs)
+    /// <remarks><paramref name="remote"/> has the source records if they are in the remote store.</remarks>
+    public RecordBatchBuilder Build(IReadOnlyList<DeadLetter> letters, bool copies, ReadOnlyMemory<byte> remote, long nowMs)
     {
-        long last = copies ? Math.Max(letters[0].Offset, Copy(letters)) : long.MaxValue;
+        long last = copies ? Math.Max(letters[0].Offset, Copy(letters, remote.Span)) : long.MaxValue;
         RecordBatchBuilder batch = new(new RecordBatchOptions());
         foreach (DeadLetter letter in letters.TakeWhile(letter => letter.Offset <= last))
         {
@@ -60,14 +61,14 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
 
     /// <summary>Copies keys and values until there are enough for a batch.</summary>
     /// <returns>The last offset that was looked for.</returns>
-    private long Copy(IReadOnlyList<DeadLetter> letters)
+    private long Copy(IReadOnlyList<DeadLetter> letters, ReadOnlySpan<byte> remote)
     {
         HashSet<long> wanted = [.. letters.Select(static letter => letter.Offset)];
         LogSlice slice = source.Log.Read(letters[0].Offset, ReadBytes, long.MaxValue, atLeastOneBatch: true);
         (long last, long copied) = (-1, 0);
         try
         {
-            ReadOnlySpan<byte> bytes = slice.Memory.Span;
+            ReadOnlySpan<byte> bytes = remote.IsEmpty ? slice.Memory.Span : remote;
             while (last < letters[^1].Offset && RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok)
             {
                 last = batch.LastOffset;

@@ -8,6 +8,7 @@ using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Tiering.Reading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
@@ -56,7 +57,13 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
         if (!values.Boolean(TakesDeadLetters)) return new(ErrorCode.InvalidConfig, $"it does not have {TakesDeadLetters}=true");
 
         DeadLetterBatch builder = new(groupId, log.Replica, values.Int("max.message.bytes"));
-        RecordBatchBuilder batch = await log.OnReadThreadAsync(() => builder.Build(letters, log.Settings.CopiesDeadLetters, NowMs))
+        (PartitionLog source, bool copies) = (log.Replica.Log, log.Settings.CopiesDeadLetters);
+        using RemoteRead? remote = copies && letters[0].Offset < source.Tier.LocalStartOffset && log.Replica.Tier is { } tier
+            ? await tier.Reads.ReadAsync(source, letters[0].Offset, long.MaxValue, RemoteReads.BytesMax, isCommitted: false, default)
+                .ConfigureAwait(false)
+            : null;
+        if (remote?.Error is not (null or ErrorCode.None or ErrorCode.OffsetOutOfRange)) return new(ErrorCode.KafkaStorageError);
+        RecordBatchBuilder batch = await log.OnReadThreadAsync(() => builder.Build(letters, copies, remote?.Records ?? default, NowMs))
             .ConfigureAwait(false);
         int count = batch.RecordCount, index = log.Replica.Name.Partition % topic.Partitions.Length;
         ErrorCode error = topic.Partitions[index].Leader == context.Cluster.NodeId

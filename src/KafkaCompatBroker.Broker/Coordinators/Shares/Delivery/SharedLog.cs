@@ -14,6 +14,7 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSettings settings, IDiskReads disk)
 {
     private const int ReadBytesMin = 4096;
+    private const int RemoteReadBytes = 256 * 1024;
 
     // Members request a number of records, but the log is read by bytes. This is about the size that recent reads needed.
     private long _readBytes = ReadBytesMin;
@@ -45,7 +46,9 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
         BatchesRead batches = Read(first, last, bytesMax, mayBlock: false, out found);
         if (found.IsCold && _load is null)
         {
-            _load = OnReadThreadAsync(() => new Loaded(first, Read(first, last, bytesMax, mayBlock: true, out FetchRead read), read));
+            _load = found.IsRemote
+                ? LoadRemoteAsync(found, (int)Math.Min(bytesMax, Math.Max(_readBytes, RemoteReadBytes)))
+                : OnReadThreadAsync(() => new Loaded(first, Read(first, last, bytesMax, mayBlock: true, out FetchRead read), read));
 
             // Never on this thread, whose caller holds a lock.
             _ = _load.ContinueWith(_ => loaded(), TaskScheduler.Default);
@@ -72,6 +75,15 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
         if (view.Error == ErrorCode.None && !view.IsHighWatermarkKnown) return (ErrorCode.NotLeaderOrFollower, -1);
         if (view.Error != ErrorCode.None || beginning == ShareGroupSettings.End) return (view.Error, view.EndOffset);
         if (beginning == ShareGroupSettings.Start) return (ErrorCode.None, view.LogStartOffset);
+        if (replica is { Log.Config.Tiering: not null, Tier.Reads: var remote })
+        {
+            using CancellationTokenSource timeout = remote.StartSearchTimeout();
+            (ErrorCode error, TimestampedOffset? first) =
+                await remote.FindByTimestampAsync(replica.Log, beginning, timeout.Token).ConfigureAwait(false);
+            return error == ErrorCode.None ? (error, Math.Min(first?.Offset ?? view.EndOffset, view.EndOffset))
+                : (ErrorCode.KafkaStorageError, -1);
+        }
+
         try
         {
             TimestampedOffset? found = await OnReadThreadAsync(() => replica.Log.FindByTimestamp(beginning)).ConfigureAwait(false);
@@ -85,6 +97,16 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
         {
             return (ErrorCode.CorruptMessage, -1);
         }
+    }
+
+    private async Task<Loaded> LoadRemoteAsync(FetchRead found, int bytesMax)
+    {
+        long first = found.Requested.FetchOffset;
+        found = await RemoteFetch.ReadAsync(found, settings.ReadLimit, bytesMax, CancellationToken.None).ConfigureAwait(false);
+
+        // Share consumers do not know this error, and retry the other.
+        if (found.Error == ErrorCode.ReplicaNotAvailable) found.Error = ErrorCode.KafkaStorageError;
+        return new Loaded(first, BatchesRead.In(found.Records.Span, first, found.AbortedTransactions), found);
     }
 
     private BatchesRead Read(long first, long last, int bytesMax, bool mayBlock, out FetchRead found)

@@ -1,0 +1,37 @@
+using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Tiering.Reading;
+
+namespace KafkaCompatBroker.Broker.Partitions.Fetching;
+
+/// <summary>Completes a read that has found its records to be in the remote store.</summary>
+internal static class RemoteFetch
+{
+    /// <summary>Returns the read with its records or an error. After a cancellation it has neither.</summary>
+    public static async Task<FetchRead> ReadAsync(FetchRead read, ReadLimit limit, int bytesMax, CancellationToken cancellation)
+    {
+        (Partition partition, bool isCommitted) = (read.Partition!, limit == ReadLimit.LastStableOffset);
+        long endOffset = isCommitted ? read.LastStableOffset : read.HighWatermark;
+        RemoteRead remote = await partition.Tier!.Reads
+            .ReadAsync(partition.Log, read.Requested.FetchOffset, endOffset, bytesMax, isCommitted, cancellation).ConfigureAwait(false);
+        if (remote.Error != ErrorCode.None)
+        {
+            read.Clear();
+            read.Error = remote.Error;
+            return read;
+        }
+
+        (read.Records, read.Lease, read.AvailableBytes) = (remote.Records, remote, remote.Records.Length);
+        read.IsCold = read.IsRemote = false;
+        if (isCommitted)
+        {
+            read.AbortedTransactions =
+            [
+                .. remote.AbortedTransactions.Select(static aborted =>
+                    new FetchResponse.AbortedTransaction { ProducerId = aborted.ProducerId, FirstOffset = aborted.FirstOffset }),
+            ];
+        }
+
+        return read;
+    }
+}

@@ -1,0 +1,80 @@
+using KafkaCompatBroker.Broker.Controller;
+using KafkaCompatBroker.Broker.Coordinators;
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Membership;
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.ObjectStorage.Settings;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Tiering;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>Composes tiered storage.</summary>
+internal static class TieringServices
+{
+    /// <summary>Gives the partition host its tiered storage. Nothing is made if it is switched off.</summary>
+    public static NodeService[] Compose(
+        NodeContext node, NodeDirectories directories, PartitionHost host, ClusterView cluster, TopicCreation creation,
+            PeerListener listener)
+    {
+        if (!node.Config.Values.Boolean("remote.log.storage.system.enable")) return [];
+        TieringOptions options = TieringOptions.From(node.Config.Values, node.Config.Resolver.StaticConfigs);
+        IRemoteSegmentStore store = RemoteStoreSettings.Read(node.Config.Resolver).Open(openBucket: null);
+        PeerConnections peers = new(listener, $"broker-{host.BrokerId}-tiering", () => host.Image);
+        node.Stops.Add("remote store", _ =>
+        {
+            peers.Dispose();
+            store.Dispose();
+        });
+        TieringContext context = new(
+            new TieringHost(host, cluster, creation, peers, node.Timers), store, options, node.Time,
+                node.Loggers.CreateLogger<TieredStorage>());
+        TieredStorage tier = host.Tier =
+            new(context, directories.Data.FirstOrDefault(static data => !data.IsOffline) ?? directories.Metadata);
+        return [new NodeService("tiered storage", Start, () => tier.DisposeAsync().AsTask())];
+
+        void Start() =>
+            cluster.Publisher.Follow(_ => tier.MetadataChanged(new MetadataChanges()), (_, _, changes) => tier.MetadataChanged(changes));
+    }
+
+    private sealed class TieringHost(
+        PartitionHost host, ClusterView cluster, TopicCreation creation, PeerConnections peers, TimerQueue timers)
+        : ITieringHost
+    {
+        private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+
+        public int BrokerId => host.BrokerId;
+
+        public MetadataImage Image => host.Image;
+
+        public ConfigValues Values => cluster.BrokerValues();
+
+        public IEnumerable<IHostedReplica> TieredReplicas => HostedReplica.TieredIn(host, timers);
+
+        public IHostedReplica? Find(TopicPartition name) =>
+            host.Find(name.Topic, name.Partition, out Partition? partition) == ErrorCode.None ? new HostedReplica(partition!, timers)
+                : null;
+
+        public async Task CreateTopicAsync(CreateTopicsRequest.CreatableTopic topic)
+        {
+            await Task.WhenAll(creation.Begin([topic], client: null)).ConfigureAwait(false);
+            if (creation.LastErrorOf(topic.Name) is { } refusal) throw new IOException($"{topic.Name} was not created: {refusal}");
+        }
+
+        public Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request)
+            where TRequest : IRequest<TRequest>
+            where TResponse : class, IMessage<TResponse> =>
+            peers.CallAsync<TRequest, TResponse>(brokerId, request, RequestTimeout);
+
+        public Uuid NewSegmentId() => RandomId.Next();
+    }
+}

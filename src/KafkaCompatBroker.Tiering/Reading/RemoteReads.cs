@@ -1,0 +1,245 @@
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Tiering.Metadata;
+
+namespace KafkaCompatBroker.Tiering.Reading;
+
+/// <summary>Reads the remote part of logs for clients. Failures are logged and returned as error codes. Thread-safe.</summary>
+public sealed class RemoteReads
+{
+    /// <summary>The most that one read returns, apart from a larger first batch. Its bytes stay in memory until they are sent.</summary>
+    public const int BytesMax = (2 * 1024 * 1024) - (16 * 1024);
+
+    private const string Work = "read remote segments";
+    private const int SearchBytes = 256 * 1024;
+
+    private readonly TieringContext _context;
+    private readonly RemoteMetadata _metadata;
+    private readonly DownloadCache _cache;
+    private readonly SegmentReader _reader;
+    private readonly BytePace _pace = new();
+    private int _pending;
+
+    internal RemoteReads(TieringContext context, RemoteMetadata metadata, DownloadCache cache)
+    {
+        (_context, _metadata, _cache) = (context, metadata, cache);
+        _reader = new SegmentReader(cache, context.Options.BlockBytes);
+    }
+
+    /// <summary>remote.fetch.max.wait.ms</summary>
+    public int FetchWaitMsMax => _context.Host.Values.Int("remote.fetch.max.wait.ms");
+
+    /// <summary>Reads at least one batch from an offset below the local start offset. After a cancellation the result is empty.</summary>
+    /// <param name="log">The replica.</param>
+    /// <param name="offset">The first offset.</param>
+    /// <param name="endOffset">The first offset that the reader may not see.</param>
+    /// <param name="bytesMax">The limit for all batches but the first.</param>
+    /// <param name="isCommitted">Whether the reader needs the aborted transactions.</param>
+    /// <param name="cancellation">Ends the wait. Downloads continue, for the reader's next attempt.</param>
+    public async Task<RemoteRead> ReadAsync(
+        PartitionLog log, long offset, long endOffset, int bytesMax, bool isCommitted, CancellationToken cancellation)
+    {
+        int truncations = log.Truncations;
+        (ErrorCode error, RemoteRead? read) = await RunAsync(
+            log, () => ReadWithinQuotaAsync(log, (offset, endOffset), Math.Min(bytesMax, BytesMax), isCommitted, cancellation))
+            .ConfigureAwait(false);
+        bool isDeleted = offset < log.LogStartOffset;
+        if (read is not null && !isDeleted && log.Truncations == truncations) return read;
+        read?.Dispose();
+        return new RemoteRead(isDeleted ? ErrorCode.OffsetOutOfRange : error == ErrorCode.RequestTimedOut ? ErrorCode.None : error);
+    }
+
+    /// <summary>Finds the first record from the log start offset on whose timestamp is not below the given one, remote or local.</summary>
+    /// <remarks>After the timeout the error is REQUEST_TIMED_OUT.</remarks>
+    public Task<(ErrorCode Error, TimestampedOffset? Found)> FindByTimestampAsync(
+        PartitionLog log, long timestampMs, CancellationToken timeout) =>
+        RunAsync(log, () => SearchAsync(log, timestampMs, timeout));
+
+    /// <summary>Starts the timeout of searches: that of the request, or remote.list.offsets.request.timeout.ms if it has none.</summary>
+    public CancellationTokenSource StartSearchTimeout(int requestedMs = 0)
+    {
+        long limitMs = requestedMs > 0 ? requestedMs : _context.Host.Values.Long("remote.list.offsets.request.timeout.ms");
+        return new CancellationTokenSource(TimeSpan.FromMilliseconds(Math.Min(limitMs, int.MaxValue)), _context.Time);
+    }
+
+    private async Task<(ErrorCode, T?)> RunAsync<T>(PartitionLog log, Func<Task<T>> read)
+    {
+        Task<T> reading = Interlocked.Increment(ref _pending) <= _context.Options.PendingReadsMax
+            ? read() : Task.FromException<T>(new IOException("More reads are waiting than remote.log.reader.max.pending.tasks allows."));
+        await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Interlocked.Decrement(ref _pending);
+        Exception? cause = reading.Exception?.InnerException;
+        _context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Fetch, requests: 1, errors: cause is null ? 0 : 1);
+        if (reading.IsCanceled) return (ErrorCode.RequestTimedOut, default);
+        if (cause is null)
+        {
+            _context.Failures.Succeeded(Work, log.TopicPartition);
+            return (ErrorCode.None, reading.Result);
+        }
+
+        _context.Failures.Failed(Work, log.TopicPartition, cause);
+        return (cause is MetadataUnavailableException ? ErrorCode.ReplicaNotAvailable : ErrorCode.UnknownServerError, default);
+    }
+
+    private async Task<RemoteRead> ReadWithinQuotaAsync(
+        PartitionLog log, (long From, long To) offsets, int bytesMax, bool isCommitted, CancellationToken cancellation)
+    {
+        for (long waitMs; (waitMs = QuotaWaitMs()) > 0;) await _context.DelayAsync(waitMs, cancellation).ConfigureAwait(false);
+        RemoteRead read;
+        for (long offset = offsets.From; ; offset = read.NextOffset)
+        {
+            RemotePart part = await FindAsync(log, offset, cancellation).ConfigureAwait(false);
+            read = await ReadAsync(log, part with { EndOffset = Math.Min(part.EndOffset, offsets.To) }, offset, bytesMax, cancellation)
+                .ConfigureAwait(false);
+
+            // Compaction may have removed the last records of a segment.
+            if (!read.Records.IsEmpty || read.NextOffset <= offset || read.NextOffset >= log.Tier.LocalStartOffset) break;
+        }
+
+        long rate = _context.Host.Values.Long("remote.log.manager.fetch.max.bytes.per.second");
+        lock (_pace) _pace.Charge(read.Records.Length, rate, _context.MonotonicMs);
+        _context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Fetch, bytes: read.Records.Length);
+        if (isCommitted && read.HasTransactions)
+        {
+            read.AbortedTransactions = await FindAbortedAsync(log, offsets.From, read.NextOffset, cancellation).ConfigureAwait(false);
+        }
+
+        return read;
+    }
+
+    private long QuotaWaitMs()
+    {
+        lock (_pace) return _pace.WaitMs(_context.MonotonicMs);
+    }
+
+    private async Task<RemoteRead> ReadAsync(PartitionLog log, RemotePart part, long offset, int bytesMax, CancellationToken cancellation)
+    {
+        RemoteSegment? following = part.Segment.NextOffset < log.Tier.LocalStartOffset ? Find(log, part.Segment.NextOffset)?.Segment : null;
+        try
+        {
+            return await _reader.ReadAsync(log.KeyOf(part.Segment), part, following, offset, bytesMax, cancellation).ConfigureAwait(false);
+        }
+        catch (ObjectStoreException cause) when (cause.Error == ObjectStoreError.NotFound)
+        {
+            await _metadata.Require(log.Id()).CatchUpAsync(cancellation).ConfigureAwait(false);
+            if (part.Segment.IsCopied) throw;
+            throw new MetadataUnavailableException("The segment has expired.", isBrief: true);
+        }
+    }
+
+    private RemotePart? Find(PartitionLog log, long offset)
+    {
+        EpochLineage lineage = log.Extent().Lineage;
+        return _metadata.Require(log.Id()).Query(log.Id(), segments => segments.Find(offset, lineage));
+    }
+
+    private async ValueTask<RemotePart> FindAsync(PartitionLog log, long offset, CancellationToken cancellation)
+    {
+        if (Find(log, offset) is { } known) return known;
+        await _metadata.Require(log.Id()).CatchUpAsync(cancellation).ConfigureAwait(false);
+        return Find(log, offset) ?? throw new MetadataUnavailableException(
+            $"{RemoteLogRecords.Topic} lists no segment with offset {offset}.",
+            isBrief: offset < _metadata.Require(log.Id()).Query(log.Id(), static segments => segments.DeletedEndOffset));
+    }
+
+    private async Task<List<AbortedTransaction>> FindAbortedAsync(PartitionLog log, long from, long to, CancellationToken cancellation)
+    {
+        // The local segments come first: one that is deleted meanwhile is then below the local start offset.
+        IReadOnlyList<AbortedTransaction> local = log.AbortedTransactions(from, to);
+        ReplicaExtent replica = log.Extent();
+        await FindAsync(log, replica.LocalStartOffset - 1, cancellation).ConfigureAwait(false);
+        List<AbortedTransaction> found = [];
+        foreach ((RemoteSegment segment, long validEnd) in _metadata.Require(log.Id())
+            .Query(log.Id(), segments => segments.WithAbortedTransactions(from, replica.LocalStartOffset, replica.Lineage)))
+        {
+            byte[] index = await ReadTransactionsAsync(log.KeyOf(segment), cancellation).ConfigureAwait(false);
+            bool? isComplete = RemoteIndexes.CollectAborted(index, (segment.StartOffset, segment.NextOffset, validEnd), from, to, found);
+            if (isComplete == true) break;
+            if (isComplete is not null) continue;
+            _cache.Discard(segment.Id);
+            throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The transaction index of {log.KeyOf(segment)} is malformed.");
+        }
+
+        return [.. found.Concat(local).DistinctBy(static aborted => aborted.LastOffset).OrderBy(static aborted => aborted.LastOffset)];
+    }
+
+    private async Task<byte[]> ReadTransactionsAsync(RemoteSegmentKey key, CancellationToken cancellation)
+    {
+        try
+        {
+            return await _cache.ReadIndexAsync(key, SegmentIndexKind.Transaction, cancellation).ConfigureAwait(false);
+        }
+        catch (ObjectStoreException cause) when (cause.Error == ObjectStoreError.NotFound)
+        {
+            // Before version 4.0 Kafka did not record that a segment has no such index. The other index shows that the segment exists.
+            await _cache.ReadIndexAsync(key, SegmentIndexKind.Time, cancellation).ConfigureAwait(false);
+            return [];
+        }
+    }
+
+    private async Task<TimestampedOffset?> SearchAsync(PartitionLog log, long timestampMs, CancellationToken cancellation)
+    {
+        for (long offset = log.LogStartOffset; ; offset = Math.Max(offset, log.LogStartOffset))
+        {
+            if (offset >= log.Tier.LocalStartOffset)
+            {
+                TimestampedOffset? local = await log.OnDiskAsync(() => log.FindByTimestamp(timestampMs), cancellation)
+                    .ConfigureAwait(false);
+
+                // Otherwise local retention has deleted segments that were not searched.
+                if (offset >= log.Tier.LocalStartOffset) return local;
+                continue;
+            }
+
+            RemotePart part = await FindAsync(log, offset, cancellation).ConfigureAwait(false);
+            if (part.Segment.MaxTimestampMs >= timestampMs
+                && await SearchAsync(log, part, offset, timestampMs, cancellation).ConfigureAwait(false) is { } found)
+            {
+                return found;
+            }
+
+            offset = part.EndOffset;
+        }
+    }
+
+    private async Task<TimestampedOffset?> SearchAsync(
+        PartitionLog log, RemotePart part, long startOffset, long timestampMs, CancellationToken cancellation)
+    {
+        RemoteSegment segment = part.Segment;
+        byte[] index = await _cache.ReadIndexAsync(log.KeyOf(segment), SegmentIndexKind.Time, cancellation).ConfigureAwait(false);
+        long offset = Math.Max(startOffset, RemoteIndexes.FindOffset(index, segment.StartOffset, segment.NextOffset, timestampMs));
+        while (offset < part.EndOffset)
+        {
+            using RemoteRead read = await ReadAsync(log, part, offset, SearchBytes, cancellation).ConfigureAwait(false);
+            if (FirstAtOrAfter(read.Records.Span, timestampMs, startOffset) is { } found) return found;
+            offset = read.Records.IsEmpty ? part.EndOffset : read.NextOffset;
+        }
+
+        return null;
+    }
+
+    private static TimestampedOffset? FirstAtOrAfter(ReadOnlySpan<byte> bytes, long timestampMs, long startOffset)
+    {
+        for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok; bytes = bytes[batch.SizeInBytes..])
+        {
+            if (batch.MaxTimestamp < timestampMs) continue;
+            using RecordReader records = new(batch);
+            while (records.MoveNext())
+            {
+                RecordView record = records.Current;
+                if (record.TimestampMs >= timestampMs && record.Offset >= startOffset)
+                {
+                    return new TimestampedOffset(record.TimestampMs, record.Offset, batch.PartitionLeaderEpoch);
+                }
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,157 @@
+using System.Buffers;
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Remote;
+
+namespace KafkaCompatBroker.Tiering.Reading;
+
+/// <summary>
+/// Reads batches of remote segments by offset. It remembers where each read ended, so a reader that continues needs no index, and the
+/// further such a reader has come, the further it reads ahead. Thread-safe.
+/// </summary>
+internal sealed class SegmentReader(DownloadCache cache, int blockBytes)
+{
+    private const int CursorsMax = 4096;
+    private const int BlocksAheadMax = 8;
+
+    // Covers the usual distance from an index entry to the batch that is wanted.
+    private const int SkipBytes = 8 * 1024;
+
+    private readonly Dictionary<(Uuid Segment, long Offset), Cursor> _cursors = [];
+
+    /// <summary>Reads at least one batch from an offset on, unless none ends before the end of the part.</summary>
+    /// <param name="key">The objects of the segment.</param>
+    /// <param name="part">The segment, and the offset before which the batches must end.</param>
+    /// <param name="following">The segment after it, for reading ahead.</param>
+    /// <param name="offset">The first offset.</param>
+    /// <param name="bytesMax">The limit for all batches but the first.</param>
+    /// <param name="cancellation">Ends the wait, but not the downloads.</param>
+    /// <exception cref="ObjectStoreException">The store failed or returned wrong bytes.</exception>
+    public async Task<RemoteRead> ReadAsync(
+        RemoteSegmentKey key, RemotePart part, RemoteSegment? following, long offset, int bytesMax, CancellationToken cancellation)
+    {
+        RemoteSegment segment = part.Segment;
+        Cursor cursor = await LocateAsync(key, segment, offset, cancellation).ConfigureAwait(false);
+        cache.Pass(segment.Id, cursor.Position);
+        for (long wanted = (long)bytesMax + SkipBytes; cursor.Position < segment.SizeBytes;)
+        {
+            int length = (int)Math.Min(wanted + BatchCheck.PrefixBytes, segment.SizeBytes - cursor.Position);
+            byte[] buffer = ArrayPool<byte>.Shared.Rent(length);
+            RemoteRead? read = null;
+            try
+            {
+                Task reading = cache.ReadAsync(key, segment.SizeBytes, cursor.Position, buffer.AsMemory(0, length), cancellation);
+                ReadAhead(
+                    key, segment, following, cursor.Position, length + Math.Min(4 * cursor.RunBytes, BlocksAheadMax * (long)blockBytes));
+                await reading.ConfigureAwait(false);
+                read = Take(key, part, (buffer, length), (offset, bytesMax), ref cursor, ref wanted);
+            }
+            finally
+            {
+                if (read is null) ArrayPool<byte>.Shared.Return(buffer);
+            }
+
+            if (read is null) continue;
+            if (cursor.Position < segment.SizeBytes)
+            {
+                Remember(segment, read.NextOffset, cursor);
+                return read;
+            }
+
+            cache.Pass(segment.Id, (long)segment.SizeBytes + blockBytes - 1);
+            if (following?.StartOffset == read.NextOffset) Remember(following, read.NextOffset, cursor with { Position = 0 });
+            return read;
+        }
+
+        return new RemoteRead(ErrorCode.None) { NextOffset = segment.NextOffset };
+    }
+
+    private async Task<Cursor> LocateAsync(RemoteSegmentKey key, RemoteSegment segment, long offset, CancellationToken cancellation)
+    {
+        lock (_cursors)
+        {
+            if (_cursors.TryGetValue((segment.Id, offset), out Cursor known)) return known;
+        }
+
+        Cursor start = new(0, segment.StartOffset);
+        if (offset <= segment.StartOffset) return start;
+        byte[] index = await cache.ReadIndexAsync(key, SegmentIndexKind.Offset, cancellation).ConfigureAwait(false);
+        (int position, long lastOffset) = RemoteIndexes.FindPosition(index, segment.StartOffset, offset);
+        return position <= 0 || position >= segment.SizeBytes ? start : new Cursor(position, NextOffset: -1, lastOffset);
+    }
+
+    private void Remember(RemoteSegment segment, long offset, Cursor cursor)
+    {
+        lock (_cursors)
+        {
+            if (_cursors.Count >= CursorsMax) _cursors.Clear();
+            _cursors[(segment.Id, offset)] = cursor;
+        }
+    }
+
+    private void ReadAhead(RemoteSegmentKey key, RemoteSegment segment, RemoteSegment? following, int position, long length)
+    {
+        cache.Prefetch(key, segment.SizeBytes, position, length);
+        long beyond = position + length - segment.SizeBytes;
+        if (following is not null && beyond > 0)
+        {
+            cache.Prefetch(key with { StartOffset = following.StartOffset, SegmentId = following.Id }, following.SizeBytes, 0, beyond);
+        }
+    }
+
+    // Moves the cursor past the batches that were skipped or taken. Null if the caller has to read on, then at least `wanted` bytes.
+    private RemoteRead? Take(
+        RemoteSegmentKey key, RemotePart part, (byte[] Array, int Length) buffer, (long Offset, int BytesMax) request, ref Cursor cursor,
+        ref long wanted)
+    {
+        BatchCheck check = new(part.Segment, cursor.NextOffset, cursor.IndexedOffset);
+        (int start, int end, int left) = (0, 0, part.Segment.SizeBytes - cursor.Position);
+        (bool hasTransactions, bool isPastEnd) = (false, false);
+        while (end < buffer.Length)
+        {
+            ReadOnlySpan<byte> rest = buffer.Array.AsSpan(end, buffer.Length - end);
+            if (rest.Length < BatchCheck.PrefixBytes && buffer.Length < left) break;
+            long size = rest.Length < BatchCheck.PrefixBytes ? 0 : BatchCheck.SizeOf(rest);
+            if (size <= BatchCheck.PrefixBytes || size > left - end) throw Corrupt(key, cursor.Position + end);
+            if (end > start && end - start + size > request.BytesMax) break;
+            if (Math.Min(size + BatchCheck.PrefixBytes, left - end) > rest.Length)
+            {
+                wanted = Math.Max(wanted, size);
+                break;
+            }
+
+            if (RecordBatchView.TryRead(rest, out RecordBatchView batch) != RecordBatchStatus.Ok || !check.Accept(batch, rest[(int)size..]))
+            {
+                throw Corrupt(key, cursor.Position + end);
+            }
+
+            if (isPastEnd = batch.LastOffset >= part.EndOffset) break;
+            end += batch.SizeInBytes;
+            cursor = cursor with { NextOffset = batch.NextOffset };
+            if (batch.LastOffset < request.Offset) start = end;
+            else hasTransactions |= batch.IsTransactional;
+        }
+
+        cursor = cursor with { Position = cursor.Position + end, RunBytes = cursor.RunBytes + end - start };
+        return end > start || isPastEnd
+            ? new RemoteRead(buffer.Array, start, end - start) { NextOffset = cursor.NextOffset, HasTransactions = hasTransactions }
+            : null;
+    }
+
+    private ObjectStoreException Corrupt(RemoteSegmentKey key, int position)
+    {
+        cache.Discard(key.SegmentId);
+        return new ObjectStoreException(ObjectStoreError.Corrupt, $"The store returned wrong bytes for position {position} of {key}.");
+    }
+
+    /// <summary>The position of a batch.</summary>
+    /// <param name="Position">The position in the segment.</param>
+    /// <param name="NextOffset">Where the previous batch ended; -1 if the position comes from the index.</param>
+    /// <param name="IndexedOffset">The last offset of the batch according to the index.</param>
+    /// <param name="RunBytes">How much the reader has read without a jump.</param>
+    private readonly record struct Cursor(int Position, long NextOffset, long IndexedOffset = -1, long RunBytes = 0);
+}

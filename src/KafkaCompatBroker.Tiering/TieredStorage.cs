@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Tiering.Metadata;
+using KafkaCompatBroker.Tiering.Reading;
+using KafkaCompatBroker.Tiering.Upkeep;
+
+namespace KafkaCompatBroker.Tiering;
+
+/// <summary>The tiered storage of one broker (KIP-405). One timer starts the background work that is due. Thread-safe.</summary>
+public sealed class TieredStorage : IAsyncDisposable
+{
+    private const long TickMsMax = 250;
+
+    private readonly TieringContext _context;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly UpkeepServices _services;
+    private readonly DownloadCache _cache;
+    private readonly DeletedTopics _deletedTopics;
+    private readonly RecurringWork _topicDeletion;
+    private readonly ConcurrentDictionary<IHostedReplica, TieredPartition> _partitions = new();
+    private readonly Lock _ticking = new();
+    private readonly ITimer _timer;
+    private TieredPartition[] _inOrder = [];
+    private long _refreshDueMs;
+    private int _hasChanged = 1;
+
+    /// <param name="context">The dependencies.</param>
+    /// <param name="checkpoints">The directory for the checkpoints of the remote log metadata.</param>
+    public TieredStorage(TieringContext context, LogDirectory checkpoints)
+    {
+        _context = context;
+        RemoteMetadata metadata = new(context, checkpoints);
+        _cache = new DownloadCache(context, _stopping.Token);
+        Reads = new RemoteReads(context, metadata, _cache);
+        _services = new UpkeepServices(context, metadata, new LogRestore(context, metadata, _stopping.Token));
+        _deletedTopics = new DeletedTopics(_services);
+        _topicDeletion = new RecurringWork(
+            context, "delete the remote segments of deleted topics", new TopicPartition(RemoteLogRecords.Topic, 0),
+                _deletedTopics.RunAsync);
+        _timer = context.Time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    public RemoteReads Reads { get; }
+
+    public LogRestore Restore => _services.Restore;
+
+    public TieringCounts Counts => _context.Counts;
+
+    /// <summary>The tiered replicas of this broker.</summary>
+    public IEnumerable<TieredPartitionReport> Report() =>
+        _partitions.Values.Select(static partition => partition.Report()).OfType<TieredPartitionReport>();
+
+    /// <summary>Call it once when the replicas are open, and then after each change of the metadata. It does not block.</summary>
+    public void MetadataChanged(MetadataChanges changes)
+    {
+        foreach (TopicImage topic in changes.DeletedTopics.Values) _deletedTopics.Add(topic);
+        if (changes.DeletedTopics.Count > 0) _topicDeletion.Request();
+        Volatile.Write(ref _hasChanged, 1);
+        _timer.Change(TimeSpan.Zero, TimeSpan.FromMilliseconds(Math.Min(_context.Options.IntervalMs, TickMsMax)));
+    }
+
+    /// <summary>Ends all work without waiting for the store. The next leader repeats or removes what was interrupted.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        Task stopped;
+        lock (_ticking)
+        {
+            _timer.Dispose();
+            _stopping.Cancel();
+            _topicDeletion.Cancel();
+            stopped = Task.WhenAll([_topicDeletion.Running, .. _inOrder.Select(static partition => partition.StopAsync())]);
+        }
+
+        // The work may end on a thread of a log directory, which must not be the one that closes the directory.
+        await stopped.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+    }
+
+    private void Tick()
+    {
+        if (!_ticking.TryEnter()) return;
+        try
+        {
+            // A broker that is starting or stopping would only find metadata partitions without a leader.
+            if (_stopping.IsCancellationRequested || !_context.Host.Image.IsActive(_context.Host.BrokerId)) return;
+            if (Interlocked.Exchange(ref _hasChanged, 0) == 1 || _context.MonotonicMs >= _refreshDueMs) Refresh();
+            foreach (TieredPartition partition in _inOrder) partition.Tick();
+            _topicDeletion.StartIfDue();
+        }
+        finally
+        {
+            _ticking.Exit();
+        }
+    }
+
+    // Also runs without a change of the metadata, for replicas that could not be opened at first.
+    private void Refresh()
+    {
+        const long RefreshMs = 5_000;
+        _refreshDueMs = _context.MonotonicMs + Math.Min(_context.Options.IntervalMs, RefreshMs);
+        IHostedReplica[] replicas = [.. _context.Host.TieredReplicas];
+        foreach (IHostedReplica gone in _partitions.Keys.Except(replicas).OrderBy(static replica => replica.Log.TopicPartition.Partition))
+        {
+            if (_partitions.TryRemove(gone, out TieredPartition? partition)) _ = partition.StopAsync();
+        }
+
+        _inOrder = [.. replicas.Select(replica => _partitions.GetOrAdd(replica, added => new TieredPartition(_services, added)))];
+        _cache.DropIdle();
+    }
+}

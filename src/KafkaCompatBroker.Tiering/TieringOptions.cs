@@ -1,0 +1,61 @@
+using System.Globalization;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Configs;
+
+namespace KafkaCompatBroker.Tiering;
+
+/// <summary>The settings that cannot change while the broker runs.</summary>
+public sealed record TieringOptions
+{
+    /// <summary>remote.log.manager.task.interval.ms</summary>
+    public long IntervalMs { get; init; } = 30_000;
+
+    /// <summary>remote.log.reader.max.pending.tasks</summary>
+    public int PendingReadsMax { get; init; } = 100;
+
+    /// <summary>tier.read.memory.bytes</summary>
+    public long ReadMemoryBytes { get; init; } = 64 * 1024 * 1024;
+
+    /// <summary>The partitions of __remote_log_metadata.</summary>
+    public int MetadataPartitions { get; init; } = 50;
+
+    /// <summary>Null for three replicas, or as many as there are brokers.</summary>
+    public short? MetadataReplicationFactor { get; init; }
+
+    /// <summary>Null for two, or as many as there are replicas.</summary>
+    public int? MetadataMinInSync { get; init; }
+
+    public long MetadataRetentionMs { get; init; } = -1;
+
+    /// <summary>The size of one read from the store.</summary>
+    public int BlockBytes { get; init; } = 2 * 1024 * 1024;
+
+    /// <summary>How many metadata records of a partition make a new checkpoint worth writing.</summary>
+    public int CheckpointRecords { get; init; } = 1_000;
+
+    /// <summary>How long a call of the store may go without progress.</summary>
+    public TimeSpan StoreTimeout { get; init; } = TimeSpan.FromMinutes(2);
+
+    /// <exception cref="BrokerStartException">A value is not a number in its range.</exception>
+    public static TieringOptions From(ConfigValues values, IReadOnlyDictionary<string, string> properties)
+    {
+        string topic = values.Text("remote.log.metadata.manager.impl.prefix") + "remote.log.metadata.topic.";
+        TieringOptions defaults = new();
+        return new TieringOptions
+        {
+            IntervalMs = values.Long("remote.log.manager.task.interval.ms"),
+            PendingReadsMax = values.Int("remote.log.reader.max.pending.tasks"),
+            ReadMemoryBytes = Number("tier.read.memory.bytes", 2L * defaults.BlockBytes, long.MaxValue) ?? defaults.ReadMemoryBytes,
+            MetadataPartitions = (int?)Number(topic + "num.partitions", 1, int.MaxValue) ?? defaults.MetadataPartitions,
+            MetadataReplicationFactor = (short?)Number(topic + "replication.factor", 1, short.MaxValue),
+            MetadataMinInSync = (int?)Number(topic + "min.isr", 1, short.MaxValue),
+            MetadataRetentionMs = Number(topic + "retention.ms", -1, long.MaxValue) ?? defaults.MetadataRetentionMs,
+        };
+
+        long? Number(string name, long least, long most) =>
+            !properties.TryGetValue(name, out string? text) ? null
+            : long.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out long value) && value >= least && value <= most
+            ? value
+            : throw new BrokerStartException($"{name}={text}: expected a whole number from {least} to {most}");
+    }
+}

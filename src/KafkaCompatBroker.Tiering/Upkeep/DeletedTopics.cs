@@ -1,0 +1,77 @@
+using System.Collections.Concurrent;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tiering.Metadata;
+
+namespace KafkaCompatBroker.Tiering.Upkeep;
+
+/// <summary>
+/// Deletes the remote segments of deleted topics. The last leader of a partition does it at once. The leader of its metadata partition
+/// does it later, in case that broker was down, and finishes deletions that a restart has interrupted. A topic counts as deleted only if
+/// this broker saw the deletion: one that is merely missing from its image may be newer than the image.
+/// </summary>
+internal sealed class DeletedTopics(UpkeepServices services)
+{
+    private readonly ConcurrentDictionary<TopicIdPartition, (string Topic, long DueMs)> _pending = new();
+
+    private TieringContext Context => services.Context;
+
+    public void Add(TopicImage topic)
+    {
+        if (Context.Host.Image.Topic(RemoteLogRecords.Topic) is not { } metadata) return;
+        for (int index = 0; index < topic.Partitions.Length; index++)
+        {
+            TopicIdPartition id = new(topic.Id, index);
+            if (topic.Partitions[index].Leader == Context.Host.BrokerId)
+            {
+                _pending[id] = (topic.Name, 0);
+            }
+            else if (metadata.Partitions[RemoteLogRecords.PartitionOf(id, metadata.Partitions.Length)].Leader == Context.Host.BrokerId)
+            {
+                _pending[id] = (topic.Name, Context.MonotonicMs + Math.Min(Context.Options.IntervalMs, int.MaxValue));
+            }
+        }
+    }
+
+    /// <summary>Works on every partition, and then throws the first failure.</summary>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        List<Task> attempts = [];
+        foreach ((TopicIdPartition id, (string topic, long dueMs)) in _pending.OrderBy(
+            static entry => (entry.Key.TopicId, entry.Key.Partition)))
+        {
+            if (dueMs <= Context.MonotonicMs) attempts.Add(DeleteAsync(id, topic, cancellation));
+        }
+
+        attempts.AddRange(services.Metadata.Led().Select(feed => FinishInterruptedAsync(feed, cancellation)));
+        await Task.WhenAll(attempts).ConfigureAwait(false);
+    }
+
+    private async Task DeleteAsync(TopicIdPartition id, string topic, CancellationToken cancellation)
+    {
+        if (services.Metadata.Find(id) is { } feed)
+        {
+            await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
+            await services.Deleter.DeleteAsync(feed, topic, id, feed.Query(id, static segments => segments.All.ToArray()), cancellation)
+                .ConfigureAwait(false);
+        }
+
+        _pending.TryRemove(id, out _);
+    }
+
+    private async Task FinishInterruptedAsync(MetadataFeed feed, CancellationToken cancellation)
+    {
+        await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
+        foreach ((TopicIdPartition id, string topic) in feed.FindInterruptedDeletions(
+            topicId => Context.Host.Image.Topic(topicId) is not null))
+        {
+            if (_pending.ContainsKey(id)) continue;
+            RemoteSegment[] begun =
+                feed.Query(id, static segments =>
+                    segments.All.Where(static segment => segment.State == RemoteSegmentState.DeleteStarted).ToArray());
+            await services.Deleter.DeleteAsync(feed, topic, id, begun, cancellation).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Remote;
+
+namespace KafkaCompatBroker.Tiering.Upkeep;
+
+/// <summary>A copy that has begun and will be retried.</summary>
+internal sealed record UnfinishedCopy(LocalSegment Local, CopyableSegment Files, RemoteSegment Segment);
+
+/// <summary>A replica while it leads in one epoch with one log.</summary>
+internal sealed class Leadership(IHostedReplica replica, PartitionLog log, int epoch)
+{
+    public IHostedReplica Replica => replica;
+
+    public PartitionLog Log => log;
+
+    public int Epoch => epoch;
+
+    public UnfinishedCopy? Unfinished { get; set; }
+
+    /// <summary>Whether the remote segments of a topic that is no longer tiered have been deleted.</summary>
+    public bool HasDeletedAll { get; set; }
+
+    public bool IsCurrent => replica.Role.LeaderEpoch == epoch && replica.Log == log;
+
+    /// <summary>Call it after looking at the log and before acting on what was seen: only a leader's log cannot be truncated.</summary>
+    public void ThrowIfEnded()
+    {
+        if (!IsCurrent) throw new OperationCanceledException("The leadership has ended.");
+    }
+}

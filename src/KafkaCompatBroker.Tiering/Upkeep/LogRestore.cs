@@ -1,0 +1,154 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Tiering.Metadata;
+
+namespace KafkaCompatBroker.Tiering.Upkeep;
+
+/// <summary>Where a follower starts again: after a remote segment, or without <paramref name="Head"/> at the leader's log start.</summary>
+public sealed record FollowerStart(long LogStartOffset, LogHead? Head);
+
+/// <summary>Lets a replica continue after remote segments that it never had, with their epochs and producers. Thread-safe.</summary>
+public sealed class LogRestore
+{
+    private const string Work = "restore a follower from remote segments";
+    private const long EarliestLocal = -4;
+    private const long EarliestPendingUpload = -6;
+
+    private readonly TieringContext _context;
+    private readonly RemoteMetadata _metadata;
+    private readonly CancellationToken _stopping;
+
+    internal LogRestore(TieringContext context, RemoteMetadata metadata, CancellationToken stopping) =>
+        (_context, _metadata, _stopping) = (context, metadata, stopping);
+
+    /// <summary>For a follower whose next offset the leader no longer has locally. Null after a failure, which is logged.</summary>
+    public async Task<FollowerStart?> FindFollowerStartAsync(PartitionLog log, int leaderId, int leaderEpoch)
+    {
+        Task<FollowerStart?> finding = FindAsync(log, leaderId, leaderEpoch);
+        await ((Task)finding).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Exception? cause = finding.Exception?.InnerException;
+        _context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Restore, requests: 1, errors: cause is null ? 0 : 1);
+        if (cause is not null) _context.Failures.Failed(Work, log.TopicPartition, cause);
+        if (finding is not { IsCompletedSuccessfully: true, Result: { } start }) return null;
+        _context.Failures.Succeeded(Work, log.TopicPartition);
+        return start;
+    }
+
+    /// <summary>Lets a leader with an empty log serve, after the remote segments if there are any.</summary>
+    internal async Task ResumeLeaderAsync(Leadership leader, MetadataFeed? feed, CancellationToken cancellation)
+    {
+        PartitionLog log = leader.Log;
+        RemoteSegment? last = feed?.Query(log.Id(), segments => segments.All
+            .Where(segment => segment.IsCopied && segment.LastEpoch < leader.Epoch)
+            .MaxBy(static segment => (segment.LastEpoch, segment.NextOffset)));
+
+        // Remote segments that have expired since this one was copied are found by the correction of the log start offset.
+        LogHead? head = last is null ? null : await ReadHeadAsync(log, last, logStartOffset: 0, cancellation).ConfigureAwait(false);
+        long deletedEnd = feed?.Query(log.Id(), static segments => segments.DeletedEndOffset) ?? 0;
+        int aborted = 0;
+        bool hasResumed = await log.OnDiskAsync(() => leader.Replica.Resume(leader.Epoch, Restore), cancellation).ConfigureAwait(false);
+        if (hasResumed && head is not null) TieringLog.ResumedAfterRemote(_context.Logger, log.TopicPartition, head.NextOffset, aborted);
+
+        void Restore(PartitionLog empty)
+        {
+            if (head is not null) empty.RestartAfter(head, _context.NowMs);
+            else if (deletedEnd > 0) empty.TruncateFullyAndStartAt(deletedEnd, _context.NowMs);
+            empty.BeginEpoch(leader.Epoch);
+            aborted = AbortOpenTransactions(empty, leader.Epoch);
+        }
+    }
+
+    // Their markers were in the lost part of the log, and no coordinator will send them again.
+    private int AbortOpenTransactions(PartitionLog log, int leaderEpoch)
+    {
+        ProducerRecord[] open = [.. log.Producers.Active().Where(static producer => producer.TransactionFirstOffset >= 0)];
+        foreach (ProducerRecord producer in open)
+        {
+            byte[] marker = ControlRecords.EndTransactionMarker(
+                commit: false, producer.ProducerId, producer.ProducerEpoch, Math.Max(0, producer.CoordinatorEpoch), _context.NowMs);
+            ErrorCode error = log.Append(marker, new AppendContext(leaderEpoch, AppendOrigin.Coordinator, _context.NowMs)).Error;
+            if (error != ErrorCode.None)
+            {
+                throw new IOException($"The transaction of producer {producer.ProducerId} was not aborted: {error}");
+            }
+        }
+
+        return open.Length;
+    }
+
+    private async Task<FollowerStart?> FindAsync(PartitionLog log, int leaderId, int leaderEpoch)
+    {
+        long pending = log.LogEndOffset == 0 && _context.Host.Values.Boolean("follower.fetch.last.tiered.offset.enable")
+            ? await ListAsync(log, leaderId, leaderEpoch, EarliestPendingUpload).ConfigureAwait(false) ?? -1 : -1;
+        if (await ListAsync(log, leaderId, leaderEpoch, EarliestLocal).ConfigureAwait(false) is not { } localStart
+            || await ListAsync(log, leaderId, leaderEpoch, OffsetListing.Earliest).ConfigureAwait(false) is not { } logStart)
+        {
+            return null;
+        }
+
+        long target = Math.Max(localStart, pending);
+        if (target <= logStart) return new FollowerStart(logStart, Head: null);
+        MetadataFeed feed = _metadata.Require(log.Id());
+        await feed.CatchUpAsync(_stopping).ConfigureAwait(false);
+        foreach (RemoteSegment segment in feed.Query(
+            log.Id(), segments => segments.Covering(target - 1).OrderBy(static next => next.NextOffset).ToArray()))
+        {
+            if (await IsOfLeaderAsync(log, leaderId, leaderEpoch, segment).ConfigureAwait(false))
+            {
+                return new FollowerStart(logStart, await ReadHeadAsync(log, segment, logStart, _stopping).ConfigureAwait(false));
+            }
+        }
+
+        throw new MetadataUnavailableException($"{RemoteLogRecords.Topic} lists no segment of the leader's log with offset {target - 1}.");
+    }
+
+    // Null if the leader has changed or is not ready; the next fetch shows which.
+    private async Task<long?> ListAsync(PartitionLog log, int leaderId, int leaderEpoch, long timestamp)
+    {
+        ListOffsetsRequest request = new OffsetListing { ReplicaId = _context.Host.BrokerId, LeaderEpoch = leaderEpoch }
+            .Request([log.TopicPartition], timestamp);
+        ListOffsetsResponse response = await _context.Host.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leaderId, request)
+            .WaitAsync(_stopping).ConfigureAwait(false);
+        return OffsetListing.Offsets(response).FirstOrDefault()?.Offset;
+    }
+
+    // The whole segment belongs to the leader's log if its last record does.
+    private async Task<bool> IsOfLeaderAsync(PartitionLog log, int leaderId, int leaderEpoch, RemoteSegment segment)
+    {
+        OffsetForLeaderEpochRequest.OffsetForLeaderPartition wanted =
+            new() { Partition = log.TopicPartition.Partition, CurrentLeaderEpoch = leaderEpoch, LeaderEpoch = segment.LastEpoch };
+        OffsetForLeaderEpochRequest request = new()
+        {
+            ReplicaId = _context.Host.BrokerId,
+            Topics = [new() { Topic = log.TopicPartition.Topic, Partitions = [wanted] }],
+        };
+        OffsetForLeaderEpochResponse response = await _context.Host
+            .CallAsync<OffsetForLeaderEpochRequest,
+            OffsetForLeaderEpochResponse>(leaderId, request).WaitAsync(_stopping).ConfigureAwait(false);
+        return response.Topics is [{ Partitions: [{ ErrorCode: ErrorCode.None } end] }]
+            ? end.LeaderEpoch == segment.LastEpoch && end.EndOffset >= segment.NextOffset
+            : throw new OperationCanceledException("The leader has changed.");
+    }
+
+    private async Task<LogHead> ReadHeadAsync(PartitionLog log, RemoteSegment segment, long logStartOffset, CancellationToken cancellation)
+    {
+        RemoteSegmentKey key = log.KeyOf(segment);
+        byte[] epochs = await ReadAsync(SegmentIndexKind.LeaderEpochs).ConfigureAwait(false);
+        byte[] snapshot = await ReadAsync(SegmentIndexKind.ProducerSnapshot).ConfigureAwait(false);
+        return LogHead.TryParse(logStartOffset, segment.NextOffset, epochs, snapshot) is { } head
+            && segment.Epochs.All(entry => head.Epochs.LastOrDefault(own => own.StartOffset <= entry.StartOffset).Epoch == entry.Epoch)
+            && head.Epochs[^1].Epoch == segment.LastEpoch
+                ? head
+                : throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The epochs or the producer snapshot of {key} are malformed.");
+
+        Task<byte[]> ReadAsync(SegmentIndexKind kind) =>
+            _context.CallStoreAsync(deadline => _context.Store.ReadIndexAsync(key, kind, deadline.Token), cancellation);
+    }
+}

@@ -1,0 +1,47 @@
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Tiering.Upkeep;
+
+/// <summary>One kind of background work for one partition. Runs never overlap, and a failed one is retried with a growing pause.</summary>
+/// <param name="context">The clock and the log of failures.</param>
+/// <param name="name">What it does, for the log.</param>
+/// <param name="partition">The partition.</param>
+/// <param name="run">Does the work.</param>
+internal sealed class RecurringWork(TieringContext context, string name, TopicPartition partition, Func<CancellationToken, Task> run)
+{
+    private const long FirstRetryMs = 100;
+
+    private CancellationTokenSource? _cancellation;
+    private long _dueMs;
+    private long _retryMs;
+    private int _isRequested = 1;
+
+    /// <summary>The current or last run. It never fails.</summary>
+    public Task Running { get; private set; } = Task.CompletedTask;
+
+    public string? LastError { get; private set; }
+
+    /// <summary>Makes the work due at once. Any thread may call it.</summary>
+    public void Request() => Volatile.Write(ref _isRequested, 1);
+
+    public void Cancel() => _cancellation?.Cancel();
+
+    public void StartIfDue()
+    {
+        if (!Running.IsCompleted || (Interlocked.Exchange(ref _isRequested, 0) == 0 && context.MonotonicMs < _dueMs)) return;
+        _cancellation = new CancellationTokenSource();
+        Running = RunAsync(_cancellation.Token);
+    }
+
+    private async Task RunAsync(CancellationToken cancellation)
+    {
+        Task work = run(cancellation);
+        await work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Exception? cause = work.Exception?.InnerException;
+        if (cause is not null) context.Failures.Failed(name, partition, cause);
+        else if (work.IsCompletedSuccessfully) context.Failures.Succeeded(name, partition);
+        LastError = cause is OperationCanceledException or Metadata.MetadataUnavailableException { IsBrief: true } ? null : cause?.Message;
+        _retryMs = work.IsCompletedSuccessfully ? 0 : Math.Min(Math.Max(FirstRetryMs, 2 * _retryMs), context.Options.IntervalMs);
+        _dueMs = context.MonotonicMs + (_retryMs > 0 ? _retryMs : Math.Min(context.Options.IntervalMs, int.MaxValue));
+    }
+}

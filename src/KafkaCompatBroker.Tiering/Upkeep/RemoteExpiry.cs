@@ -1,0 +1,84 @@
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Tiering.Metadata;
+
+namespace KafkaCompatBroker.Tiering.Upkeep;
+
+/// <summary>Moves the log start offset of a tiered leader, and finds the remote segments that it no longer needs.</summary>
+internal sealed class RemoteExpiry(TieringContext context)
+{
+    /// <summary>Applies the retention. The new log start offset is durable when the segments to delete are returned.</summary>
+    public async Task<RemoteSegment[]> ExpireAsync(Leadership leader, MetadataFeed feed, CancellationToken cancellation)
+    {
+        PartitionLog log = leader.Log;
+        await CorrectLogStartAsync(leader, feed, cancellation).ConfigureAwait(false);
+        if (log.Config is { IsDeleted: true } config)
+        {
+            ReplicaExtent before = log.Extent();
+            long start = feed.Query(log.Id(), segments => new RemoteRetention(config.RetentionMs, config.RetentionBytes).LogStartOffset(
+                segments, before, log.Tier.SegmentsFrom(before.CopiedEndOffset(segments)).Sum(static local => (long)local.SizeBytes),
+                    context.NowMs));
+            await MoveLogStartAsync(leader, start, cancellation).ConfigureAwait(false);
+        }
+
+        ReplicaExtent replica = log.Extent();
+        leader.ThrowIfEnded();
+        RemoteGarbage rules = new(context.Host.BrokerId, leader.Epoch, context.NowMs);
+        RemoteSegment[] garbage = feed.Query(log.Id(), segments => rules.In(segments, replica));
+        if (garbage.Length > 0) await log.OnDiskAsync(log.Tier.PersistLogStart, cancellation).ConfigureAwait(false);
+        return garbage;
+    }
+
+    private async Task CorrectLogStartAsync(Leadership leader, MetadataFeed feed, CancellationToken cancellation)
+    {
+        PartitionLog log = leader.Log;
+        ReplicaExtent replica = log.Extent();
+        (long first, long deletedEnd) =
+            feed.Query(log.Id(), segments => (replica.FirstAvailableOffset(segments), segments.DeletedEndOffset));
+        if (first == replica.LogStartOffset) return;
+
+        // If the metadata was lost rather than the records deleted, a higher log start offset would later delete them.
+        if (first > deletedEnd && await context.CallStoreAsync(deadline => FindUnlistedAsync(log, feed, first, deadline), cancellation)
+            .ConfigureAwait(false) is { } unlisted)
+        {
+            throw new IOException(
+                $"The store has {unlisted}, which {RemoteLogRecords.Topic} does not list. "
+                + "Restore the metadata with kafka-broker tier rebuild.");
+        }
+
+        await MoveLogStartAsync(leader, first, cancellation).ConfigureAwait(false);
+        TieringLog.LogStartCorrected(context.Logger, log.TopicPartition, log.LogStartOffset);
+    }
+
+    private async Task<RemoteSegmentKey?> FindUnlistedAsync(
+        PartitionLog log, MetadataFeed feed, long endOffset, CancellationTokenSource deadline)
+    {
+        await foreach (StoredSegment stored in context.Store.ListAsync(deadline.Token).ConfigureAwait(false))
+        {
+            deadline.CancelAfter(context.Options.StoreTimeout);
+            RemoteSegmentKey key = stored.Key;
+            if (key.TopicId == log.TopicId && key.Partition == log.TopicPartition.Partition && key.StartOffset < endOffset
+                && feed.Query(log.Id(), segments => key.StartOffset >= segments.DeletedEndOffset && segments.Find(key.SegmentId) is null))
+            {
+                return key;
+            }
+        }
+
+        return null;
+    }
+
+    private static async Task MoveLogStartAsync(Leadership leader, long offset, CancellationToken cancellation)
+    {
+        PartitionLog log = leader.Log;
+        if (offset <= log.LogStartOffset) return;
+        await log.OnDiskAsync(
+            () =>
+            {
+                leader.ThrowIfEnded();
+                leader.Replica.DeleteRecordsBefore(Math.Min(offset, log.HighWatermark));
+            },
+            cancellation).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,149 @@
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Tiering.Metadata;
+
+namespace KafkaCompatBroker.Tiering.Upkeep;
+
+/// <summary>Copies local segments to the store, within the broker's limits of concurrency and rate. Thread-safe.</summary>
+internal sealed class SegmentCopier(TieringContext context)
+{
+    private const int VerifiedTailBytes = 4096;
+
+    private readonly AsyncGate _copies = new(() => context.Host.Values.Int("remote.log.manager.copier.thread.pool.size"));
+    private readonly BytePace _pace = new();
+
+    /// <summary>Copies one segment. When it returns, the metadata lists the segment as copied.</summary>
+    public async Task CopyAsync(Leadership leader, MetadataFeed feed, LocalSegment local, CancellationToken cancellation)
+    {
+        using AsyncGate.Pass pass = await _copies.EnterAsync(cancellation).ConfigureAwait(false);
+        PartitionLog log = leader.Log;
+        context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Copy, requests: 1);
+        try
+        {
+            RemoteSegment segment = await UploadAsync(leader, feed, local, cancellation).ConfigureAwait(false);
+
+            // A follower's segment may have been truncated and refilled during the upload.
+            leader.ThrowIfEnded();
+            await feed.WriteAsync(log.TopicPartition.Topic, log.Id(), [segment], RemoteSegmentState.CopyFinished, cancellation)
+                .ConfigureAwait(false);
+            leader.Unfinished = null;
+            if (feed.Query(log.Id(), segments => segments.Find(segment.Id)) is not { IsCopied: true })
+            {
+                await context.CallStoreAsync(deadline => context.Store.DeleteAsync(log.KeyOf(segment), deadline.Token), cancellation)
+                    .ConfigureAwait(false);
+                throw new IOException($"Another leader has deleted {log.KeyOf(segment)} during its copy.");
+            }
+
+            context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Copy, bytes: segment.SizeBytes);
+            TieringLog.Copied(context.Logger, segment.StartOffset, segment.NextOffset - 1, log.TopicPartition, segment.Id);
+        }
+        catch (Exception cause) when (cause is not OperationCanceledException)
+        {
+            context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Copy, errors: 1);
+            throw;
+        }
+    }
+
+    private async Task<RemoteSegment> UploadAsync(Leadership leader, MetadataFeed feed, LocalSegment local, CancellationToken cancellation)
+    {
+        PartitionLog log = leader.Log;
+
+        // A retry keeps its segment id, so an outage of the store adds no records and does not read the segment again and again.
+        if (leader.Unfinished?.Local != local)
+        {
+            CopyableSegment prepared = await log.OnDiskAsync(() => log.Tier.PrepareCopy(local, context.NowMs), cancellation)
+                .ConfigureAwait(false);
+            leader.Unfinished = new UnfinishedCopy(local, prepared, Describe(log, local, prepared));
+        }
+
+        (_, CopyableSegment files, RemoteSegment segment) = leader.Unfinished;
+        RemoteLogSegmentMetadataRecord record = segment.ToRecord(log.TopicPartition.Topic, log.Id());
+        leader.ThrowIfEnded();
+        if (feed.Query(log.Id(), segments => segments.Find(segment.Id)) is null)
+        {
+            await feed.WriteAsync([record], cancellation).ConfigureAwait(false);
+        }
+
+        await context.CallStoreAsync(
+            async deadline =>
+            {
+                LocalContent content = new(this, leader, files, deadline);
+                SegmentContents contents = new(
+                    content, files.OffsetIndex, files.TimeIndex, files.ProducerSnapshot, files.LeaderEpochs, files.TransactionIndex);
+                await context.Store.CopyAsync(record, contents, deadline.Token).ConfigureAwait(false);
+                await VerifyTailAsync(log.KeyOf(segment), content, deadline.Token).ConfigureAwait(false);
+            },
+            cancellation).ConfigureAwait(false);
+        return segment;
+    }
+
+    private RemoteSegment Describe(PartitionLog log, LocalSegment local, CopyableSegment files) => new()
+    {
+        Id = context.Host.NewSegmentId(),
+        StartOffset = local.BaseOffset,
+        NextOffset = local.NextOffset,
+        MaxTimestampMs = files.MaxTimestampMs,
+        StartedMs = context.NowMs,
+        SizeBytes = files.SizeBytes,
+        BrokerId = context.Host.BrokerId,
+        MayHaveAbortedTransactions = files.TransactionIndex.Length > 0,
+        Epochs = log.Extent().Lineage.Between(local.BaseOffset, local.NextOffset) is { Length: > 0 } epochs
+            ? epochs : throw new IOException($"leader-epoch-checkpoint has no epoch for the segment at offset {local.BaseOffset}."),
+    };
+
+    // A store may acknowledge an object that it has cut short. That must be noticed while the local segment still exists.
+    private async Task VerifyTailAsync(RemoteSegmentKey key, LocalContent content, CancellationToken cancellation)
+    {
+        int length = (int)Math.Min(VerifiedTailBytes, content.Length);
+        if (length == 0) return;
+        (byte[] local, byte[] remote, int position) = (new byte[length], new byte[length], (int)content.Length - length);
+        await content.ReadAsync(position, local, cancellation).ConfigureAwait(false);
+        await context.Store.ReadAsync(key, position, remote, cancellation).ConfigureAwait(false);
+        if (!local.AsSpan().SequenceEqual(remote))
+        {
+            throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The store does not return the bytes that were written for {key}.");
+        }
+    }
+
+    private async Task TakeQuotaAsync(int bytes, CancellationTokenSource deadline, CancellationToken cancellation)
+    {
+        long rate = context.Host.Values.Long("remote.log.manager.copy.max.bytes.per.second");
+        long waitMs;
+        lock (_pace)
+        {
+            waitMs = _pace.WaitMs(context.MonotonicMs);
+            _pace.Charge(bytes, rate, context.MonotonicMs);
+        }
+
+        // Each piece is progress, so a large or throttled segment does not time out.
+        deadline.CancelAfter(context.Options.StoreTimeout + TimeSpan.FromMilliseconds(Math.Min(waitMs, int.MaxValue)));
+        await context.DelayAsync(Math.Min(waitMs, int.MaxValue), cancellation).ConfigureAwait(false);
+    }
+
+    private sealed class LocalContent(SegmentCopier copier, Leadership leader, CopyableSegment files, CancellationTokenSource deadline)
+        : IObjectContent
+    {
+        public long Length => files.SizeBytes;
+
+        public async ValueTask ReadAsync(long position, Memory<byte> destination, CancellationToken cancellation)
+        {
+            await copier.TakeQuotaAsync(destination.Length, deadline, cancellation).ConfigureAwait(false);
+            try
+            {
+                // Not cancellable, because the store may reuse the destination as soon as this returns.
+                await leader.Log.OnDiskAsync(() => files.Read((int)position, destination.Span), CancellationToken.None)
+                    .ConfigureAwait(false);
+            }
+            catch (IOException)
+            {
+                // A repair may have replaced the segment, so the retry starts anew.
+                leader.Unfinished = null;
+                throw;
+            }
+        }
+    }
+}

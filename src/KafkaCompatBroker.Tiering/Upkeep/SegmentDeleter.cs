@@ -1,0 +1,59 @@
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tiering.Metadata;
+
+namespace KafkaCompatBroker.Tiering.Upkeep;
+
+/// <summary>Deletes remote segments. Every step may be repeated, by this broker or another. Thread-safe.</summary>
+internal sealed class SegmentDeleter(TieringContext context)
+{
+    public const string Work = "delete remote segments";
+
+    private const int RecordsPerBatch = 500;
+
+    private readonly AsyncGate _deletions = new(() => context.Host.Values.Int("remote.log.manager.expiration.thread.pool.size"));
+
+    /// <summary>
+    /// All segments are marked before the first object goes, so a later run finishes the work whatever interrupts this one.
+    /// </summary>
+    public async Task DeleteAsync(
+        MetadataFeed feed, string topic, TopicIdPartition id, IReadOnlyList<RemoteSegment> segments, CancellationToken cancellation)
+    {
+        if (segments.Count == 0) return;
+        foreach (RemoteSegment[] some in segments.Where(static segment => segment.State < RemoteSegmentState.DeleteStarted)
+            .Chunk(RecordsPerBatch))
+        {
+            await feed.WriteAsync(topic, id, some, RemoteSegmentState.DeleteStarted, cancellation).ConfigureAwait(false);
+        }
+
+        using AsyncGate.Pass pass = await _deletions.EnterAsync(cancellation).ConfigureAwait(false);
+        foreach (RemoteSegment[] some in segments.Chunk(RecordsPerBatch))
+        {
+            foreach (RemoteSegment segment in some)
+            {
+                await DeleteAsync(new RemoteSegmentKey(topic, id.TopicId, id.Partition, segment.StartOffset, segment.Id), cancellation)
+                    .ConfigureAwait(false);
+            }
+
+            await feed.WriteAsync(topic, id, some, RemoteSegmentState.DeleteFinished, cancellation).ConfigureAwait(false);
+        }
+
+        TieringLog.Deleted(context.Logger, segments.Count, new TopicPartition(topic, id.Partition));
+    }
+
+    private async Task DeleteAsync(RemoteSegmentKey key, CancellationToken cancellation)
+    {
+        context.Counts.Add(key.Topic, RemoteOperation.Delete, requests: 1);
+        try
+        {
+            await context.CallStoreAsync(deadline => context.Store.DeleteAsync(key, deadline.Token), cancellation).ConfigureAwait(false);
+        }
+        catch (Exception cause) when (cause is not OperationCanceledException)
+        {
+            context.Counts.Add(key.Topic, RemoteOperation.Delete, errors: 1);
+            throw;
+        }
+    }
+}

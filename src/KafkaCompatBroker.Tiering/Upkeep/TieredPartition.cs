@@ -1,0 +1,152 @@
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Tiering.Metadata;
+
+namespace KafkaCompatBroker.Tiering.Upkeep;
+
+/// <summary>
+/// The background work of one replica. Every replica learns which of its segments are copied. A leader also copies and expires, each at
+/// its own pace, so that a store that refuses one does not stop the other. <see cref="Tick"/> is called by one thread at a time.
+/// </summary>
+internal sealed class TieredPartition
+{
+    private readonly UpkeepServices _services;
+    private readonly IHostedReplica _replica;
+    private readonly RecurringWork _copying;
+    private readonly RecurringWork _expiring;
+    private (PartitionLog? Log, ReplicaRole Role, bool IsTiered, bool IsCopyDisabled) _seen;
+    private volatile Leadership? _leader;
+
+    public TieredPartition(UpkeepServices services, IHostedReplica replica)
+    {
+        (_services, _replica) = (services, replica);
+        _copying = new RecurringWork(services.Context, "copy segments", Name, CopyAsync);
+        _expiring = new RecurringWork(services.Context, SegmentDeleter.Work, Name, ExpireAsync);
+    }
+
+    public TopicPartition Name => _replica.Log.TopicPartition;
+
+    public void Tick()
+    {
+        (PartitionLog log, ReplicaRole role) = (_replica.Log, _replica.Role with { IsHighWatermarkKnown = false });
+        TieredLogConfig? config = log.Config.Tiering;
+        if (_seen != (log, role, config is not null, config?.IsCopyDisabled == true))
+        {
+            _seen = (log, role, config is not null, config?.IsCopyDisabled == true);
+            _leader = role.IsLeader ? new Leadership(_replica, log, role.LeaderEpoch) : null;
+            _ = StopAsync();
+            _copying.Request();
+            _expiring.Request();
+        }
+
+        _copying.StartIfDue();
+        _expiring.StartIfDue();
+    }
+
+    /// <summary>Cancels the current runs and completes when they have ended.</summary>
+    public Task StopAsync()
+    {
+        _copying.Cancel();
+        _expiring.Cancel();
+        _services.Context.Failures.Forget(Name);
+        return Task.WhenAll(_copying.Running, _expiring.Running);
+    }
+
+    /// <summary>Null if the topic is not tiered.</summary>
+    public TieredPartitionReport? Report()
+    {
+        PartitionLog log = _replica.Log;
+        if (log.Config.Tiering is not { } config) return null;
+        bool isLeader = _leader is not null;
+        IEnumerable<LocalSegment> uncopied = isLeader && !config.IsCopyDisabled ? log.Tier.SegmentsFrom(NextToCopy(log)).SkipLast(1) : [];
+        (SegmentTotal remote, SegmentTotal deleting) = FindFeed(log)?.Query(log.Id(), segments => (
+            new SegmentTotal(segments.CopiedCount, segments.CopiedBytes),
+            SegmentTotal.Of(segments.All
+                .Where(segment =>
+                isLeader && (segment.State == RemoteSegmentState.DeleteStarted || segment.NextOffset <= log.LogStartOffset))
+                .Select(static segment => segment.SizeBytes)))) ?? default;
+        SegmentTotal lag = SegmentTotal.Of(uncopied.Select(static segment => segment.SizeBytes));
+        return new TieredPartitionReport(Name, isLeader, remote, lag, deleting, _copying.LastError ?? _expiring.LastError);
+    }
+
+    private static long NextToCopy(PartitionLog log) => Math.Max(log.Tier.CopiedEndOffset, log.Tier.LocalStartOffset);
+
+    private MetadataFeed? FindFeed(PartitionLog log)
+    {
+        try
+        {
+            return _services.Metadata.Find(log.Id());
+        }
+        catch (MetadataUnavailableException)
+        {
+            // The runs report this error.
+            return null;
+        }
+    }
+
+    private async Task CopyAsync(CancellationToken cancellation)
+    {
+        (Leadership? leader, PartitionLog log) = (_leader, _replica.Log);
+        if (log.Config.Tiering is null || log.IsOffline) return;
+        MetadataFeed? feed = _services.Metadata.Find(log.Id());
+        if (feed is not null) await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
+        if (leader is not null && _replica.Role.AwaitsRemoteEnd)
+        {
+            await _services.Restore.ResumeLeaderAsync(leader, feed, cancellation).ConfigureAwait(false);
+        }
+
+        if (feed is null && leader is null) return;
+        if (feed is null) await _services.Metadata.CreateTopicAsync().WaitAsync(cancellation).ConfigureAwait(false);
+        feed ??= _services.Metadata.Require(log.Id());
+        await PublishCopiedEndAsync(log, feed, cancellation).ConfigureAwait(false);
+        while (leader is not null && await FindDueAsync(log, cancellation).ConfigureAwait(false) is { } due)
+        {
+            await _services.Copier.CopyAsync(leader, feed, due, cancellation).ConfigureAwait(false);
+            await PublishCopiedEndAsync(log, feed, cancellation).ConfigureAwait(false);
+            if (log.Tier.CopiedEndOffset < due.NextOffset) return;
+        }
+    }
+
+    private async Task<LocalSegment?> FindDueAsync(PartitionLog log, CancellationToken cancellation)
+    {
+        if (log.Config.Tiering is not { IsCopyDisabled: false } config) return null;
+        List<LocalSegment> uncopied = log.Tier.SegmentsFrom(NextToCopy(log));
+        LocalSegment oldest = uncopied[0];
+        if (oldest.IsActive || !CopyPlan.IsStable(oldest.NextOffset, log.LastStableOffset)) return null;
+        long timestampMs = config.CopyLagMs > 0
+            ? await log.OnDiskAsync(() => log.Tier.TimestampOf(oldest), cancellation).ConfigureAwait(false) : 0;
+        long newerBytes = uncopied.Skip(1).Sum(static segment => (long)segment.SizeBytes);
+        return new CopyPlan(config.CopyLagMs, config.CopyLagBytes).IsDue(timestampMs, newerBytes, _services.Context.NowMs) ? oldest : null;
+    }
+
+    private static async Task PublishCopiedEndAsync(PartitionLog log, MetadataFeed feed, CancellationToken cancellation)
+    {
+        int truncations = log.Truncations;
+        ReplicaExtent replica = log.Extent();
+        long end = feed.Query(log.Id(), replica.CopiedEndOffset);
+        if (end == log.Tier.CopiedEndOffset) return;
+
+        // On a single node, a power loss must not take the record of a copy whose local segment is gone.
+        await feed.FlushAsync(cancellation).ConfigureAwait(false);
+        await log.OnDiskAsync(() => log.Tier.NoteCopied(end, truncations), cancellation).ConfigureAwait(false);
+    }
+
+    private async Task ExpireAsync(CancellationToken cancellation)
+    {
+        if (_leader is not { HasDeletedAll: false } leader || _replica.Role.AwaitsRemoteEnd) return;
+        PartitionLog log = leader.Log;
+        if (_services.Metadata.Find(log.Id()) is not { } feed) return;
+        await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
+        LogConfig config = log.Config;
+        bool deletesAll = config is { Tiering: null, DeletesRemoteOnDisable: true };
+        RemoteSegment[] garbage = config.Tiering is not null
+            ? await _services.Expiry.ExpireAsync(leader, feed, cancellation).ConfigureAwait(false)
+            : feed.Query(log.Id(), segments => segments.All.Where(segment => deletesAll && segment.LastEpoch <= leader.Epoch).ToArray());
+        if (deletesAll) await log.OnDiskAsync(log.Tier.PersistLogStart, cancellation).ConfigureAwait(false);
+        await _services.Deleter.DeleteAsync(feed, Name.Topic, log.Id(), garbage, cancellation).ConfigureAwait(false);
+        leader.HasDeletedAll = deletesAll;
+    }
+}

@@ -1,0 +1,81 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+using static KafkaCompatBroker.Tiering.Tests.TestPartition;
+
+namespace KafkaCompatBroker.Tiering.Tests;
+
+public sealed class ClusterTests : IDisposable
+{
+    private readonly TestStore _store = new();
+
+    public void Dispose() => _store.Dispose();
+
+    [Theory]
+    [InlineData(false, 4)]
+    [InlineData(true, 12)]
+    public async Task A_new_replica_copies_only_the_tail_and_then_leads_with_the_whole_log(bool skipsCopied, long localStart)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(
+            2, new(_store.Properties) { ["follower.fetch.last.tiered.offset.enable"] = $"{skipsCopied}" });
+        (TestPartition first, TestPartition second) = (new(cluster.Brokers[0]), new(cluster.Brokers[1]));
+        await first.CreateAsync([1], ("local.retention.bytes", "2000000"));
+        await first.ProduceAsync(0, 4);
+        for (int offset = 4; offset < 13; offset++) await first.ProduceAsync(BatchAt(offset, new()));
+        await first.UntilOffsetAsync(EarliestLocal, 4);
+        await first.UntilOffsetAsync(LatestTiered, 11);
+
+        await first.CallAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
+            new() { Topics = [new() { Name = first.Topic, Partitions = [new() { Replicas = [2] }] }] }, 0);
+
+        await UntilAsync(async () => (await second.ListAsync(OffsetListing.Latest)).Offset == 13);
+        Assert.Equal(localStart, (await second.ListAsync(EarliestLocal)).Offset);
+        Assert.Equal((0, 0), await second.ListAsync(OffsetListing.Earliest) is var start ? (start.Offset, start.LeaderEpoch) : default);
+        Assert.Equal(ProducerId, Assert.Single(await second.ProducersAsync()));
+        await second.AssertRecordsAsync(0, 13);
+        await second.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TimeoutMs = 60_000, TopicNames = [first.Topic] }, 5);
+        await UntilAsync(() => _store.Objects().Length == 0);
+    }
+
+    [Fact]
+    public async Task A_wiped_follower_restores_itself_serves_remote_records_and_deletes_what_is_copied()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3, _store.Properties);
+        (TestPartition leader, TestPartition follower) = (new(cluster.Brokers[0]), new(cluster.Brokers[1]));
+        await leader.CreateAsync([1, 2, 3]);
+        await leader.ProduceAsync(0, 9);
+        await leader.UntilOffsetAsync(EarliestLocal, 8);
+        FetchResponse.PartitionData moved = await leader.FetchAsync(0, replicaId: 2);
+        Assert.Equal((ErrorCode.OffsetMovedToTieredStorage, 9, 0), (moved.ErrorCode, moved.HighWatermark, moved.LogStartOffset));
+        await follower.Broker.Server.StopAsync();
+        Directory.Delete(Path.Combine(follower.Broker.Directory, "data", "tiered-0"), recursive: true);
+
+        await follower.Broker.RunAsync();
+
+        await follower.AssertRecordsAsync(0, 9);
+        await leader.ProduceAsync(9, 13);
+        await follower.UntilOffsetAsync(EarliestLocal, 12);
+        await leader.Broker.Server.StopAsync();
+        await follower.AssertRecordsAsync(0, 13);
+    }
+
+    [Fact]
+    public async Task A_running_broker_with_tiered_storage_switched_off_keeps_a_tiered_replica_offline()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1, _store.Properties);
+        await using TestBroker plain = await TestBroker.StartAsync(
+            new Dictionary<string, string>
+            {
+                ["process.roles"] = "broker",
+                ["node.id"] = "2",
+                ["listeners"] = "PLAINTEXT://127.0.0.1:0",
+                ["controller.quorum.bootstrap.servers"] = $"127.0.0.1:{cluster.ControllerPort}",
+            },
+            clusterId: cluster.Controller.Server.ClusterId);
+
+        await new TestPartition(cluster.Brokers[0]).CreateAsync([1, 2]);
+
+        await UntilAsync(async () => (await new TestPartition(plain).FetchAsync(0)).ErrorCode == ErrorCode.KafkaStorageError);
+        Assert.False(Directory.Exists(Path.Combine(plain.Directory, "data", "tiered-0")));
+    }
+}

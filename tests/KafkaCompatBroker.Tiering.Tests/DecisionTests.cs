@@ -1,0 +1,118 @@
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tiering.Metadata;
+
+namespace KafkaCompatBroker.Tiering.Tests;
+
+public sealed class DecisionTests
+{
+    private static readonly TopicIdPartition Partition = new(new Uuid(1, 2), 3);
+
+    private readonly RemoteCatalog _catalog = new() { NextOffset = 9, LastEpoch = 4 };
+
+    private RemoteSegments Segments => _catalog.GetOrAdd(Partition, "topic");
+
+    [Fact]
+    public void A_late_record_does_not_bring_a_deleted_segment_back()
+    {
+        RemoteSegment segment = Add(0, 10, isCopied: false);
+
+        Segments.Update(segment.Id, RemoteSegmentState.DeleteStarted);
+        Segments.Update(segment.Id, RemoteSegmentState.CopyFinished);
+
+        Assert.Empty(Segments.Covering(0));
+    }
+
+    [Fact]
+    public void After_an_unclean_election_a_segment_is_read_only_as_far_as_it_agrees_with_the_log()
+    {
+        RemoteSegment old = Add(0, 10);
+        Add(10, 20);
+        ReplicaExtent replica = new(0, 0, new([new(0, 0), new(1, 6)], 30));
+
+        Assert.Equal([new RemotePart(old, 6)], Segments.From(0, replica.Lineage));
+        Assert.Equal(0, replica.CopiedEndOffset(Segments));
+    }
+
+    [Fact]
+    public void The_copied_end_stops_at_a_gap()
+    {
+        Add(0, 10);
+        Add(5, 15);
+        Add(20, 30);
+
+        Assert.Equal(15, Replica(localStart: 8).CopiedEndOffset(Segments));
+    }
+
+    [Theory]
+    [InlineData(-1, 250, 0)]
+    [InlineData(-1, 150, 10)]
+    [InlineData(-1, 0, 20)]
+    [InlineData(85, -1, 10)]
+    public void Retention_counts_overlapping_segments_once(long retentionMs, long retentionBytes, long logStart)
+    {
+        Add(0, 10);
+        Add(0, 10);
+        Add(10, 20);
+
+        RemoteRetention retention = new(retentionMs, retentionBytes);
+
+        Assert.Equal(logStart, retention.LogStartOffset(Segments, Replica(localStart: 20), uncopiedBytes: 50, nowMs: 100));
+    }
+
+    [Fact]
+    public void An_unfinished_copy_is_deleted_only_when_others_have_its_records_and_its_broker_has_had_time()
+    {
+        RemoteSegment unfinished = Add(0, 10, isCopied: false);
+        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, NowMs: 0).In(Segments, Replica(0)));
+
+        Add(0, 10);
+
+        Assert.Equal([unfinished], new RemoteGarbage(BrokerId: 0, 1, NowMs: 0).In(Segments, Replica(0)));
+        Assert.Empty(new RemoteGarbage(BrokerId: 1, 1, NowMs: 0).In(Segments, Replica(0)));
+        Assert.Equal([unfinished], new RemoteGarbage(BrokerId: 1, 1, RemoteGarbage.ForeignCopyMs).In(Segments, Replica(0)));
+    }
+
+    [Theory]
+    [InlineData(0, -1, true)]
+    [InlineData(-1, -1, false)]
+    [InlineData(60, -1, false)]
+    [InlineData(50, -1, true)]
+    [InlineData(60, 200, true)]
+    [InlineData(60, 201, false)]
+    public void Either_lag_makes_a_segment_due(long lagMs, long lagBytes, bool isDue) =>
+        Assert.Equal(isDue, new CopyPlan(lagMs, lagBytes).IsDue(maxTimestampMs: 50, newerBytes: 200, nowMs: 100));
+
+    [Fact]
+    public void A_checkpoint_is_used_only_if_it_is_whole_and_of_the_same_topic()
+    {
+        RemoteSegment segment = Add(0, 10);
+        byte[] bytes = CatalogCheckpoint.ToBytes(_catalog, Uuid.One);
+
+        RemoteCatalog read = CatalogCheckpoint.Parse(bytes, Uuid.One)!;
+
+        Assert.Equal((9, 4), (read.NextOffset, read.LastEpoch));
+        Assert.Equivalent(segment, read.Partitions[Partition].Covering(9).Single());
+        Assert.Null(CatalogCheckpoint.Parse(bytes, Uuid.Zero));
+        Assert.Null(CatalogCheckpoint.Parse(bytes[..^1], Uuid.One));
+    }
+
+    private static ReplicaExtent Replica(long localStart) => new(0, localStart, new([new(0, 0)], 100));
+
+    private RemoteSegment Add(long start, long next, bool isCopied = true)
+    {
+        RemoteSegment segment = new()
+        {
+            Id = new Uuid(7, (ulong)Segments.All.Count),
+            StartOffset = start,
+            NextOffset = next,
+            MaxTimestampMs = next,
+            SizeBytes = 100,
+            Epochs = [new(0, start)],
+        };
+        Segments.Add(segment);
+        if (isCopied) Segments.Update(segment.Id, RemoteSegmentState.CopyFinished);
+        return segment;
+    }
+}

@@ -1,0 +1,273 @@
+using System.Text;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Testing;
+using static KafkaCompatBroker.Tiering.Tests.TestPartition;
+
+namespace KafkaCompatBroker.Tiering.Tests;
+
+/// <summary>Unless a test says otherwise, offsets 0 to 11 are in three remote segments and offset 12 is local.</summary>
+public sealed class OneNodeTests : IAsyncLifetime, IDisposable
+{
+    private readonly TestStore _store = new();
+    private TestBroker _broker = null!;
+    private TestPartition _partition = null!;
+
+    public async Task InitializeAsync()
+    {
+        _broker = await TestBroker.StartAsync(new Dictionary<string, string>(_store.Properties)
+        {
+            ["log.dirs"] = "{directory}/data,{directory}/other",
+            ["offsets.topic.replication.factor"] = "1",
+            ["offsets.topic.num.partitions"] = "1",
+            ["share.coordinator.state.topic.replication.factor"] = "1",
+            ["share.coordinator.state.topic.min.isr"] = "1",
+            ["share.coordinator.state.topic.num.partitions"] = "1",
+        });
+        _partition = new TestPartition(_broker);
+    }
+
+    public async Task DisposeAsync() => await _broker.DisposeAsync();
+
+    public void Dispose() => _store.Dispose();
+
+    [Fact]
+    public async Task Old_segments_move_to_the_store_and_stay_readable()
+    {
+        await FillAsync();
+
+        Assert.Equal(3, _store.Objects("*.log").Length);
+        Assert.Single(Directory.GetFiles(LocalDirectory(), "*.log"));
+        await _partition.AssertRecordsAsync(0, 13);
+        await _partition.AssertRecordsAsync(6, 13);
+        Assert.Equal(ValueAt(9), Encoding.ASCII.GetString((await _partition.ConsumeAsync(9, 10, bytesMax: 1)).Single()));
+        long[] timestamps =
+            [OffsetListing.Earliest, LatestTiered, EarliestPendingUpload, 0, StartMs + 6, StartMs + 12];
+        Assert.Equal([0, 11, 12, 0, 6, 12],
+            (await Task.WhenAll(timestamps.Select(time => _partition.ListAsync(time)))).Select(found => found.Offset));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_restart_keeps_the_remote_part_and_copying_continues(bool isClean)
+    {
+        await FillAsync();
+
+        await (isClean ? _broker.Server.StopAsync() : _broker.Server.KillAsync());
+        await _broker.RunAsync();
+
+        Assert.Equal(0, (await _partition.ListAsync(OffsetListing.Earliest)).Offset);
+        await _partition.ProduceAsync(13, 17);
+        await _partition.UntilOffsetAsync(EarliestLocal, 16);
+        await _partition.AssertRecordsAsync(0, 17);
+        Assert.Equal(4, _store.Objects("*.log").Length);
+    }
+
+    [Fact]
+    public async Task DeleteRecords_and_then_the_total_retention_delete_remote_segments()
+    {
+        await FillAsync();
+
+        await _partition.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
+            new() { TimeoutMs = 60_000, Topics = [new() { Name = _partition.Topic, Partitions = [new() { Offset = 6 }] }] }, 2);
+        await UntilAsync(() => _store.Objects("*.log").Length == 2);
+        Assert.Equal(ErrorCode.OffsetOutOfRange, (await _partition.FetchAsync(5)).ErrorCode);
+        await _partition.AssertRecordsAsync(6, 13);
+
+        await _partition.AlterAsync(("retention.bytes", "1100000"));
+        await UntilAsync(() => _store.Objects("*.log").Length == 1);
+        await _broker.Server.KillAsync();
+        await _broker.RunAsync();
+        Assert.Equal(8, (await _partition.ListAsync(OffsetListing.Earliest)).Offset);
+
+        await _partition.AlterAsync(("retention.ms", "1000"));
+        await _partition.UntilOffsetAsync(OffsetListing.Earliest, 13);
+        await UntilAsync(() => _store.Objects().Length == 0);
+    }
+
+    [Fact]
+    public async Task Deleting_the_topic_deletes_its_objects()
+    {
+        await FillAsync();
+
+        await _partition.CallAsync<DeleteTopicsRequest,
+            DeleteTopicsResponse>(new() { TimeoutMs = 60_000, TopicNames = [_partition.Topic] }, 5);
+
+        await UntilAsync(() => _store.Objects().Length == 0);
+    }
+
+    [Fact]
+    public async Task Switching_a_topic_off_deletes_its_objects_and_switching_it_on_copies_again()
+    {
+        await FillAsync();
+
+        await _partition.AlterAsync(("remote.storage.enable", "false"), ("remote.log.delete.on.disable", "true"));
+        await _partition.UntilOffsetAsync(OffsetListing.Earliest, 12);
+        await UntilAsync(() => _store.Objects().Length == 0);
+
+        await _partition.ProduceAsync(13, 17);
+        await _partition.AlterAsync(("remote.storage.enable", "true"));
+        await _partition.UntilOffsetAsync(EarliestLocal, 16);
+        await _partition.AssertRecordsAsync(12, 17);
+    }
+
+    [Theory]
+    [InlineData("flipped record")]
+    [InlineData("flipped offset")]
+    [InlineData("short")]
+    [InlineData("other segment")]
+    public async Task A_wrong_object_gives_an_error_until_it_is_put_right(string fault)
+    {
+        await FillAsync();
+        string[] logs = _store.Objects("*.log");
+        byte[] good = File.ReadAllBytes(logs[1]);
+        byte[] bad = fault == "short" ? good[..1000] : File.ReadAllBytes(logs[fault == "other segment" ? 2 : 1]);
+        if (fault.StartsWith("flipped", StringComparison.Ordinal)) bad[fault == "flipped offset" ? 7 : 1000] ^= 1;
+        File.WriteAllBytes(logs[1], bad);
+
+        FetchResponse.PartitionData data = await UntilAsync(
+            () => _partition.FetchAsync(4), fetched => fetched.ErrorCode != ErrorCode.None || fetched.Records is { IsEmpty: false });
+
+        Assert.Equal(ErrorCode.UnknownServerError, data.ErrorCode);
+        File.WriteAllBytes(logs[1], good);
+        await _partition.AssertRecordsAsync(0, 13);
+    }
+
+    [Fact]
+    public async Task A_store_that_refuses_objects_costs_no_local_segment_and_copying_resumes()
+    {
+        string blocker = Path.Combine(_store.Path, "kafka-tiered-storage");
+        File.WriteAllText(blocker, "not a directory");
+        await _partition.CreateAsync(overrides: ("local.retention.bytes", "0"));
+        await _partition.ProduceAsync(0, 13);
+
+        // Local retention has run for another partition whose segments are newer.
+        TestPartition plain = _partition with { Topic = "plain" };
+        await plain.CreateAsync(null, ("remote.storage.enable", "false"), ("retention.bytes", "300000"));
+        await plain.ProduceAsync(0, 9);
+        await plain.UntilOffsetAsync(OffsetListing.Earliest, 4);
+        Assert.Equal(0, (await _partition.ListAsync(EarliestLocal)).Offset);
+
+        File.Delete(blocker);
+        await _partition.UntilOffsetAsync(EarliestLocal, 13);
+        await _partition.AssertRecordsAsync(0, 13);
+    }
+
+    [Fact]
+    public async Task A_leader_whose_log_is_lost_continues_after_its_remote_segments()
+    {
+        await FillAsync();
+        await _broker.Server.StopAsync();
+        Directory.Delete(LocalDirectory(), recursive: true);
+
+        await _broker.RunAsync();
+
+        await _partition.UntilOffsetAsync(OffsetListing.Latest, 12);
+        Assert.Equal(ProducerId, Assert.Single(await _partition.ProducersAsync()));
+        await _partition.ProduceAsync(12, 14);
+        await _partition.AssertRecordsAsync(0, 14);
+    }
+
+    [Fact]
+    public async Task A_transaction_whose_marker_was_lost_with_the_log_is_aborted()
+    {
+        await _partition.CreateAsync(overrides: ("local.retention.bytes", "-2"));
+        for (int sequence = 0; sequence < 5; sequence++)
+        {
+            RecordBatchOptions options = new() { ProducerId = 1, ProducerEpoch = 0, BaseSequence = sequence, IsTransactional = true };
+            await _partition.ProduceAsync(BatchAt(sequence, options));
+        }
+
+        WriteTxnMarkersRequest.WritableTxnMarker commit =
+            new() { ProducerId = 1, TransactionResult = true, Topics = [new() { Name = _partition.Topic, PartitionIndexes = [0] }] };
+        await _partition.CallAsync<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(new() { Markers = [commit] }, 1);
+        await _partition.UntilOffsetAsync(LatestTiered, 3);
+        await _broker.Server.StopAsync();
+        Directory.Delete(LocalDirectory(), recursive: true);
+
+        await _broker.RunAsync();
+
+        Assert.Equal(5, await _partition.ProduceAsync(Batches.Of("after")));
+        Assert.Equal(["after"], (await _partition.ConsumeAsync(0, 6, isCommitted: true)).Select(Encoding.ASCII.GetString));
+    }
+
+    [Fact]
+    public async Task A_move_to_another_directory_takes_the_remote_part_along()
+    {
+        await FillAsync();
+        string target =
+            Path.Combine(_broker.Directory, Path.GetFileName(Path.GetDirectoryName(LocalDirectory())) == "data" ? "other" : "data");
+
+        await _partition.CallAsync<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(
+            new() { Dirs = [new() { Path = target, Topics = [new() { Name = _partition.Topic, Partitions = [0] }] }] }, 2);
+
+        await UntilAsync(() => Directory.Exists(Path.Combine(target, "tiered-0")));
+        await _broker.RestartAsync();
+        await _partition.AssertRecordsAsync(0, 13);
+    }
+
+    [Fact]
+    public async Task A_share_group_receives_remote_records()
+    {
+        await FillAsync();
+        IncrementalAlterConfigsRequest.AlterConfigsResource group =
+            new() { ResourceType = 32, ResourceName = "queue",
+                Configs = [new() { Name = "share.auto.offset.reset", Value = "by_duration:P1D" }] };
+        await _partition.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(new() { Resources = [group] }, 1);
+        await _partition.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "queue" }, 2);
+        ShareGroupHeartbeatResponse joined = await UntilAsync(
+            () => _partition.CallAsync<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
+                new() { GroupId = "queue", MemberId = "member", SubscribedTopicNames = [_partition.Topic] }, 1),
+            response => response.Assignment is { TopicPartitions.Length: > 0 });
+
+        using TestClient member = await _broker.ConnectAsync();
+        ShareFetchRequest fetch = new()
+        {
+            GroupId = "queue",
+            MemberId = "member",
+            MaxWaitMs = 100,
+            MaxRecords = 100,
+            BatchSize = 100,
+            Topics = [new() { TopicId = joined.Assignment!.TopicPartitions[0].TopicId, Partitions = [new() { PartitionIndex = 0 }] }],
+        };
+        List<long> acquired = [];
+        await UntilAsync(async () =>
+        {
+            ShareFetchResponse response = await member.CallAsync<ShareFetchRequest, ShareFetchResponse>(fetch, 1);
+            fetch.ShareSessionEpoch++;
+            foreach (var range in response.Responses.SelectMany(topic => topic.Partitions)
+                .SelectMany(partition => partition.AcquiredRecords))
+            {
+                for (long offset = range.FirstOffset; offset <= range.LastOffset; offset++) acquired.Add(offset);
+            }
+
+            return acquired.Count >= 13;
+        });
+
+        Assert.Equal(Enumerable.Range(0, 13).Select(offset => (long)offset), acquired);
+    }
+
+    [Fact]
+    public async Task A_broker_with_tiered_storage_switched_off_refuses_a_log_that_it_has_tiered()
+    {
+        await FillAsync();
+        await _broker.Server.KillAsync();
+
+        await using TestBroker plain = TestBroker.Prepare(
+            new Dictionary<string, string> { ["log.dirs"] = $"{_broker.Directory}/data,{_broker.Directory}/other" });
+
+        Assert.Contains("Topic tiered uses tiered storage", (await Assert.ThrowsAsync<BrokerStartException>(plain.RunAsync)).Message);
+    }
+
+    private string LocalDirectory() => Directory.GetDirectories(_broker.Directory, "tiered-0", SearchOption.AllDirectories).Single();
+
+    private async Task FillAsync()
+    {
+        await _partition.CreateAsync();
+        await _partition.ProduceAsync(0, 13);
+        await _partition.UntilOffsetAsync(EarliestLocal, 12);
+    }
+}

@@ -1,0 +1,180 @@
+using System.Text;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Tiering.Tests;
+
+/// <summary>Sends the requests of clients for one partition to one broker. The record at an offset can be predicted.</summary>
+internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered", int Index = 0)
+{
+    public const long EarliestLocal = -4;
+    public const long LatestTiered = -5;
+    public const long EarliestPendingUpload = -6;
+    public const long ProducerId = 7;
+
+    /// <summary>Four records fill a segment.</summary>
+    public const int RecordBytes = 250_000;
+
+    /// <summary>The timestamp at offset 0. It is recent, because producers expire by their timestamps.</summary>
+    public static long StartMs { get; } = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - 60_000;
+
+    public static byte[] BatchAt(long offset, RecordBatchOptions options)
+    {
+        RecordBatchBuilder batch = new(options);
+        batch.Append(StartMs + offset, null, Encoding.ASCII.GetBytes(ValueAt(offset)));
+        return batch.Build();
+    }
+
+    public static string ValueAt(long offset) => $"{offset}:".PadRight(RecordBytes, (char)('a' + (offset % 26)));
+
+    public async Task CreateAsync(int[]? replicas = null, params (string Name, string Value)[] overrides)
+    {
+        Dictionary<string, string> configs = new()
+        {
+            ["remote.storage.enable"] = "true",
+            ["segment.bytes"] = "1048576",
+            ["local.retention.bytes"] = "200000",
+        };
+        foreach ((string name, string value) in overrides) configs[name] = value;
+        CreateTopicsRequest.CreatableTopic topic = new()
+        {
+            Name = Topic,
+            NumPartitions = -1,
+            ReplicationFactor = -1,
+            Assignments = [new() { PartitionIndex = 0, BrokerIds = replicas ?? [1] }],
+            Configs =
+                [.. configs.Select(config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Key, Value = config.Value })],
+        };
+        var response = await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(new() { TimeoutMs = 60_000, Topics = [topic] }, 7);
+        Assert.True(response.Topics[0].ErrorCode == ErrorCode.None, response.Topics[0].ErrorMessage);
+    }
+
+    public async Task AlterAsync(params (string Name, string Value)[] configs)
+    {
+        IncrementalAlterConfigsRequest request = new()
+        {
+            Resources =
+            [
+                new()
+                {
+                    ResourceType = 2,
+                    ResourceName = Topic,
+                    Configs = [.. configs.Select(
+                        config => new IncrementalAlterConfigsRequest.AlterableConfig { Name = config.Name, Value = config.Value })],
+                },
+            ],
+        };
+        var response = await CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(request, 1);
+        Assert.True(response.Responses[0].ErrorCode == ErrorCode.None, response.Responses[0].ErrorMessage);
+    }
+
+    /// <summary>Writes one record a batch, with its offset as the sequence and a timestamp that grows with it.</summary>
+    public async Task ProduceAsync(int from, int to)
+    {
+        for (int offset = from; offset < to; offset++)
+        {
+            RecordBatchOptions options = new() { ProducerId = ProducerId, ProducerEpoch = 0, BaseSequence = offset };
+            Assert.Equal(offset, await ProduceAsync(BatchAt(offset, options)));
+        }
+    }
+
+    public async Task<long> ProduceAsync(byte[] batch)
+    {
+        ProduceRequest request = new()
+        {
+            Acks = -1,
+            TimeoutMs = 60_000,
+            TransactionalId = "test",
+            TopicData = [new() { Name = Topic, PartitionData = [new() { Index = Index, Records = batch }] }],
+        };
+        var response = await UntilAsync(
+            async () => (await CallAsync<ProduceRequest, ProduceResponse>(request, 9)).Responses[0].PartitionResponses[0],
+            partition => partition.ErrorCode is not (ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition));
+        Assert.Equal(ErrorCode.None, response.ErrorCode);
+        return response.BaseOffset;
+    }
+
+    public async Task<ListOffsetsResponse.ListOffsetsPartitionResponse> ListAsync(long timestamp, int replicaId = -1) =>
+        (await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
+            new OffsetListing { ReplicaId = replicaId }.Request([new(Topic, Index)], timestamp), 11)).Topics[0].Partitions[0];
+
+    /// <summary>Waits until this broker's replica, leader or not, has an offset for a timestamp.</summary>
+    public Task UntilOffsetAsync(long timestamp, long offset) => UntilAsync(
+        () => ListAsync(timestamp, replicaId: -2),
+        listed => listed.ErrorCode == ErrorCode.None && listed.Offset == offset,
+        listed => $"{timestamp} gives {listed.Offset} ({listed.ErrorCode}) instead of {offset}");
+
+    public async Task<FetchResponse.PartitionData> FetchAsync(
+        long offset, bool isCommitted = false, int bytesMax = 1 << 20, int replicaId = -1)
+    {
+        FetchRequest request = new()
+        {
+            ReplicaId = replicaId,
+            IsolationLevel = (sbyte)(isCommitted ? 1 : 0),
+            SessionEpoch = -1,
+            Topics = [new() { Topic = Topic,
+                Partitions = [new() { Partition = Index, FetchOffset = offset, PartitionMaxBytes = bytesMax }] }],
+        };
+        return (await CallAsync<FetchRequest, FetchResponse>(request, 12)).Responses[0].Partitions[0];
+    }
+
+    /// <summary>Reads the values of a range of offsets as a consumer does.</summary>
+    public async Task<List<byte[]>> ConsumeAsync(long from, long to, bool isCommitted = false, int bytesMax = 1 << 20)
+    {
+        List<byte[]> values = [];
+        while (from < to)
+        {
+            FetchResponse.PartitionData data = await UntilAsync(
+                () => FetchAsync(from, isCommitted, bytesMax), fetched => fetched.Records is { IsEmpty: false }, fetched =>
+                    $"{fetched.ErrorCode} at {from}");
+            from = Take(data, from, values);
+        }
+
+        return values;
+    }
+
+    public async Task AssertRecordsAsync(int from, int to) => Assert.Equal(
+        Enumerable.Range(from, to - from).Select(offset => ValueAt(offset)),
+            (await ConsumeAsync(from, to)).Select(Encoding.ASCII.GetString));
+
+    public async Task<long[]> ProducersAsync() =>
+    [
+        .. (await CallAsync<DescribeProducersRequest,
+        DescribeProducersResponse>(new() { Topics = [new() { Name = Topic, PartitionIndexes = [Index] }] }, 0))
+            .Topics[0].Partitions[0].ActiveProducers.Select(producer => producer.ProducerId).Order(),
+    ];
+
+    public async Task<TResponse> CallAsync<TRequest, TResponse>(TRequest request, short version)
+        where TRequest : IRequest<TRequest>
+        where TResponse : IMessage<TResponse>
+    {
+        using TestClient client = await Broker.ConnectAsync();
+        return await client.CallAsync<TRequest, TResponse>(request, version);
+    }
+
+    private static long Take(FetchResponse.PartitionData data, long from, List<byte[]> values)
+    {
+        List<FetchResponse.AbortedTransaction> aborted = [.. data.AbortedTransactions ?? []];
+        ReadOnlySpan<byte> bytes = data.Records!.Value.Span;
+        for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok; bytes = bytes[batch.SizeInBytes..])
+        {
+            (long producer, long first) = (batch.ProducerId, batch.BaseOffset);
+            if (batch.IsControl) aborted.RemoveAll(Covers);
+            using RecordReader records = new(batch);
+            while (!batch.IsControl && !(batch.IsTransactional && aborted.Exists(Covers)) && records.MoveNext())
+            {
+                if (records.Current.Offset >= from) values.Add(records.Current.Value.ToArray());
+            }
+
+            from = batch.NextOffset;
+
+            bool Covers(FetchResponse.AbortedTransaction transaction) =>
+                transaction.ProducerId == producer && transaction.FirstOffset <= first;
+        }
+
+        return from;
+    }
+}
