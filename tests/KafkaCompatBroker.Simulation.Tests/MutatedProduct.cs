@@ -23,7 +23,10 @@ internal sealed class MutatedProduct : AssemblyLoadContext
 
     private static readonly CSharpParseOptions Options = new(LanguageVersion.Preview);
     private static readonly Mutant[] Mutants =
-        [.. RaftMutantTests.Mutants, .. GroupMutantTests.Mutants, .. LogMutantTests.Mutants, .. ReplicationMutantTests.Mutants];
+    [
+        .. RaftMutantTests.Mutants, .. GroupMutantTests.Mutants, .. LogMutantTests.Mutants, .. ReplicationMutantTests.Mutants,
+        .. TieredHistoryTests.Mutants,
+    ];
 
     private static readonly MutatedProduct Shared = new();
 

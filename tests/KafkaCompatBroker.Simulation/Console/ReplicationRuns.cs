@@ -16,11 +16,12 @@ internal static class ReplicationRuns
         for (ulong seed = options.First; seed <= options.Last && tally.GoesOn; seed++)
         {
             ClusterResult result = ClusterSimulator.Run(
-                seed, options.IsLong ? SimulationForm.Long : SimulationForm.Short, tell, options.IsWindows);
+                seed, options.IsLong ? SimulationForm.Long : SimulationForm.Short, tell, options.IsWindows, options.IsTiered);
             (events, acknowledged) = (events + result.Events, acknowledged + result.Acknowledged);
             hash.Add((long)result.Hash);
             missed.ExceptWith(result.Reached);
-            string flags = (options.IsLong ? " --long" : "") + (options.IsWindows ? " --windows" : "");
+            string flags = (options.IsLong ? " --long" : "") + (options.IsWindows ? " --windows" : "")
+                + (options.IsTiered ? " --tiered" : "");
             tally.Add(result.Violation, $"replication --seeds {seed}-{seed}{flags}");
         }
 

@@ -17,6 +17,8 @@ internal sealed class RunOptions
 
     public bool IsWindows { get; private set; }
 
+    public bool IsTiered { get; private set; }
+
     public HarnessFault? Fault { get; private set; }
 
     public GroupProtocol? Protocol { get; private set; }
@@ -37,6 +39,9 @@ internal sealed class RunOptions
                     continue;
                 case "--verbose":
                     options.IsVerbose = true;
+                    continue;
+                case "--tiered":
+                    options.IsTiered = true;
                     continue;
                 case "--windows":
                     options.IsWindows = true;

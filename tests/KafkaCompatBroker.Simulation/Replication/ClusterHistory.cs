@@ -2,6 +2,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Replication.Checks;
 using KafkaCompatBroker.Simulation.Replication.Clients;
 using KafkaCompatBroker.Simulation.Replication.Nodes;
+using KafkaCompatBroker.Simulation.Replication.Tiered;
 
 namespace KafkaCompatBroker.Simulation.Replication;
 
@@ -16,10 +17,11 @@ internal sealed class ClusterHistory
     private readonly Administrator _director;
     private long _lastNumber;
 
-    public ClusterHistory(ulong seed)
+    public ClusterHistory(ulong seed, bool isTiered = false)
     {
         Random = new SimulatedRandom(seed);
         Swarm = ClusterSwarm.Draw(Random.Fork());
+        if (isTiered) Swarm = Swarm.Tiered(Random.Fork());
         Network = new ClusterNetwork(this, Random.Fork());
         Quorum = new ControllerQuorum(this);
         Machines = [.. Enumerable.Range(0, Swarm.Brokers).Select(id => new BrokerMachine(this, id))];
@@ -56,6 +58,9 @@ internal sealed class ClusterHistory
 
     public PromiseChecks Promises { get; }
 
+    /// <summary>The bucket of tiered storage.</summary>
+    public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
+
     public HashSet<Situation> Reached { get; } = [];
 
     /// <summary>The partitions of all topics.</summary>
@@ -91,6 +96,7 @@ internal sealed class ClusterHistory
         Quorum.StartAll();
         Array.ForEach(Machines, machine => machine.Start());
         await UntilAsync(() => Machines.All(machine => Serving(machine.Id) is not null) ? null : "brokers do not start");
+        if (Swarm.Settings.IsTiered) await CreateAsync(TieredChecks.MetadataPartition.Topic, 1);
         await CreateAsync(Topic, Swarm.Partitions + Swarm.IdlePartitions);
         if (Swarm.HasTransactions) await CreateAsync(TopicName.TransactionState, 1);
         if (Swarm.HasGroups) await CreateAsync(TopicName.GroupMetadata, 1);
@@ -111,10 +117,27 @@ internal sealed class ClusterHistory
         await UntilAsync(() => Replicas.FindUnconverged() ?? BitFlips.FindDamage(this));
         IsQuiescent = true;
         await UntilAsync(() => Unfinished(_clients) ?? Replicas.FindUnconverged());
+        if (Swarm.Settings.IsTiered) await CheckRemoteAsync();
         Replicas.CheckConverged();
         Promises.CheckTransactions();
         if (Swarm.HasGroups) await _director.CheckOffsetsAsync();
         _director.End();
+    }
+
+    private async Task CheckRemoteAsync()
+    {
+        TieredChecks checks = new(this);
+        await UntilAsync(() => Replicas.FindUnconverged() ?? checks.FindUnsettled());
+        foreach (TopicPartition name in Partitions.Where(name => name.Topic == Topic))
+        {
+            PartitionConsumer fromStart = new(this, name);
+            Start(fromStart, fromStart.RunAsync);
+        }
+
+        // Followers need a fetch to learn of the last expiry.
+        await _director.SleepAsync(ClusterNetwork.TimeoutMs);
+        await UntilAsync(() => Unfinished(_clients) ?? Replicas.FindUnconverged() ?? checks.FindUnsettled());
+        await checks.CheckReplicasAsync();
     }
 
     private static string? Unfinished(IEnumerable<ClusterClient> clients) =>
@@ -128,7 +151,7 @@ internal sealed class ClusterHistory
 
     private void StartClients()
     {
-        foreach (TopicPartition name in Partitions.Take(Swarm.Partitions))
+        foreach (TopicPartition name in Partitions.Where(name => name.Topic == Topic).Take(Swarm.Partitions))
         {
             PartitionConsumer consumer = new(this, name);
             Start(consumer, consumer.RunAsync);

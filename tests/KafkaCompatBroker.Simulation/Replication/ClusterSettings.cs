@@ -19,6 +19,11 @@ internal sealed record ClusterSettings(int MinInSync, bool Rolls, bool Flushes, 
     private static readonly ConcurrentDictionary<(ClusterSettings, int), BrokerConfig> Brokers = new();
     private static readonly ConcurrentDictionary<(ClusterSettings, int), ControllerSettings> Controllers = new();
 
+    public bool IsTiered { get; init; }
+
+    /// <summary>follower.fetch.last.tiered.offset.enable.</summary>
+    public bool SkipsCopied { get; init; }
+
     public BrokerConfig OfBroker(int id) => Brokers.GetOrAdd((this, id), _ => BrokerConfig.From(new Dictionary<string, string>
     {
         ["node.id"] = $"{id}",
@@ -36,6 +41,9 @@ internal sealed record ClusterSettings(int MinInSync, bool Rolls, bool Flushes, 
         ["broker.session.timeout.ms"] = "500",
         ["replica.fetch.wait.max.ms"] = "250",
         ["replica.lag.time.max.ms"] = "400",
+        ["remote.log.storage.system.enable"] = $"{IsTiered}",
+        ["follower.fetch.last.tiered.offset.enable"] = $"{SkipsCopied}",
+        ["remote.fetch.max.wait.ms"] = "100",
     }));
 
     public ControllerSettings OfController(int id) =>

@@ -55,6 +55,21 @@ internal sealed record ClusterSwarm
     /// <summary>Producers have no ids where logs may rightly forget them.</summary>
     public bool IsIdempotent => !DeletesRecords && !Settings.ElectsUnclean;
 
+    /// <summary>Calls of a thousand in which the object store has a fault.</summary>
+    public int StoreFaults { get; private init; }
+
+    /// <summary>
+    /// The same with a tiered topic. With unclean elections no power is lost, because the metadata topic must keep its records.
+    /// </summary>
+    public ClusterSwarm Tiered(SimulatedRandom random) => this with
+    {
+        Settings = Settings with { IsTiered = true, SkipsCopied = random.Chance(500) },
+        StoreFaults = random.Pick([0, 10, 60]),
+        LosesPower = LosesPower && !Settings.ElectsUnclean,
+        IdlePartitions = 0,
+        FlipsBits = false,
+    };
+
     public static ClusterSwarm Draw(SimulatedRandom random)
     {
         int Sometimes(int most) => random.Next(3) == 0 ? random.Next(most) : 0;

@@ -37,7 +37,7 @@ internal sealed class ReplicaChecks(ClusterHistory history)
             if (history.Tell is not null) broker.Tell($"{Picture(broker, log)}");
             CommittedBatches committed = Committed(name);
             long known = committed.End;
-            foreach (BatchFacts batch in BatchFacts.In(log, Math.Max(seen.HighWatermark, log.LogStartOffset), log.HighWatermark))
+            foreach (BatchFacts batch in BatchFacts.In(log, Math.Max(seen.HighWatermark, log.Tier.LocalStartOffset), log.HighWatermark))
             {
                 committed.Confirm(broker.Id, batch);
             }
@@ -146,7 +146,13 @@ internal sealed class ReplicaChecks(ClusterHistory history)
     // What a log knows of producers is what its batches say, however it came to know it.
     private static List<BatchFacts> CheckDerivedState(BrokerProcess broker, PartitionLog log)
     {
-        List<BatchFacts> batches = [.. BatchFacts.In(log, log.LogStartOffset, log.LogEndOffset)];
+        List<BatchFacts> batches = [.. BatchFacts.In(log, log.Tier.LocalStartOffset, log.LogEndOffset)];
+        CheckProducers(broker, log, batches);
+        return batches;
+    }
+
+    public static void CheckProducers(BrokerProcess broker, PartitionLog log, List<BatchFacts> batches)
+    {
         ProducerRecord[] known = log.Producers.Active();
         foreach (BatchFacts last in batches.Where(batch => batch.ProducerId >= 0).Reverse().DistinctBy(batch => batch.ProducerId))
         {
@@ -156,8 +162,6 @@ internal sealed class ReplicaChecks(ClusterHistory history)
                 && log.Producers.HasOngoingTransaction(last.ProducerId) == (last.IsTransactional && last.Marker is null);
             if (!isRight) throw new InvariantViolation("ProducerState", $"{Picture(broker, log)} knows {producer} after {last}");
         }
-
-        return batches;
     }
 
     private static string Picture(BrokerProcess broker, PartitionLog log) =>

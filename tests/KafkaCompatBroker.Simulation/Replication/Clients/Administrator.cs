@@ -16,6 +16,7 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
         {
             Topics = [new() { Name = topic, NumPartitions = -1, ReplicationFactor = -1, Assignments = [.. assignments] }],
         };
+        if (History.Swarm.Settings.IsTiered) request.Topics[0].Configs = TieredConfigsOf(topic);
         CreateTopicsResponse? response = await History.Quorum.CallAsync(this, (controller, _) => controller.CreateTopics(request));
         if (response?.Topics[0].ErrorCode != ErrorCode.None) throw new InvariantViolation("Heals", $"{topic} cannot be created");
     }
@@ -39,7 +40,7 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
     {
         await RefreshAsync();
         TopicPartition name = Random.Pick(History.Partitions);
-        if (LeaderOf(name)?.Find(name) is { } partition)
+        if (name.Topic != RemoteLogRecords.Topic && LeaderOf(name)?.Find(name) is { } partition)
         {
             partition.DeleteRecordsBefore(partition.HighWatermark - Random.Next(4), out _, out _);
         }
@@ -59,6 +60,16 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
             if (!isRight) throw new InvariantViolation("OffsetsKept", $"{found.CommittedOffset} instead of {commits.Last()}");
         }
     }
+
+    // Local retention rolls the active segment at each check, and deletes whatever is copied.
+    private CreateTopicsRequest.CreatableTopicConfig[] TieredConfigsOf(string topic) => topic != ClusterHistory.Topic
+        ? [new() { Name = "unclean.leader.election.enable", Value = "false" }]
+        :
+        [
+            new() { Name = "remote.storage.enable", Value = "true" },
+            new() { Name = "local.retention.bytes", Value = "0" },
+            new() { Name = "retention.bytes", Value = History.Swarm.DeletesRecords ? "500" : "-1" },
+        ];
 
     private int[] DrawReplicas() =>
         [.. Enumerable.Range(0, History.Swarm.Brokers).OrderBy(_ => Random.Next()).Take(ClusterSwarm.ReplicationFactor)];

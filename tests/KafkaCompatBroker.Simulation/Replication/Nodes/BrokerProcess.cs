@@ -6,6 +6,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Replication.Tiered;
 using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -49,9 +50,12 @@ internal sealed class BrokerProcess : Actor
         Machine = machine;
         Timers = new TimerQueue(machine.Clock, WakeIn);
         Lane = new DiskLane(this);
-        Logs = LogStore.Open(StoreOptions, machine.Clock, NullLogger.Instance, _ => machine.Disk.Mount(History.IsWindows), _ => Lane);
+        bool isTiered = History.Swarm.Settings.IsTiered;
+        LogStoreOptions options = isTiered ? StoreOptions with { InitialTaskDelayMs = 0, RetentionCheckMs = 300 } : StoreOptions;
+        Logs = LogStore.Open(options, machine.Clock, NullLogger.Instance, _ => machine.Disk.Mount(History.IsWindows), _ => Lane);
         Proposer = new IsrProposer(this);
         Host = new(History.Swarm.Settings.OfBroker(Id), Logs, Proposer.Submit, fetchers: null, machine.Clock, NullLogger.Instance);
+        if (isTiered) Host.Tier = new SimulatedTieringHost(this).Create();
         Host.Load(History.Metadata.Image);
         PreviousEpoch = new NodeDirectories(Logs, Logs.Directories, Logs.Directories[0], ClusterSettings.ClusterId, new TieredLogs(Id, []))
             .PreviousEpoch;
@@ -202,6 +206,7 @@ internal sealed class BrokerProcess : Actor
         }
 
         Coordinators.MetadataChanged(changes);
+        Host.Tier?.MetadataChanged(changes);
         Host.Withdrawals.Review();
         _assigner.CompareWithMetadata();
     }

@@ -87,6 +87,16 @@ internal sealed class BrokerRequests(BrokerProcess broker)
         return response;
     }
 
+    /// <summary>Handles a request of another broker's tiered storage.</summary>
+    public async Task<object?> HandleAsync(object request) => request switch
+    {
+        FetchRequest fetch => await FetchAsync(fetch),
+        ListOffsetsRequest list => await _offsets.HandleAsync(Context(ApiKey.ListOffsets, 11), list, default),
+        ProduceRequest produce => await _produces.HandleAsync(Context(ApiKey.Produce, 12), produce, default),
+        _ => await new OffsetForLeaderEpochHandler(broker.Host)
+            .HandleAsync(Context(ApiKey.OffsetForLeaderEpoch, 4), (OffsetForLeaderEpochRequest)request, default),
+    };
+
     private RequestContext Context(ApiKey key, short version, long connectionId = 0, CancellationToken closed = default) => new()
     {
         ApiKey = key,

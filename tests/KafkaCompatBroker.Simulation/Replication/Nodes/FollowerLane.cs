@@ -88,6 +88,12 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
 
     private async ValueTask<ErrorCode> TakeAsync(FollowerStep step, FollowerCopy copy)
     {
+        if (copy.MustRestore(step.Kind))
+        {
+            broker.Spawn(() => RestoreAsync(copy));
+            return ErrorCode.OffsetMovedToTieredStorage;
+        }
+
         try
         {
             return step.Kind switch
@@ -101,6 +107,18 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         catch (IOException)
         {
             return ErrorCode.KafkaStorageError;
+        }
+    }
+
+    private async Task RestoreAsync(FollowerCopy copy)
+    {
+        try
+        {
+            if (await copy.RestoreAsync(() => broker.WallMs)) broker.Tell($"restores {copy.Partition.Name} at {copy.Position}");
+        }
+        catch (IOException)
+        {
+            // The next fetch tries again.
         }
     }
 

@@ -1,0 +1,46 @@
+using KafkaCompatBroker.Simulation.Replication;
+using KafkaCompatBroker.Simulation.Replication.Tiered;
+
+namespace KafkaCompatBroker.Simulation.Tests;
+
+/// <summary>Histories of clusters with tiered storage and a faulty object store, and bugs that they must catch.</summary>
+public sealed class TieredHistoryTests
+{
+    private const ulong Seeds = 300;
+
+    internal static readonly Mutant[] Mutants =
+    [
+        .. Mutant.In("Storage",
+        [
+            new("deletes_a_local_segment_that_is_not_copied", "LogTrimmer.cs", "Math.Max(log.CopiedEndOffset, log.LogStartOffset)",
+                "log.LogEndOffset"),
+            new("forgets_the_producers_of_remote_records", "LogTrimmer.cs", "log.Producers.Found([head.NextOffset]);", ""),
+            new("starts_a_tiered_log_at_its_first_local_segment", "LogRecovery.cs", "MayHaveRemotePart(files) ? 0", "false ? 0"),
+        ]),
+        .. Mutant.In("Coordination",
+        [
+            new("takes_a_started_copy_for_finished", "Tiering/RemoteSegment.cs",
+                "State == RemoteSegmentState.CopyFinished", "State <= RemoteSegmentState.CopyFinished"),
+            new("misses_markers_in_later_segments", "Tiering/RemoteSegments.cs", "segment.StartOffset < to", "segment.StartOffset <= from"),
+        ]),
+    ];
+
+    public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
+
+    [Fact]
+    public void Every_history_keeps_what_was_acknowledged_and_heals() => Assert.Null(TieredSimulator.FirstViolation(0, Seeds));
+
+    [Fact]
+    public void One_seed_gives_one_history()
+    {
+        for (ulong seed = 0; seed < 10; seed++)
+        {
+            Assert.Equal(ClusterSimulator.Run(seed, isTiered: true).Hash, ClusterSimulator.Run(seed, isTiered: true).Hash);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void A_bug_in_tiered_storage_is_caught(string name) =>
+        Assert.Matches(@"^seed \d+: \w+: ", MutatedProduct.FirstViolation(name, typeof(TieredSimulator), 0, Seeds));
+}

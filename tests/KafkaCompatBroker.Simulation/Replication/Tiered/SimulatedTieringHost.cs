@@ -1,0 +1,66 @@
+using KafkaCompatBroker.Broker.Coordinators;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Simulation.Replication.Nodes;
+using KafkaCompatBroker.Tiering;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Simulation.Replication.Tiered;
+
+/// <summary>Connects the product's tiered storage to a simulated broker. An error that it did not expect ends the history.</summary>
+internal sealed class SimulatedTieringHost(BrokerProcess broker) : ITieringHost, ILogger
+{
+    private static readonly TieringOptions Options = new()
+    {
+        IntervalMs = 150,
+        MetadataPartitions = 1,
+        BlockBytes = 256,
+        ReadMemoryBytes = 1_024,
+        CheckpointRecords = 3,
+        StoreTimeout = TimeSpan.FromSeconds(1),
+    };
+
+    public int BrokerId => broker.Id;
+
+    public MetadataImage Image => broker.Host.Image;
+
+    public ConfigValues Values => broker.History.Swarm.Settings.OfBroker(broker.Id).Values;
+
+    public IEnumerable<IHostedReplica> TieredReplicas => HostedReplica.TieredIn(broker.Host, broker.Timers);
+
+    public TieredStorage Create()
+    {
+        LocalTieredLayout store = new(new FaultyObjectStore(broker, broker.History.Objects));
+        return new TieredStorage(new TieringContext(this, store, Options, new ProcessClock(broker), this), broker.Logs.Directories[0]);
+    }
+
+    public IHostedReplica? Find(TopicPartition name) =>
+        broker.Find(name) is { } partition ? new HostedReplica(partition, broker.Timers) : null;
+
+    // The administrator creates the topic before any other.
+    public Task CreateTopicAsync(CreateTopicsRequest.CreatableTopic topic) => Task.CompletedTask;
+
+    public async Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request)
+        where TRequest : IRequest<TRequest>
+        where TResponse : class, IMessage<TResponse> =>
+        (TResponse?)await broker.CallAsync(broker.History.Serving(brokerId), other => other.Requests.HandleAsync(request))
+        ?? throw new IOException("No response.");
+
+    public Uuid NewSegmentId() => broker.History.NextId();
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Error || broker.History.Tell is not null;
+
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        broker.Tell($"{formatter(state, exception)}");
+        if (exception is not null) broker.Fail(exception);
+    }
+}

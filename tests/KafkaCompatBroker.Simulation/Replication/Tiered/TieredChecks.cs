@@ -1,0 +1,87 @@
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Replication.Checks;
+using KafkaCompatBroker.Simulation.Replication.Nodes;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Tiering.Reading;
+
+namespace KafkaCompatBroker.Simulation.Replication.Tiered;
+
+/// <summary>Compares the replicas of a healed cluster with the bucket and with __remote_log_metadata.</summary>
+internal sealed class TieredChecks(ClusterHistory history)
+{
+    public static TopicPartition MetadataPartition { get; } = new(RemoteLogRecords.Topic, 0);
+
+    private IEnumerable<TopicPartition> Tiered => history.Partitions.Where(static name => name.Topic == ClusterHistory.Topic);
+
+    /// <summary>Null when every record is remote, and the objects and the metadata agree; otherwise what is missing.</summary>
+    public string? FindUnsettled()
+    {
+        foreach ((BrokerProcess broker, PartitionLog log) in Replicas())
+        {
+            if (log.Tier.LocalStartOffset < log.LogEndOffset) return $"{log.TopicPartition} keeps local records on {broker.Id}";
+        }
+
+        RemoteSegment[] segments = [.. ReadCatalog().Partitions.Values.SelectMany(static partition => partition.All)];
+        bool IsOf(string key, RemoteSegment segment) => key.Contains($"-{segment.Id}.", StringComparison.Ordinal);
+        return segments.Any(static segment => segment.State == RemoteSegmentState.DeleteStarted) ? "a deletion does not end"
+            : segments.Any(segment => segment.IsCopied && !history.Objects.Keys.Any(key => IsOf(key, segment))) ? "a segment has no objects"
+            : history.Objects.Keys.FirstOrDefault(key => !segments.Any(segment => IsOf(key, segment))) is { } orphan
+            ? $"{orphan} has no owner"
+            : null;
+    }
+
+    /// <summary>Every replica reads its whole log from the bucket, and knows the producers that wrote it.</summary>
+    public async Task CheckReplicasAsync()
+    {
+        foreach ((BrokerProcess broker, PartitionLog log) in Replicas().ToArray())
+        {
+            for (long offset = log.LogStartOffset; offset < log.LogEndOffset; offset = Math.Max(offset, log.LogStartOffset))
+            {
+                using RemoteRead read =
+                    await broker.Host.Tier!.Reads.ReadAsync(log, offset, log.LogEndOffset, 500, isCommitted: false, default);
+                List<BatchFacts> batches = BatchFacts.In(read.Records.Span, log.TopicPartition);
+                if (offset < log.LogStartOffset) continue;
+                if (batches is not [var first, ..] || first.Offset > offset || batches.Exists(batch => IsForeign(log, batch)))
+                {
+                    throw new InvariantViolation("RemoteRead", $"{log.TopicPartition} on {broker.Id} at {offset}: {read.Error}");
+                }
+
+                offset = batches[^1].NextOffset;
+            }
+
+            if (history.Swarm.IsIdempotent) ReplicaChecks.CheckProducers(broker, log, history.Replicas.Committed(log.TopicPartition).All);
+        }
+    }
+
+    private bool IsForeign(PartitionLog log, BatchFacts batch) => history.Swarm.Settings.ElectsUnclean
+        ? batch.Epoch != log.EpochOf(batch.NextOffset - 1)
+        : batch != history.Replicas.Committed(log.TopicPartition).At(batch.Offset);
+
+    private IEnumerable<(BrokerProcess Broker, PartitionLog Log)> Replicas() =>
+        from name in Tiered
+        from id in history.Metadata.Placement(name).Replicas
+        let broker = history.Serving(id)
+        let log = broker?.Find(name)?.Log
+        where log is not null
+        select (broker, log);
+
+    private RemoteCatalog ReadCatalog()
+    {
+        RemoteCatalog catalog = new();
+        PartitionLog? log = history.Serving(history.Metadata.Placement(MetadataPartition).Leader)?.Find(MetadataPartition)?.Log;
+        while (catalog.NextOffset < log?.LogEndOffset)
+        {
+            LogSlice slice = log.Read(catalog.NextOffset, 1, log.LogEndOffset, atLeastOneBatch: true);
+            RecordBatchView.TryRead(slice.Memory.Span, out RecordBatchView batch);
+            using RecordReader records = new(batch);
+            while (records.MoveNext()) catalog.Apply(RemoteLogRecords.Read(records.Current.Value.ToArray()));
+            catalog.NextOffset = batch.NextOffset;
+            slice.Lease.Dispose();
+        }
+
+        return catalog;
+    }
+}
