@@ -1,15 +1,11 @@
-using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Tools.Formatting;
+using KafkaCompatBroker.Node;
 
 namespace KafkaCompatBroker.Host.Configuration;
 
-/// <summary>Kafka's properties and this product's own; any other name gets a warning.</summary>
+/// <summary>The properties of a node, and those that only the executable reads; any other name gets a warning.</summary>
 internal static class KnownProperties
 {
+    // A property that an embedded node obeys too belongs in NodePropertyNames, or the package reports it as unknown.
     public static bool Contains(string name) =>
-        BrokerConfigRules.IsKnown(name) || ConfigProviders.Owns(name) || Authorizer.Owns(name) || ObservationConfig.Owns(name)
-        || FailureConfig.Owns(name) || DamageConfig.Owns(name) || JavaOptions.SecurityNames.Contains(name)
-        || name is InitialQuorum.Property or InitialTopics.Property or InitialTopics.SeparatorProperty;
+        NodePropertyNames.Contains(name) || name is InitialTopics.Property or InitialTopics.SeparatorProperty;
 }

@@ -1,0 +1,15 @@
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Tools.Formatting;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>The properties that a node reads, in the executable and embedded: Kafka's and this product's own.</summary>
+public static class NodePropertyNames
+{
+    public static bool Contains(string name) =>
+        BrokerConfigRules.IsKnown(name) || ConfigProviders.Owns(name) || Authorizer.Owns(name) || ObservationConfig.Owns(name)
+        || FailureConfig.Owns(name) || DamageConfig.Owns(name) || JavaOptions.SecurityNames.Contains(name)
+        || name is InitialQuorum.Property;
+}
