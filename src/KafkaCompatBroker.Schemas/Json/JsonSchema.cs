@@ -1,0 +1,49 @@
+using System.Text;
+using KafkaCompatBroker.Schemas.Values;
+
+namespace KafkaCompatBroker.Schemas.Json;
+
+/// <summary>A JSON Schema. Its payload is plain JSON, which is validated for sending and shown without validation.</summary>
+internal sealed class JsonSchema : ParsedSchema
+{
+    private const int ValidationDepthMax = 3 * SchemaLimits.Depth;
+
+    private readonly JsonTree _json;
+    private readonly SchemaNode _root;
+
+    public JsonSchema(string text, IReadOnlyList<NamedText> references, SchemaOrigin origin)
+    {
+        SchemaDocuments documents = new();
+        foreach (NamedText reference in references) documents.Add(reference.Name, JsonTree.ParseSchema(reference.Text));
+        _json = JsonTree.ParseSchema(text);
+        _root = new JsonSchemaParser(documents, origin).Parse(documents.Add("", _json));
+    }
+
+    public override string Type => SchemaTypes.Json;
+
+    public override string CanonicalText => field ??= new JsonOutput().Tree(_json).ToString();
+
+    public override string NormalizedText => field ??= new JsonOutput().Tree(_json, isSorted: true).ToString();
+
+    public override string? Name => _json.StringOf("title");
+
+    public override string Decode(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax = SchemaLimits.DecodedLength) =>
+        new JsonOutput(lengthMax).Tree(JsonTree.ParsePayload(payload.Span)).ToString();
+
+    public override byte[] Encode(string json, JsonStyle style, string? messageName = null)
+    {
+        JsonTree value = JsonTree.ParsePayload(json);
+        long stepsLeft = SchemaLimits.Steps + 4L * json.Length;
+        return new JsonValidator(Count).FindProblem(_root, value) is { } problem
+            ? throw new InvalidPayloadException(problem) : Encoding.UTF8.GetBytes(new JsonOutput().Tree(value).ToString());
+
+        void Count(int steps, int depth)
+        {
+            if ((stepsLeft -= steps) >= 0 && depth <= ValidationDepthMax) return;
+            throw new InvalidPayloadException("The schema has too many alternatives or levels to validate this value.");
+        }
+    }
+
+    private protected override IReadOnlyList<Incompatibility> Read(ParsedSchema writer, Comparison comparison) =>
+        new JsonComparison(comparison).Check(_root, ((JsonSchema)writer)._root);
+}

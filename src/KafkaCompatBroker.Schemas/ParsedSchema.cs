@@ -1,0 +1,76 @@
+namespace KafkaCompatBroker.Schemas;
+
+/// <summary>A valid schema with its references resolved. It is immutable, so threads may share it.</summary>
+public abstract class ParsedSchema
+{
+    /// <summary>One of <see cref="SchemaTypes"/>.</summary>
+    public abstract string Type { get; }
+
+    /// <summary>The text that a registry stores and returns. Two schemas with equal texts and references have one id.</summary>
+    public abstract string CanonicalText { get; }
+
+    /// <summary>The text for <c>normalize=true</c>, in which everything whose order has no meaning is sorted.</summary>
+    public abstract string NormalizedText { get; }
+
+    /// <summary>The text for <c>format=serialized</c>: Protobuf's descriptor in Base64, and otherwise the canonical text.</summary>
+    public virtual string SerializedText => CanonicalText;
+
+    /// <summary>The full name of the Avro type or of the first Protobuf message, or the title of a JSON Schema.</summary>
+    public abstract string? Name { get; }
+
+    /// <summary>The full names of the Protobuf messages that <see cref="Encode"/> can write; empty for the other formats.</summary>
+    public virtual IReadOnlyList<string> MessageNames => [];
+
+    /// <summary>Compares this schema, as the new version, with an older one. An empty result means that they are compatible.</summary>
+    public IReadOnlyList<Incompatibility> CompareWith(
+        ParsedSchema older, CompatibilityDirection direction, CompatibilityPolicy policy = CompatibilityPolicy.Strict)
+    {
+        if (older.Type != Type)
+        {
+            return [new("SCHEMA_TYPE_CHANGED", "", $"The schema type changed from {older.Type} to {Type}", "Use another subject")];
+        }
+
+        List<Incompatibility> found = [];
+        try
+        {
+            if (direction.HasFlag(CompatibilityDirection.Backward)) found.AddRange(Read(older, new(isReaderNew: true, policy)));
+            if (direction.HasFlag(CompatibilityDirection.Forward)) found.AddRange(older.Read(this, new(isReaderNew: false, policy)));
+        }
+        catch (TooComplexException)
+        {
+            found.Add(TooComplexException.Incompatibility);
+        }
+
+        return [.. found.Take(SchemaLimits.Incompatibilities)];
+    }
+
+    /// <summary>Converts the bytes after the schema id to JSON on one line. For Protobuf they begin with the message indexes.</summary>
+    /// <exception cref="InvalidPayloadException">The bytes do not match, or the JSON would exceed <paramref name="lengthMax"/>.</exception>
+    public abstract string Decode(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax = SchemaLimits.DecodedLength);
+
+    /// <summary>Converts JSON to the bytes that follow the schema id.</summary>
+    /// <param name="json">The record.</param>
+    /// <param name="style">How the record is written.</param>
+    /// <param name="messageName">One of <see cref="MessageNames"/>; null for the first.</param>
+    /// <exception cref="InvalidPayloadException">The JSON is malformed or does not match.</exception>
+    public abstract byte[] Encode(string json, JsonStyle style, string? messageName = null);
+
+    /// <summary>Finds what keeps this schema from reading the records of <paramref name="writer"/>, which has the same type.</summary>
+    private protected abstract IReadOnlyList<Incompatibility> Read(ParsedSchema writer, Comparison comparison);
+}
+
+/// <summary>How a record looks as JSON.</summary>
+public enum JsonStyle
+{
+    /// <summary>
+    /// The format's own JSON mapping, which Confluent's console tools use. Avro wraps the value of a union in an object that names the
+    /// branch. Protobuf has field names in camel case.
+    /// </summary>
+    Standard,
+
+    /// <summary>
+    /// For people. Avro has no wrappers around unions and shows decimals, dates, times and UUIDs as such. Protobuf has the field names
+    /// of the schema.
+    /// </summary>
+    Readable,
+}

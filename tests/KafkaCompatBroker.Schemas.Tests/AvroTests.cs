@@ -1,0 +1,100 @@
+namespace KafkaCompatBroker.Schemas.Tests;
+
+public sealed class AvroTests
+{
+    private const string Address = "{'type':'record','name':'geo.Address','fields':[{'name':'city','type':'string'}]}";
+
+    [Theory]
+    [InlineData("{'type':'string'}", "'string'", "'string'")]
+    [InlineData(
+        "{'b':1e3,'aliases':['Z','a.Y'],'size':4,'name':'a.F','type':'fixed','a':{'y':1,'x':2}} // comment",
+        "{'type':'fixed','name':'F','namespace':'a','size':4,'b':1000.0,'a':{'y':1,'x':2},'aliases':['Z','Y']}",
+        "{'name':'a.F','type':'fixed','size':4,'aliases':['a.Y','a.Z'],'a':{'x':2,'y':1},'b':1000.0}")]
+    public void Texts_have_the_form_of_Confluents_registry(string text, string canonical, string normalized)
+    {
+        ParsedSchema schema = Parse(text);
+
+        Assert.Equal((Samples.Quoted(canonical), Samples.Quoted(normalized)), (schema.CanonicalText, schema.NormalizedText));
+    }
+
+    [Fact]
+    public void A_referenced_type_is_printed_by_name_and_is_compared_and_decoded()
+    {
+        string text = Record("{'name':'home','type':'geo.Address'}");
+        ParsedSchema schema = Samples.Parse(SchemaTypes.Avro, text, ("geo.Address", Address));
+        ParsedSchema changed = Samples.Parse(SchemaTypes.Avro, text, ("geo.Address", Address.Replace("string", "int")));
+
+        Assert.Equal(Samples.Quoted(text), schema.CanonicalText);
+        Assert.Equal("""{"home":{"city":"A"}}""", schema.Decode(new byte[] { 2, 65 }, JsonStyle.Standard));
+        Assert.Contains("'home.city'", Assert.Single(changed.CompareWith(schema, CompatibilityDirection.Backward)).Description);
+    }
+
+    [Theory]
+    [InlineData("{'name':'a','type':'Missing'}", "'Missing' is not defined")]
+    [InlineData("{'name':'a','type':'int'},{'name':'a','type':'int'}", "two fields of one name (field 'a')")]
+    [InlineData("{'name':'a-b','type':'int'}", "'a-b' must have only letters")]
+    [InlineData("{'name':'a','type':['int','int']}", "contains int twice")]
+    [InlineData("{'name':'a','type':'string','default':null}", "make the type a union")]
+    [InlineData("{'name':'a','type':'R','default':{}}", "default of the field 'a' is invalid")]
+    public void An_invalid_field_is_refused_by_name(string fields, string message) =>
+        Assert.Contains(message, Assert.Throws<InvalidSchemaException>(() => Parse(Record(fields))).Message);
+
+    [Fact]
+    public void A_stored_schema_may_have_an_invalid_default_but_cannot_rely_on_it()
+    {
+        string text = Samples.Quoted(Record("{'name':'a','type':'string','default':null}"));
+        ParsedSchema stored = SchemaParser.Parse(new SchemaSource(SchemaTypes.Avro, text, []), _ => null, SchemaOrigin.Stored);
+
+        Assert.Contains(
+            "invalid default", Assert.Single(Parse(Record("")).CompareWith(stored, CompatibilityDirection.Forward)).Description);
+    }
+
+    [Theory]
+    [InlineData("", "{'name':'age','type':['null','int']}", "READER_FIELD_MISSING_DEFAULT_VALUE /fields/0", "Give 'age' a default")]
+    [InlineData("{'name':'age','type':'long'}", "{'name':'age','type':'int'}", "TYPE_MISMATCH /fields/0/type", "Keep the type")]
+    [InlineData(
+        "{'name':'age','type':['null','int']}", "{'name':'age','type':['int']}", "MISSING_UNION_BRANCH /fields/0/type/0", "Add null")]
+    [InlineData("{'name':'years','type':'int'}", "{'name':'age','type':'long','aliases':['years']}", null, null)]
+    public void A_refusal_names_the_field_and_the_remedy(string older, string newer, string? expected, string? remedy) => AssertRefusal(
+        Parse(Record(newer)).CompareWith(Parse(Record(older)), CompatibilityDirection.Backward), expected, remedy);
+
+    [Theory]
+    [InlineData("'enum','name':'E','symbols':['A']", "MISSING_ENUM_SYMBOLS /fields/0/type/symbols", "give the enum E a default")]
+    [InlineData("'enum','name':'E','symbols':['A'],'default':'A'", null, null)]
+    [InlineData("'enum','name':'F','symbols':['A','B']", "NAME_MISMATCH /fields/0/type/name", "\"aliases\": [\"E\"]")]
+    [InlineData("'enum','name':'F','symbols':['A','B'],'aliases':['E']", null, null)]
+    [InlineData("'enum','name':'other.E','symbols':['B','A']", null, null)]
+    public void Named_types_match_by_simple_name_or_alias(string newer, string? expected, string? remedy) => AssertRefusal(
+        Parse(Record($"{{'name':'age','type':{{'type':{newer}}}}}")).CompareWith(
+            Parse(Record("{'name':'age','type':{'type':'enum','name':'E','symbols':['A','B']}}")), CompatibilityDirection.Backward),
+        expected,
+        remedy);
+
+    [Fact]
+    public void The_remedy_for_a_removed_field_is_about_the_new_schema() => AssertRefusal(
+        Parse(Record("")).CompareWith(Parse(Record("{'name':'age','type':'int'}")), CompatibilityDirection.Full),
+        "READER_FIELD_MISSING_DEFAULT_VALUE /fields/0",
+        "Keep 'age'");
+
+    [Theory]
+    [InlineData("{'a':{'string':'x'}}", "020278")]
+    [InlineData("{'a':'x'}", "020278")]
+    [InlineData("{}", "00")]
+    public void A_union_is_accepted_with_or_without_its_wrapper_and_a_default_is_filled_in(string json, string hex) => Assert.Equal(
+        Convert.FromHexString(hex),
+        Parse(Record("{'name':'a','type':['null','string'],'default':null}")).Encode(Samples.Quoted(json), JsonStyle.Standard));
+
+    [Fact]
+    public void Plain_bytes_have_no_length() => Assert.Equal("\"ab\"", Parse("'bytes'").Decode("ab"u8.ToArray(), JsonStyle.Standard));
+
+    private static void AssertRefusal(IReadOnlyList<Incompatibility> found, string? expected, string? remedy)
+    {
+        Assert.Equal(expected, found.Select(static problem => $"{problem.ErrorType} {problem.Path}").SingleOrDefault());
+        Assert.All(found, problem => Assert.Contains("'age'", problem.Description));
+        Assert.All(found, problem => Assert.Contains(remedy!, problem.Remedy));
+    }
+
+    private static string Record(string fields) => $"{{'type':'record','name':'R','fields':[{fields}]}}";
+
+    private static ParsedSchema Parse(string text) => Samples.Parse(SchemaTypes.Avro, text);
+}

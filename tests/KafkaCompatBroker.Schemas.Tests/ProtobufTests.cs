@@ -1,0 +1,138 @@
+namespace KafkaCompatBroker.Schemas.Tests;
+
+public sealed class ProtobufTests
+{
+    private const string Head = "syntax = 'proto3'; ";
+
+    [Fact]
+    public void The_canonical_text_keeps_the_order_and_the_normalized_text_sorts()
+    {
+        ParsedSchema schema = Parse(
+            "syntax='proto3';package a;enum E{X=0;}message M{/* no */oneof o{E e=3;}N n=2[lazy=true,deprecated=true];"
+            + "map<string,N>m=1;message N{}}");
+
+        Assert.Equal(
+            """
+            syntax = "proto3";
+            package a;
+
+            message M {
+              N n = 2 [
+                lazy = true,
+                deprecated = true
+              ];
+              map<string, N> m = 1;
+
+              oneof o {
+                E e = 3;
+              }
+
+              message N {}
+            }
+            enum E {
+              X = 0;
+            }
+
+            """,
+            schema.CanonicalText);
+        Assert.Contains(
+            "map<string, .a.M.N> m = 1;\n  .a.M.N n = 2 [\n    deprecated = true,\n    lazy = true\n  ];", schema.NormalizedText);
+    }
+
+    [Theory]
+    [InlineData(Samples.Protobuf, "doc: \"The id\"")]
+    [InlineData(Samples.Proto2, "default = \"\\001\\377\"")]
+    public void A_descriptor_keeps_the_options_of_its_text(string text, string option)
+    {
+        ParsedSchema schema = SchemaParser.Parse(SchemaTypes.Protobuf, text.Replace(", (unknown).x = -1.5e3", ""));
+        ParsedSchema fromDescriptor = SchemaParser.Parse(SchemaTypes.Protobuf, schema.SerializedText);
+
+        Assert.Contains(option, fromDescriptor.CanonicalText);
+        Assert.Equal(schema.NormalizedText, fromDescriptor.NormalizedText);
+    }
+
+    [Fact]
+    public void A_map_entry_before_a_nested_message_keeps_its_index()
+    {
+        ParsedSchema declared = Parse(Head + "message M { repeated TagsEntry tags = 1; "
+            + "message TagsEntry { option map_entry = true; string key = 1; string value = 2; } message N { int32 n = 1; } }");
+        ParsedSchema stored = Parse(Parse(declared.SerializedText).NormalizedText);
+
+        Assert.Equal("""{"n":5}""", stored.Decode(new byte[] { 4, 0, 2, 8, 5 }, JsonStyle.Standard));
+        Assert.Equal([4, 0, 2, 8, 5], stored.Encode("""{"n":5}""", JsonStyle.Standard, "M.N"));
+    }
+
+    [Fact]
+    public void An_imported_message_is_compared_too()
+    {
+        const string Text = Head + "import 'b.proto'; message M { B b = 1; }";
+        ParsedSchema older =
+            Samples.Parse(SchemaTypes.Protobuf, Text, ("b.proto", Parse(Head + "message B { int32 x = 1; }").SerializedText));
+        ParsedSchema newer = Samples.Parse(SchemaTypes.Protobuf, Text, ("b.proto", Head + "message B { string x = 1; }"));
+
+        Assert.Contains("'B.x'", Assert.Single(newer.CompareWith(older, CompatibilityDirection.Backward)).Description);
+    }
+
+    [Theory]
+    [InlineData("import 'b.proto';", "add a reference")]
+    [InlineData("message M { B b = 1; }", "'B' of 'M.b' is not defined")]
+    [InlineData("message M { int32 a = 1; int32 b = 1; }", "'M.b' has the number 1")]
+    [InlineData("message M { reserved 2 to 4; int32 a = 3; }", "'M.a' has a reserved number")]
+    [InlineData("message M { map<float, string> a = 1; }", "needs a value, and a key")]
+    [InlineData("enum E { A = 1; }", "must be 0")]
+    [InlineData("message M {\n int32 a = 1 }", "Expected ';', but found '}' (line 2, column 14)")]
+    public void An_invalid_file_is_refused_with_the_place(string text, string message) =>
+        Assert.Contains(message, Assert.Throws<InvalidSchemaException>(() => Parse(Head + text)).Message);
+
+    [Theory]
+    [InlineData("optional int32 a = 1;", "optional bool b = 1; optional string c = 2;", null)]
+    [InlineData("optional string a = 1;", "repeated bytes a = 1;", null)]
+    [InlineData("optional int32 a = 1;", "oneof o { int32 a = 1; int32 b = 2; }", null)]
+    [InlineData("map<string, int32> a = 1;", "map<string, int64> b = 1;", null)]
+    [InlineData("optional int32 a = 1;", "optional sint32 a = 1;", "FIELD_SCALAR_KIND_CHANGED")]
+    [InlineData("optional bytes a = 1;", "optional M a = 1;", "FIELD_KIND_CHANGED")]
+    [InlineData("optional M a = 1; message N {}", "optional N a = 1; message N {}", "FIELD_NAMED_TYPE_CHANGED")]
+    [InlineData("repeated int32 a = 1;", "optional int32 a = 1;", "FIELD_NUMERIC_LABEL_CHANGED")]
+    [InlineData("", "required int32 a = 1;", "REQUIRED_FIELD_ADDED")]
+    [InlineData("required int32 a = 1;", "", "REQUIRED_FIELD_REMOVED")]
+    [InlineData("message a {}", "", "MESSAGE_REMOVED")]
+    [InlineData("oneof o { int32 a = 1; int32 b = 2; }", "oneof o { int32 b = 2; }", "ONEOF_FIELD_REMOVED")]
+    [InlineData("optional int32 a = 1; oneof o { int32 b = 2; }", "oneof o { int32 a = 1; int32 b = 2; }", "FIELD_MOVED_TO_EXISTING_ONEOF")]
+    public void A_refusal_names_the_field(string older, string newer, string? errorType)
+    {
+        IReadOnlyList<Incompatibility> found =
+            Parse($"message M {{ {newer} }}").CompareWith(Parse($"message M {{ {older} }}"), CompatibilityDirection.Backward);
+
+        Assert.Equal(errorType, found.SingleOrDefault()?.ErrorType);
+        Assert.All(found, static problem => Assert.Contains("'M.a'", problem.Description));
+    }
+
+    [Fact]
+    public void A_stored_file_may_have_faults_that_do_not_affect_reading()
+    {
+        SchemaSource source = new(SchemaTypes.Protobuf, Head + "message M { reserved 1; E e = 1; } enum E { A = 1; B = 1; }", []);
+
+        Assert.Equal("M", SchemaParser.Parse(source, _ => null, SchemaOrigin.Stored).Name);
+    }
+
+    /// <summary>Some serializers register the files that they import, Google's own among them.</summary>
+    [Fact]
+    public void The_descriptor_of_descriptors_can_be_registered()
+    {
+        ParsedSchema schema = Parse(Google.Protobuf.Reflection.DescriptorReflection.Descriptor.SerializedData.ToBase64());
+
+        Assert.Equal(schema.NormalizedText, SchemaParser.Parse(SchemaTypes.Protobuf, schema.CanonicalText).NormalizedText);
+    }
+
+    [Fact]
+    public void A_group_is_written_between_its_tags()
+    {
+        ParsedSchema schema = SchemaParser.Parse(SchemaTypes.Protobuf, Samples.Proto2);
+        const string Json = """{"id":0,"item":[{"name":"a"}],"packed":[1,2]}""";
+
+        Assert.Equal("0008001B2201611C2A020102", Convert.ToHexString(schema.Encode(Json, JsonStyle.Standard)));
+        Assert.Equal(Json, schema.Decode(schema.Encode(Json, JsonStyle.Standard), JsonStyle.Standard));
+    }
+
+    private static ParsedSchema Parse(string text) => Samples.Parse(SchemaTypes.Protobuf, text);
+}
