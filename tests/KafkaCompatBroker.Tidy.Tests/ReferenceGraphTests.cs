@@ -18,6 +18,8 @@ public sealed class ReferenceGraphTests
         ["S3"] = ["ObjectStorage"],
         ["Security"] = ["Configuration", "Coordination"],
         ["Client"] = ["Protocol", "Coordination", "Network", "Security"],
+        ["Schemas"] = ["Protocol"],
+        ["RegistryClient"] = ["Schemas"],
         ["Http"] = ["Network"],
         ["Quorum"] = ["Client", "Raft", "Storage"],
         ["Tiering"] = ["Client", "ObjectStorage", "Storage"],
@@ -25,7 +27,7 @@ public sealed class ReferenceGraphTests
             ["Protocol", "Network", "Storage", "Raft", "Coordination", "Configuration", "Security", "Client", "Quorum", "Tiering"],
         ["Metrics"] = ["Broker", "Http"],
         ["WebConsole"] = ["Client", "Http"],
-        ["Tools"] = ["Client", "ObjectStorage", "Storage"],
+        ["Tools"] = ["Client", "ObjectStorage", "Storage", "RegistryClient"],
         ["Node"] = ["Broker", "Metrics", "WebConsole", "Tools"],
         ["Host"] = ["Node", "S3", "Tools"],
         ["KafkaCompatBroker"] = ["Node"],
@@ -37,6 +39,7 @@ public sealed class ReferenceGraphTests
         ["Protocol"] = ["K4os.Compression.LZ4", "Snappier", "System.IO.Hashing", "ZstdSharp.Port"],
         ["Raft"] = [],
         ["Coordination"] = [],
+        ["Schemas"] = ["Google.Protobuf"],
     };
 
     public static TheoryData<string> Projects => [.. Allowed.Keys];
@@ -58,6 +61,7 @@ public sealed class ReferenceGraphTests
     [InlineData("Protocol")]
     [InlineData("Raft")]
     [InlineData("Coordination")]
+    [InlineData("Schemas")]
     public void A_pure_project_brings_no_packages(string project) =>
         Assert.Empty(Items(project, "PackageReference").Except(PurePackages[project]));
 
@@ -65,6 +69,7 @@ public sealed class ReferenceGraphTests
     [InlineData("Protocol")]
     [InlineData("Raft")]
     [InlineData("Coordination")]
+    [InlineData("Schemas")]
     public void The_ban_is_switched_on_for_every_pure_project(string project)
     {
         Assert.Contains($"'KafkaCompatBroker.{project}'", Repository.Read("Directory.Build.props"), StringComparison.Ordinal);
