@@ -26,9 +26,10 @@ public sealed class ReferenceGraphTests
         ["Broker"] =
             ["Protocol", "Network", "Storage", "Raft", "Coordination", "Configuration", "Security", "Client", "Quorum", "Tiering"],
         ["Metrics"] = ["Broker", "Http"],
-        ["WebConsole"] = ["Client", "Http"],
+        ["Registry"] = ["Client", "Http", "Schemas"],
+        ["WebConsole"] = ["Client", "Http", "RegistryClient"],
         ["Tools"] = ["Client", "ObjectStorage", "Storage", "RegistryClient"],
-        ["Node"] = ["Broker", "Metrics", "WebConsole", "Tools"],
+        ["Node"] = ["Broker", "Metrics", "Registry", "WebConsole", "Tools"],
         ["Host"] = ["Node", "S3", "Tools"],
         ["KafkaCompatBroker"] = ["Node"],
     };

@@ -1,0 +1,118 @@
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Registry.State;
+using KafkaCompatBroker.Schemas;
+
+namespace KafkaCompatBroker.Registry.Commands;
+
+/// <summary>One request's view of a state: finds subjects, versions and their settings, or throws the API's error.</summary>
+/// <param name="state">The state.</param>
+/// <param name="cache">Shared by all requests.</param>
+/// <param name="defaultLevel">The compatibility level where no config sets one.</param>
+/// <param name="cancellation">Checked before each schema is parsed, which ends long searches and comparisons.</param>
+internal sealed class Catalog(RegistryState state, ParsedSchemas cache, string defaultLevel, CancellationToken cancellation)
+{
+    /// <summary>In place of a version number.</summary>
+    public const int Latest = -1;
+
+    public RegistryState State => state;
+
+    /// <summary>The versions of a subject in ascending order; at least one.</summary>
+    public List<StoredSchema> VersionsOf(string subject, bool includesDeleted) =>
+        state.VersionsOf(subject, includesDeleted).ToList() is [_, ..] versions
+            ? versions : throw new RegistryException(RegistryError.SubjectNotFound, $"Subject '{subject}' not found.");
+
+    public StoredSchema VersionOf(string subject, int version, bool includesDeleted)
+    {
+        List<StoredSchema> versions = VersionsOf(subject, includesDeleted);
+        return version == Latest ? versions[^1] : versions.Find(schema => schema.Version == version)
+            ?? throw new RegistryException(RegistryError.VersionNotFound, $"Version {version} not found.");
+    }
+
+    /// <summary>
+    /// Finds an id in the context of a subject. Clients do not always know the context, so a subject that names none is also looked for
+    /// in the others.
+    /// </summary>
+    public StoredSchema SchemaOf(int id, string subject)
+    {
+        (string context, string name) = SubjectName.Split(subject);
+        StoredSchema? direct = state.IdsOf(context).Find(id);
+        bool isAmbiguous = state.Contexts.Count > 1 && name.Length > 0 && name == subject;
+        return (isAmbiguous ? state.Contexts.Values.SelectMany(ids => ids.VersionsOf(id)).FirstOrDefault(HasName) ?? direct : direct)
+            ?? throw new RegistryException(RegistryError.SchemaNotFound, $"Schema {id} not found");
+
+        bool HasName(StoredSchema schema) => SubjectName.Split(schema.Subject).Name == name;
+    }
+
+    /// <summary>The schemas that reference one of the given versions.</summary>
+    public IEnumerable<StoredSchema> ReferrersOf(IEnumerable<StoredSchema> versions, bool includesDeleted)
+    {
+        HashSet<RecordKey> keys = [.. versions.Select(RecordKey.Of)];
+        return state.AllVersions(includesDeleted).Where(schema => schema.Content.Source.References.Any(reference =>
+            keys.Contains(new(RecordKey.Schema, SubjectName.Qualify(reference.Subject, schema.Context), reference.Version))));
+    }
+
+    /// <summary>The config in effect for a subject, or for the registry: each property comes from the closest config that has it.</summary>
+    public JsonObject ConfigOf(string? subject)
+    {
+        JsonObject config = new() { [ConfigCommands.LevelProperty] = defaultLevel };
+        foreach (string? scope in Enumerable.Reverse(ScopesOf(subject)))
+        {
+            foreach ((string name, JsonNode? value) in state.SettingsOf(new(RecordKey.Config, scope)) ?? [])
+            {
+                if (value is not null && (name != ConfigCommands.AliasProperty || scope == subject)) config[name] = value.DeepClone();
+            }
+        }
+
+        return config;
+    }
+
+    public string ModeOf(string? subject)
+    {
+        List<string> modes = [.. ScopesOf(subject).Select(OwnModeOf).OfType<string>()];
+        return modes.Contains(Modes.ReadOnlyOverride) ? Modes.ReadOnlyOverride : modes.FirstOrDefault(Modes.ReadWrite);
+    }
+
+    public string? OwnModeOf(string? scope) => state.SettingsOf(new(RecordKey.Mode, scope))?["mode"]?.ToString();
+
+    /// <summary>The subject for which a subject stands, which is itself unless its config has an alias.</summary>
+    public string Resolve(string subject) =>
+        state.SettingsOf(new(RecordKey.Config, subject))?[ConfigCommands.AliasProperty]?.ToString() is { Length: > 0 } alias
+            ? SubjectName.Qualify(alias, SubjectName.ContextOf(subject)) : subject;
+
+    public void DemandWritable(string? subject)
+    {
+        if (ModeOf(subject) is not (Modes.ReadWrite or Modes.Import) and var mode)
+        {
+            string scope = subject is null ? "The registry" : $"Subject {subject}";
+            throw new RegistryException(RegistryError.OperationNotPermitted, $"{scope} is in read-only mode ({mode}).");
+        }
+    }
+
+    /// <exception cref="InvalidSchemaException">Another registry has stored a schema that this one cannot parse.</exception>
+    public ParsedSchema Parse(StoredSchema schema)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        return cache.Get(schema.Content, reference => FindReferenced(reference, schema.Context));
+    }
+
+    /// <summary>Gives a referenced schema, with its own references qualified because it may be in another context.</summary>
+    public SchemaSource? FindReferenced(SchemaReference reference, string context)
+    {
+        if (state.Find(SubjectName.Qualify(reference.Subject, context), reference.Version) is not { } found) return null;
+        SchemaSource source = found.Content.Source;
+        return found.Context == context ? source : source with { References = [.. source.References.Select(Qualified)] };
+
+        SchemaReference Qualified(SchemaReference indirect)
+        {
+            (string ownContext, string name) = SubjectName.Split(SubjectName.Qualify(indirect.Subject, found.Context));
+            return indirect with { Subject = $":{ownContext}:{name}" };
+        }
+    }
+
+    // From the closest to the widest.
+    private static string?[] ScopesOf(string? subject) =>
+        subject is null ? [null, SubjectName.Global]
+        : SubjectName.ContextOf(subject) is not SubjectName.DefaultContext and var context
+            ? [subject, SubjectName.Join(context, ""), null, SubjectName.Global]
+        : [subject, null, SubjectName.Global];
+}

@@ -1,0 +1,167 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using Versions = System.Collections.Immutable.ImmutableSortedDictionary<int, KafkaCompatBroker.Registry.State.StoredSchema>;
+
+namespace KafkaCompatBroker.Registry.State;
+
+/// <summary>The result of applying the records of the schemas topic in order. Immutable, so requests read it without a lock.</summary>
+internal sealed record RegistryState
+{
+    private const string HighestIdsProperty = "highestIds";
+
+    // A rough size of a version's objects and index entries.
+    private const int VersionOverhead = 500;
+
+    public static RegistryState Empty { get; } = new();
+
+    /// <summary>The versions of each subject, including soft deleted ones.</summary>
+    public ImmutableSortedDictionary<string, Versions> Subjects { get; private init; } =
+        ImmutableSortedDictionary.Create<string, Versions>(StringComparer.Ordinal);
+
+    public ImmutableSortedDictionary<string, SchemaIds> Contexts { get; private init; } =
+        ImmutableSortedDictionary.Create<string, SchemaIds>(StringComparer.Ordinal).Add(SubjectName.DefaultContext, SchemaIds.Empty);
+
+    /// <summary>An estimate of the characters that are held in memory.</summary>
+    public long Size { get; private init; }
+
+    public bool HasRedpandaKeys { get; private init; }
+
+    /// <summary>The JSON values of the CONFIG and MODE records.</summary>
+    private ImmutableDictionary<RecordKey, string> Settings { get; init; } = [];
+
+    /// <summary>The spellings of each key that the topic has, oldest first.</summary>
+    private ImmutableDictionary<RecordKey, byte[][]> Spellings { get; init; } = [];
+
+    /// <summary>In ascending order.</summary>
+    public IEnumerable<StoredSchema> VersionsOf(string subject, bool includesDeleted) =>
+        Subjects.GetValueOrDefault(subject, Versions.Empty).Values.Where(schema => includesDeleted || !schema.IsDeleted);
+
+    public IEnumerable<StoredSchema> AllVersions(bool includesDeleted) =>
+        Subjects.Keys.SelectMany(subject => VersionsOf(subject, includesDeleted));
+
+    public StoredSchema? Find(string subject, int version) => Subjects.GetValueOrDefault(subject)?.GetValueOrDefault(version);
+
+    public SchemaIds IdsOf(string context) => Contexts.GetValueOrDefault(context, SchemaIds.Empty);
+
+    /// <summary>A copy of the value of a CONFIG or MODE record; null when there is none.</summary>
+    public JsonObject? SettingsOf(RecordKey key) => Settings.TryGetValue(key, out string? json) ? JsonText.ObjectOf(json) : null;
+
+    /// <summary>A record for a key, spelled as the topic has it, so that compaction removes the earlier record.</summary>
+    public StoreRecord Put(RecordKey key, JsonObject value) => new(Spellings.GetValueOrDefault(key)?[^1] ?? key.ToBytes(), value.Bytes());
+
+    /// <summary>A tombstone for every spelling of a key. With fewer, compaction would bring the value back.</summary>
+    public IEnumerable<StoreRecord> Tombstones(RecordKey key) =>
+        Spellings.GetValueOrDefault(key, []).Select(static spelling => new StoreRecord(spelling, null));
+
+    /// <summary>
+    /// A record that keeps the highest ids after compaction has removed their schemas. Other registries skip NOOP records.
+    /// </summary>
+    public StoreRecord PutHighestIds() => Put(new(RecordKey.Noop, null), new()
+    {
+        [HighestIdsProperty] =
+            new JsonObject(Contexts.Select(static context => KeyValuePair.Create(context.Key, (JsonNode?)context.Value.Highest))),
+    });
+
+    /// <summary>Applies a record. One that cannot be parsed is skipped, because any client may write to the topic.</summary>
+    /// <param name="record">The next record.</param>
+    /// <param name="problems">Receives what the operator should know.</param>
+    public RegistryState Apply(StoreRecord record, ICollection<string> problems)
+    {
+        try
+        {
+            JsonObject keyJson = JsonText.ParseObject(record.Key);
+            RecordKey key = RecordKey.Read(keyJson);
+            RegistryState state = keyJson.ContainsKey("seq") ? this with { HasRedpandaKeys = true } : this;
+            return key.Type switch
+            {
+                RecordKey.Schema or RecordKey.Config or RecordKey.Mode when record.Value is null => state.Forget(key, record.Key),
+                RecordKey.Schema => state.Remember(key, record.Key).Add(StoredSchema.Read(key.Subject!, key.Version, Value()), problems),
+                RecordKey.Config or RecordKey.Mode => state.Remember(key, record.Key).Set(key, Value().Text()),
+                _ when record.Value is null or [] => state,
+                RecordKey.DeleteSubject or RecordKey.ClearSubject => state.SoftDelete(key.Subject ?? "", (int?)Value()["version"] ?? 0),
+                RecordKey.Noop => state.RaiseHighestIds(Value()[HighestIdsProperty]?.AsObject() ?? []),
+                _ => state,
+            };
+        }
+        catch (Exception cause) when (JsonText.IsMalformed(cause))
+        {
+            problems.Add($"The record is skipped. {cause.Message}");
+            return this;
+        }
+
+        JsonObject Value() => JsonText.ParseObject(record.Value);
+    }
+
+    private RegistryState Remember(RecordKey key, byte[] spelling) =>
+        this with { Spellings = Spellings.SetItem(key, [.. OtherSpellings(key, spelling), spelling]) };
+
+    private RegistryState Forget(RecordKey key, byte[] spelling)
+    {
+        byte[][] rest = OtherSpellings(key, spelling);
+        RegistryState state = key.Type == RecordKey.Schema ? Remove(Find(key.Subject!, key.Version)) : Set(key, null);
+        return state with { Spellings = rest.Length == 0 ? Spellings.Remove(key) : Spellings.SetItem(key, rest) };
+    }
+
+    private byte[][] OtherSpellings(RecordKey key, byte[] spelling) =>
+        Array.FindAll(Spellings.GetValueOrDefault(key, []), known => !known.SequenceEqual(spelling));
+
+    private RegistryState Set(RecordKey key, string? json) => this with
+    {
+        Settings = json is null ? Settings.Remove(key) : Settings.SetItem(key, json),
+        Size = Size + SizeOf(json) - SizeOf(Settings.GetValueOrDefault(key)),
+    };
+
+    private RegistryState Add(StoredSchema schema, ICollection<string> problems)
+    {
+        RegistryState state = Remove(Find(schema.Subject, schema.Version));
+        SchemaIds ids = state.IdsOf(schema.Context);
+        StoredSchema? sameId = ids.Find(schema.Id);
+        if (schema.Content.Equals(sameId?.Content))
+        {
+            // The text is held once, however many subjects have it.
+            schema = schema with { Content = sameId.Content };
+        }
+        else if (sameId is { IsDeleted: false })
+        {
+            problems.Add($"Id {schema.Id} is given to different schemas, in subjects {sameId.Subject} and {schema.Subject}. "
+                + "The later one is served.");
+        }
+
+        return state.With(schema, ids.Add(schema)) with { Size = state.Size + SizeOf(schema) };
+    }
+
+    private RegistryState With(StoredSchema schema, SchemaIds ids) => this with
+    {
+        Subjects =
+            Subjects.SetItem(schema.Subject, Subjects.GetValueOrDefault(schema.Subject, Versions.Empty).SetItem(schema.Version, schema)),
+        Contexts = Contexts.SetItem(schema.Context, ids),
+    };
+
+    private RegistryState Remove(StoredSchema? schema) => schema is null ? this : this with
+    {
+        Subjects = Subjects[schema.Subject].Remove(schema.Version) is { IsEmpty: false } rest
+            ? Subjects.SetItem(schema.Subject, rest) : Subjects.Remove(schema.Subject),
+        Contexts = Contexts.SetItem(schema.Context, IdsOf(schema.Context).Remove(schema)),
+        Size = Size - SizeOf(schema),
+    };
+
+    private RegistryState SoftDelete(string subject, int lastVersion) => VersionsOf(subject, includesDeleted: false)
+        .Where(schema => schema.Version <= lastVersion)
+        .Aggregate(this, static (state, schema) =>
+        {
+            StoredSchema deleted = schema with { IsDeleted = true };
+            return state.With(deleted, state.IdsOf(schema.Context).Replace(schema, deleted));
+        });
+
+    private RegistryState RaiseHighestIds(JsonObject highestIds) => this with
+    {
+        Contexts = Contexts.SetItems(
+            from entry in highestIds
+            let ids = IdsOf(entry.Key)
+            select KeyValuePair.Create(entry.Key, ids with { Highest = Math.Max(ids.Highest, (int?)entry.Value ?? 0) })),
+    };
+
+    private static long SizeOf(StoredSchema schema) => VersionOverhead + schema.Subject.Length + schema.Content.Length;
+
+    private static long SizeOf(string? settings) => settings is null ? 0 : VersionOverhead + settings.Length;
+}

@@ -1,0 +1,177 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Registry.Commands;
+using KafkaCompatBroker.Registry.State;
+
+namespace KafkaCompatBroker.Registry.Store;
+
+/// <summary>
+/// Runs operations against the schemas topic. Every broker decides for itself: it reads the committed records, and the leader of the topic
+/// appends the result only if the log still ends there. If not, the broker reads again and decides again. Thread-safe.
+/// </summary>
+internal sealed class RegistryStore : IDisposable
+{
+    // Parsing and comparing take pool threads, which the broker needs too.
+    private const int DecisionsAtOnce = 2;
+    private const int BackoffMsMax = 100;
+
+    /// <summary>How long a schema is served by its id without checking whether it was permanently deleted.</summary>
+    private static readonly TimeSpan RecentAge = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a read waits for an unavailable topic before it is served from the last state.</summary>
+    private static readonly TimeSpan StaleReadDelay = TimeSpan.FromSeconds(2);
+
+    private readonly RegistryNode _node;
+    private readonly SchemasTopic _topic;
+    private readonly TopicReader _reader;
+    private readonly OtherRegistries _others;
+    private readonly ParsedSchemas _parsed = new();
+    private readonly SemaphoreSlim _deciding = new(DecisionsAtOnce, DecisionsAtOnce);
+    private readonly SemaphoreSlim _writing = new(1, 1);
+    private volatile string? _lastFailure;
+
+    public RegistryStore(RegistryNode node)
+    {
+        _node = node;
+        _topic = new(node);
+        _reader = new(_topic, node);
+        _others = new(node);
+    }
+
+    /// <summary>
+    /// The response for a state that is at most a second old; null if there is no such state, or if the response is an error.
+    /// </summary>
+    public string? TryReadRecent(Func<Catalog, Outcome?> decide) =>
+        _reader.Latest is { } latest && _node.Time.GetElapsedTime(latest.ReadAtTicks) < RecentAge
+            ? TryRead(latest.State, decide, CancellationToken.None) : null;
+
+    public string ReadWithoutState(Func<Catalog, Outcome> decide) =>
+        decide(CatalogOf(RegistryState.Empty, CancellationToken.None)).Response;
+
+    /// <summary>Returns the response when the operation's records, if it has any, are committed.</summary>
+    /// <exception cref="RegistryException">The operation is refused, or the topic was unavailable for too long.</exception>
+    public async Task<string> RunAsync(Func<Catalog, Outcome> decide, CancellationToken cancellation)
+    {
+        int timeoutMs = _node.Config.Registry.TimeoutMs;
+        using CancellationTokenSource timeout = new(TimeSpan.FromMilliseconds(timeoutMs), _node.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        try
+        {
+            Task<Snapshot> reading = RetryAsync(() => _reader.CatchUpAsync(either.Token), either.Token);
+            if (await ReadStaleIfLateAsync(reading, decide, either.Token).ConfigureAwait(false) is { } stale) return stale;
+            Snapshot snapshot = await reading.WaitAsync(either.Token).ConfigureAwait(false);
+            Outcome outcome = await DecideAsync(snapshot, decide, either.Token).ConfigureAwait(false);
+            return outcome.Records.Count == 0 ? outcome.Response
+                : await WriteAsync(snapshot.State, outcome, decide, either.Token).WaitAsync(either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw new RegistryException(
+                RegistryError.OperationTimeout,
+                $"The request timed out after {timeoutMs} ms; a change may still take effect. {_lastFailure}".TrimEnd());
+        }
+        finally
+        {
+            // Ends the retries of a read that is no longer awaited.
+            await either.CancelAsync().ConfigureAwait(false);
+        }
+    }
+
+    public void Dispose()
+    {
+        _topic.Dispose();
+        _others.Dispose();
+    }
+
+    /// <summary>An outdated state may confirm what it has. It never causes an error, which clients would take as final.</summary>
+    private async Task<string?> ReadStaleIfLateAsync(Task reading, Func<Catalog, Outcome> decide, CancellationToken cancellation)
+    {
+        TimeSpan delay = TimeSpan.FromMilliseconds(Math.Min(StaleReadDelay.TotalMilliseconds, _node.Config.Registry.TimeoutMs / 2));
+        await reading.WaitAsync(delay, _node.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (reading.IsCompleted || _reader.Latest is not { } latest) return null;
+        return await InTurnAsync(_deciding, () => Task.FromResult(TryRead(latest.State, decide, cancellation)), cancellation)
+            .ConfigureAwait(false);
+    }
+
+    private string? TryRead(RegistryState state, Func<Catalog, Outcome?> decide, CancellationToken cancellation)
+    {
+        try
+        {
+            return decide(CatalogOf(state, cancellation)) is { Records: [] } outcome ? outcome.Response : null;
+        }
+        catch (Exception cause) when (cause is RegistryException or Schemas.InvalidSchemaException)
+        {
+            return null;
+        }
+    }
+
+    private Task<string> WriteAsync(RegistryState decidedOn, Outcome outcome, Func<Catalog, Outcome> decide, CancellationToken cancellation)
+    {
+        return InTurnAsync(_writing, () => RetryAsync(AttemptAsync, cancellation), cancellation);
+
+        async Task<string> AttemptAsync()
+        {
+            await _others.DemandNoneAsync().ConfigureAwait(false);
+            Snapshot snapshot = await _reader.CatchUpAsync(cancellation).ConfigureAwait(false);
+            if (!ReferenceEquals(snapshot.State, decidedOn))
+            {
+                (outcome, decidedOn) = (await DecideAsync(snapshot, decide, cancellation).ConfigureAwait(false), snapshot.State);
+            }
+
+            if (outcome.Records.Count == 0) return outcome.Response;
+            if (snapshot.Leader is not { } leader)
+            {
+                await _topic.CreateAsync().ConfigureAwait(false);
+                throw new IOException($"Topic {_node.Config.Registry.Topic} is being created.");
+            }
+
+            if (!await _topic.TryAppendAsync(leader, snapshot.EndOffset, outcome.Records).ConfigureAwait(false))
+            {
+                throw new IOException("Another change is not committed yet, or came first.");
+            }
+
+            // So that look-ups by id see the change at once. It is committed even if this read fails.
+            Task reading = _reader.CatchUpAsync(cancellation);
+            await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return outcome.Response;
+        }
+    }
+
+    private Task<Outcome> DecideAsync(Snapshot snapshot, Func<Catalog, Outcome> decide, CancellationToken cancellation) =>
+        InTurnAsync(_deciding, () => Task.FromResult(decide(CatalogOf(snapshot.State, cancellation))), cancellation);
+
+    private Catalog CatalogOf(RegistryState state, CancellationToken cancellation) =>
+        new(state, _parsed, _node.Config.Registry.DefaultLevel, cancellation);
+
+    private async Task<T> RetryAsync<T>(Func<Task<T>> attempt, CancellationToken cancellation)
+    {
+        for (int backoffMs = 2; ; backoffMs = Math.Min(2 * backoffMs, BackoffMsMax))
+        {
+            try
+            {
+                T result = await attempt().ConfigureAwait(false);
+                _lastFailure = null;
+                return result;
+            }
+            catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
+            {
+                _lastFailure = cause.Message;
+            }
+
+            // Random, so that brokers which conflict do not do so again.
+            await Task.Delay(TimeSpan.FromMilliseconds(Random.Shared.Next(1, backoffMs)), _node.Time, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<T> InTurnAsync<T>(SemaphoreSlim turns, Func<Task<T>> work, CancellationToken cancellation)
+    {
+        await turns.WaitAsync(cancellation).ConfigureAwait(false);
+        try
+        {
+            return await work().ConfigureAwait(false);
+        }
+        finally
+        {
+            turns.Release();
+        }
+    }
+}

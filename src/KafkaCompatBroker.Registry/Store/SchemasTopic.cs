@@ -1,0 +1,222 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Registry.State;
+
+namespace KafkaCompatBroker.Registry.Store;
+
+/// <summary>The leader of the schemas topic, as this node's metadata has it.</summary>
+/// <param name="TopicId">Changes if the topic is deleted and created again.</param>
+/// <param name="Id">The broker.</param>
+/// <param name="Epoch">The leader epoch.</param>
+/// <param name="TombstoneMs">The topic's delete.retention.ms.</param>
+internal sealed record TopicLeader(Uuid TopicId, int Id, int Epoch, long TombstoneMs);
+
+/// <summary>
+/// The Kafka requests for the schemas topic. Nothing is retried here. A failure that may pass throws an exception for which
+/// <see cref="RequestFailures.IsNoResponse"/> holds, and any other a <see cref="RegistryException"/>.
+/// </summary>
+internal sealed class SchemasTopic(RegistryNode node) : IDisposable
+{
+    private const int TimeoutMs = 5_000;
+    private const int FetchBytes = 4 * 1024 * 1024;
+    private const int ExpandedBytesMax = 64 * 1024 * 1024;
+    private const short ReplicationFactorDefault = 3;
+    private const short AllReplicas = -1;
+
+    // Longer than the timeout in the requests, so that the broker's own error arrives.
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMilliseconds(TimeoutMs + 1_000);
+
+    // Responses of a connection come in order, so a write that waits for replicas would delay reads.
+    private readonly PeerConnections _reading = node.Connect("schema-registry");
+    private readonly PeerConnections _writing = node.Connect(ConditionalAppend.ClientId);
+
+    private string Name => node.Config.Registry.Topic;
+
+    /// <summary>Null if this node knows no such topic.</summary>
+    public TopicLeader? FindLeader()
+    {
+        MetadataImage image = node.Image();
+        if (image.Topic(Name) is not { } topic) return null;
+        ConfigValues values =
+            node.Config.Resolver.TopicValues(image.ConfigsOf(ConfigResource.Topic(Name)), image.DynamicConfigsOf(node.Config.NodeId));
+        if (values.List("cleanup.policy") is not ["compact"])
+        {
+            throw Failure($"Topic {Name} would lose schemas, because its cleanup.policy is not compact. Run: kafka-configs.sh "
+                + $"--bootstrap-server HOST:PORT --alter --topic {Name} --add-config cleanup.policy=compact");
+        }
+
+        if (topic.Partitions is not [var partition])
+        {
+            throw Failure($"Topic {Name} has {topic.Partitions.Length} partitions, but must have 1.");
+        }
+        return partition.Leader == PartitionImage.NoLeader ? throw new IOException($"Topic {Name} has no leader.")
+            : new(topic.Id, partition.Leader, partition.LeaderEpoch, values.Long("delete.retention.ms"));
+    }
+
+    /// <summary>
+    /// Confirms with the controller that there is no topic: this node's metadata may be behind another node's first write.
+    /// </summary>
+    public async Task ConfirmMissingAsync()
+    {
+        if ((await SendCreateAsync(_reading, isDryRun: true).ConfigureAwait(false)).ErrorCode == ErrorCode.TopicAlreadyExists)
+        {
+            throw new IOException($"This broker has not yet learned of topic {Name}.");
+        }
+    }
+
+    public async Task CreateAsync()
+    {
+        CreateTopicsResponse.CreatableTopicResult result = await SendCreateAsync(_writing, isDryRun: false).ConfigureAwait(false);
+        if (result.ErrorCode == ErrorCode.TopicAlreadyExists) return;
+        ThrowIfError(result.ErrorCode, result.ErrorMessage);
+        RegistryLog.TopicCreated(node.Logger, Name, ReplicationFactor());
+    }
+
+    /// <summary>The first offset, or the high watermark. A new leader refuses until its high watermark has caught up (KIP-207).</summary>
+    public async Task<long> FindOffsetAsync(TopicLeader leader, long timestamp)
+    {
+        ListOffsetsRequest request = new OffsetListing { LeaderEpoch = leader.Epoch }.Request([new(Name, 0)], timestamp);
+        var response = await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(_reading, leader.Id, request).ConfigureAwait(false);
+        ListedOffset listed = OffsetListing.Results(response).Single();
+        ThrowIfError(listed.Error);
+        return listed.Offset;
+    }
+
+    /// <summary>Fetches once from an offset on. Returns the offset at which to continue; the same one if no record follows.</summary>
+    public async Task<long> FetchAsync(TopicLeader leader, long offset, Action<long, StoreRecord> apply)
+    {
+        FetchRequest.FetchPartition wanted =
+            new() { CurrentLeaderEpoch = leader.Epoch, FetchOffset = offset, PartitionMaxBytes = FetchBytes };
+        FetchRequest request = new() { Topics = [new() { Topic = Name, TopicId = leader.TopicId, Partitions = [wanted] }] };
+        FetchResponse response = await CallAsync<FetchRequest, FetchResponse>(_reading, leader.Id, request).ConfigureAwait(false);
+        ThrowIfError(response.ErrorCode);
+        if (response.Responses is not [{ Partitions: [var data] }]) throw new IOException($"Fetches of topic {Name} are throttled.");
+        ThrowIfError(data.ErrorCode);
+        for (ReadOnlySpan<byte> bytes = data.Records.GetValueOrDefault().Span;
+            RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok;
+            bytes = bytes[batch.SizeInBytes..])
+        {
+            if (!batch.IsControl) Read(batch, offset, apply);
+            offset = Math.Max(offset, batch.NextOffset);
+        }
+
+        return offset;
+    }
+
+    /// <summary>Appends the records in one batch and waits until they are committed. False if the log ends at another offset.</summary>
+    public async Task<bool> TryAppendAsync(TopicLeader leader, long logEndOffset, IEnumerable<StoreRecord> records)
+    {
+        RecordBatchBuilder builder = new(new RecordBatchOptions());
+        foreach (StoreRecord record in records) builder.Append(node.Time.GetUtcNow().ToUnixTimeMilliseconds(), record.Key, record.Value);
+        byte[] batch = builder.Build();
+        ConditionalAppend.Require(batch, logEndOffset);
+        ProduceRequest request = new()
+        {
+            Acks = AllReplicas,
+            TimeoutMs = TimeoutMs,
+            TopicData = [new() { Name = Name, TopicId = leader.TopicId, PartitionData = [new() { Records = batch }] }],
+        };
+        ProduceResponse response = await CallAsync<ProduceRequest, ProduceResponse>(_writing, leader.Id, request).ConfigureAwait(false);
+        ProduceResponse.PartitionProduceResponse result = response.Responses[0].PartitionResponses[0];
+        switch (result.ErrorCode)
+        {
+            case ConditionalAppend.Conflict:
+                return false;
+            case ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge:
+                throw new RegistryException(
+                    RegistryError.SchemaTooLarge, $"The change takes {batch.Length} bytes, more than max.message.bytes of topic {Name}.");
+            case ErrorCode.InvalidRecord:
+                throw Failure($"Broker {leader.Id} leads topic {Name} and runs Apache Kafka or an older release, so this registry can "
+                    + "only read. Move the leadership to a broker of this release.");
+            default:
+                ThrowIfError(result.ErrorCode, result.ErrorMessage);
+                return true;
+        }
+    }
+
+    public void Dispose()
+    {
+        _reading.Dispose();
+        _writing.Dispose();
+    }
+
+    // A damaged batch is never skipped: its ids would be given again.
+    private void Read(RecordBatchView batch, long from, Action<long, StoreRecord> apply)
+    {
+        try
+        {
+            if (!batch.IsCrcValid()) throw Damaged(batch.BaseOffset, "The checksum is wrong.");
+            using RecordReader records = new(batch, ExpandedBytesMax);
+            while (records.MoveNext() && records.Current is var record)
+            {
+                if (record.Offset >= from) apply(record.Offset, new(record.Key.ToArray(), record.HasValue ? record.Value.ToArray() : null));
+            }
+        }
+        catch (RecordFormatException cause)
+        {
+            throw Damaged(batch.BaseOffset, cause.Message);
+        }
+
+        RegistryException Damaged(long offset, string reason) => Failure($"The batch at offset {offset} of {Name} is damaged. {reason}");
+    }
+
+    private async Task<CreateTopicsResponse.CreatableTopicResult> SendCreateAsync(PeerConnections brokers, bool isDryRun)
+    {
+        short replicas = ReplicationFactor();
+        CreateTopicsRequest.CreatableTopicConfig[] configs =
+        [
+            new() { Name = "cleanup.policy", Value = "compact" },
+
+            // An acknowledged id must survive a power cut, or it would be given again.
+            new() { Name = "flush.messages", Value = "1" },
+            new() { Name = "min.insync.replicas", Value = replicas > 2 ? "2" : "1" },
+        ];
+        CreateTopicsRequest request = new()
+        {
+            TimeoutMs = TimeoutMs,
+            ValidateOnly = isDryRun,
+            Topics = [new() { Name = Name, NumPartitions = 1, ReplicationFactor = replicas, Configs = configs }],
+        };
+        var response =
+            await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(brokers, node.Config.NodeId, request).ConfigureAwait(false);
+        CreateTopicsResponse.CreatableTopicResult result = response.Topics[0];
+        if (result.ErrorCode.IsRetriable()) ThrowIfError(result.ErrorCode, result.ErrorMessage);
+        return result;
+    }
+
+    private short ReplicationFactor() =>
+        node.Config.Registry.ReplicationFactor ?? (short)Math.Clamp(node.Image().Brokers.Count, 1, ReplicationFactorDefault);
+
+    private static async Task<TResponse> CallAsync<TRequest, TResponse>(PeerConnections brokers, int broker, TRequest request)
+        where TRequest : IRequest<TRequest>
+        where TResponse : IMessage<TResponse>
+    {
+        try
+        {
+            return await brokers.CallAsync<TRequest, TResponse>(broker, request, ResponseTimeout).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            // The late response would delay all that follow.
+            brokers.Drop(broker);
+            throw;
+        }
+    }
+
+    private void ThrowIfError(ErrorCode error, string? message = null)
+    {
+        if (error == ErrorCode.None) return;
+        string reason = $"Topic {Name}: {(string.IsNullOrEmpty(message) ? error.Message() : message)}";
+        if (error.IsRetriable()) throw new IOException(reason);
+        throw Failure(error == ErrorCode.TopicAuthorizationFailed
+            ? $"{reason} The brokers' own principal needs Create, Read and Write on the topic." : reason);
+    }
+
+    private static RegistryException Failure(string message) => new(RegistryError.StoreError, message);
+}

@@ -1,0 +1,87 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Registry.State;
+
+namespace KafkaCompatBroker.Registry.Store;
+
+/// <summary>The state after all records below an offset.</summary>
+/// <param name="State">The state.</param>
+/// <param name="Leader">The broker from which the records were read; null while there is no topic.</param>
+/// <param name="EndOffset">The offset of the next record.</param>
+/// <param name="ReadAtTicks">Every write that was acknowledged before this time is included.</param>
+internal sealed record Snapshot(RegistryState State, TopicLeader? Leader, long EndOffset, long ReadAtTicks);
+
+/// <summary>
+/// Reads the schemas topic when a request needs it, and never in the background. Requests that wait at the same time share one read.
+/// Thread-safe.
+/// </summary>
+internal sealed class TopicReader(SchemasTopic topic, RegistryNode node)
+{
+    private const int LoggedProblemsMax = 20;
+
+    private readonly SemaphoreSlim _turn = new(1, 1);
+    private volatile Snapshot? _latest;
+
+    /// <summary>Null until the topic has been read once.</summary>
+    public Snapshot? Latest => _latest;
+
+    /// <summary>
+    /// Returns a snapshot with every write that was acknowledged before the call. Throws as <see cref="SchemasTopic"/> does.
+    /// </summary>
+    public async Task<Snapshot> CatchUpAsync(CancellationToken cancellation)
+    {
+        long calledTicks = node.Time.GetTimestamp();
+        await _turn.WaitAsync(cancellation).ConfigureAwait(false);
+        try
+        {
+            return _latest is { } shared && shared.ReadAtTicks > calledTicks ? shared : _latest = await ReadAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private async Task<Snapshot> ReadAsync()
+    {
+        long nowTicks = node.Time.GetTimestamp();
+        if (topic.FindLeader() is not { } leader)
+        {
+            await topic.ConfirmMissingAsync().ConfigureAwait(false);
+            return new(RegistryState.Empty, null, 0, nowTicks);
+        }
+
+        long end = await topic.FindOffsetAsync(leader, OffsetListing.Latest).ConfigureAwait(false);
+        (RegistryState state, long offset) = _latest is { } known && CanContinue(known, leader, end)
+            ? (known.State, known.EndOffset)
+            : (RegistryState.Empty, await topic.FindOffsetAsync(leader, OffsetListing.Earliest).ConfigureAwait(false));
+        List<string> problems = [];
+        int logged = 0;
+        while (offset < end)
+        {
+            long next = await topic.FetchAsync(leader, offset, Apply).ConfigureAwait(false);
+            offset = next > offset ? next : throw new IOException($"Broker {leader.Id} has no records at offset {offset} yet.");
+        }
+
+        if (state.HasRedpandaKeys && _latest?.State.HasRedpandaKeys != true)
+        {
+            RegistryLog.RedpandaKeys(node.Logger, node.Config.Registry.Topic);
+        }
+        return new(state, leader, offset, nowTicks);
+
+        void Apply(long recordOffset, StoreRecord record)
+        {
+            state = state.Apply(record, problems);
+            if (problems is [var problem] && logged++ < LoggedProblemsMax)
+            {
+                RegistryLog.BadRecord(node.Logger, recordOffset, node.Config.Registry.Topic, problem);
+            }
+
+            problems.Clear();
+        }
+    }
+
+    // A new leader may have been elected uncleanly, and after a long pause compaction may have removed tombstones that were never read.
+    private bool CanContinue(Snapshot known, TopicLeader leader, long end) => known.Leader == leader
+        && (end == known.EndOffset
+            || (end > known.EndOffset && node.Time.GetElapsedTime(known.ReadAtTicks).TotalMilliseconds < leader.TombstoneMs / 2));
+}
