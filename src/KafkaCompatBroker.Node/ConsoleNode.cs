@@ -75,7 +75,7 @@ internal sealed class ConsoleNode(
         ConsoleRoutes? routes = null;
         return NodeService.Of("console", static () => { }, () => routes?.Dispose()) with
         {
-            CreateRoutes = () => (routes = new(this)).CreateRoutes(),
+            CreateRoutes = () => (routes = new(this, null)).CreateRoutes(),
         };
     }
 

@@ -2,10 +2,13 @@ using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Api;
 using KafkaCompatBroker.WebConsole.Cluster;
+using KafkaCompatBroker.WebConsole.Subjects;
 
 namespace KafkaCompatBroker.WebConsole;
 
@@ -13,14 +16,15 @@ namespace KafkaCompatBroker.WebConsole;
 /// The routes of the console: its files, and the API calls that the user may make. Files, log-ins and the calls of anonymous users on other
 /// machines each have a small budget of their own, so none of them delays a user who has logged in.
 /// </summary>
-internal sealed class ConsoleRoutes(IConsoleNode node) : IDisposable
+internal sealed class ConsoleRoutes(IConsoleNode node, IRegistryTransport? ownRegistry) : IDisposable
 {
     private const string ApiTemplate = "/console/api/{*call}";
 
     // The arguments of a change that go to the log: what it was about, never a password or a record.
-    private static readonly string[] SubjectNames = ["principal", "type", "name", "topic", "group", "user"];
+    private static readonly string[] SubjectNames = ["principal", "type", "name", "topic", "group", "user", "subject"];
 
     private readonly ConsoleSessions _sessions = new(node);
+    private readonly ConsoleRegistry _registry = new(node, ownRegistry);
 
     private ConsoleConfig Config => node.Config.Observation.Console;
 
@@ -65,7 +69,11 @@ internal sealed class ConsoleRoutes(IConsoleNode node) : IDisposable
         }
     }
 
-    public void Dispose() => _sessions.Dispose();
+    public void Dispose()
+    {
+        _sessions.Dispose();
+        _registry.Dispose();
+    }
 
     private async Task<HttpResponse> CallAsync(string name, HttpRequest request, CancellationToken cancellation)
     {
@@ -82,7 +90,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node) : IDisposable
                 if (access.NeedsLogIn) _sessions.End(caller.Key);
                 return WithCookie(request, null);
             case "session":
-                return Json(await DescribeAsync(access, _sessions.Find(caller), mayChange).ConfigureAwait(false));
+                return Json(await DescribeAsync(access, caller, mayChange).ConfigureAwait(false));
             default:
                 break;
         }
@@ -96,9 +104,10 @@ internal sealed class ConsoleRoutes(IConsoleNode node) : IDisposable
                 + $"its machine. To show them to everybody, set {ConsoleConfig.ListenerProperty}={access.Listener.Name}.");
         }
 
+        RegistryLink? registry = _registry.For(session.Principal, caller.Address);
         if (ApiCalls.Queries.TryGetValue(name, out ApiCall? query))
         {
-            return Json(await query(new(node, session, Arguments.Of(request), cancellation)).ConfigureAwait(false));
+            return Json(await query(new(node, session, registry, Arguments.Of(request), cancellation)).ConfigureAwait(false));
         }
 
         if (!ApiCalls.Changes.TryGetValue(name, out ApiCall? change))
@@ -111,16 +120,16 @@ internal sealed class ConsoleRoutes(IConsoleNode node) : IDisposable
         Arguments given = Arguments.Of(request);
         string subject = string.Join(' ', SubjectNames.Select(given.TextOrNull).OfType<string>());
         // A change runs to its end even if the user leaves, so that it is logged.
-        JsonObject outcome = await change(new(node, session, given, CancellationToken.None)).ConfigureAwait(false);
+        JsonObject outcome = await change(new(node, session, registry, given, CancellationToken.None)).ConfigureAwait(false);
         session.Cache.Invalidate();
         ConsoleLog.ChangedByConsole(node.Logger, session.Principal.Text, request.RemoteAddress, name, subject);
         return Json(outcome);
     }
 
-    private async Task<JsonObject> DescribeAsync(ConsoleListener access, ConsoleSession? session, bool mayChange)
+    private async Task<JsonObject> DescribeAsync(ConsoleListener access, Caller caller, bool mayChange)
     {
         JsonObject response = new() { ["takesPasswords"] = access.TakesPasswords, ["takesTokens"] = access.TakesTokens };
-        if (session is null) return response;
+        if (_sessions.Find(caller) is not { } session) return response;
         response["user"] = session.Principal.Name;
         response["isKnown"] = access.AuthenticatesUsers;
         response["cluster"] = node.ClusterId;
@@ -128,6 +137,11 @@ internal sealed class ConsoleRoutes(IConsoleNode node) : IDisposable
         response["mayChange"] = mayChange;
         response["hasAuthorizer"] = node.Authorizer is not null;
         response["may"] = (await session.Link.FindAuthorizedOperationsAsync().ConfigureAwait(false)).ToJson();
+        if (_registry.For(session.Principal, caller.Address) is { } registry)
+        {
+            AclOperation[] operations = [AclOperation.Read, AclOperation.Write, AclOperation.Alter];
+            response["registry"] = new JsonObject { ["may"] = operations.Where(registry.May).ToJson(static allowed => $"{allowed}") };
+        }
 
         // Nearly every page needs the overview next, so it is made while the browser loads the page.
         _ = session.Cache.GetOverviewAsync();

@@ -15,6 +15,8 @@ internal static class ApiCalls
         ["configs"] = ConfigCalls.DescribeAsync,
         ["records"] = RecordCalls.SearchAsync,
         ["record"] = RecordCalls.ReadAsync,
+        ["subjects"] = SubjectCalls.ListAsync,
+        ["subject"] = SubjectCalls.DescribeAsync,
         ["groups"] = GroupCalls.ListAsync,
         ["group"] = GroupCalls.DescribeAsync,
         ["offsets/plan"] = OffsetCalls.PlanAsync,
@@ -27,8 +29,8 @@ internal static class ApiCalls
         ["subscriptions"] = ConfigCalls.ListSubscriptionsAsync,
     };
 
-    /// <summary>The queries whose responses contain keys, values or headers.</summary>
-    public static IReadOnlySet<string> MessageQueries { get; } = new HashSet<string> { "records", "record" };
+    /// <summary>The queries whose responses contain keys, values, headers or schemas.</summary>
+    public static IReadOnlySet<string> MessageQueries { get; } = new HashSet<string> { "records", "record", "subjects", "subject" };
 
     public static IReadOnlyDictionary<string, ApiCall> Changes { get; } = new Dictionary<string, ApiCall>
     {
@@ -37,6 +39,9 @@ internal static class ApiCalls
         ["topics/delete"] = TopicCalls.DeleteAsync,
         ["configs/set"] = ConfigCalls.SetAsync,
         ["records/send"] = RecordCalls.SendAsync,
+        ["records/delete"] = RecordCalls.DeleteAllAsync,
+        ["subjects/register"] = SubjectCalls.RegisterAsync,
+        ["subjects/level"] = SubjectCalls.SetLevelAsync,
         ["groups/delete"] = GroupCalls.DeleteAsync,
         ["members/remove"] = GroupCalls.RemoveMemberAsync,
         ["offsets/set"] = OffsetCalls.SetAsync,

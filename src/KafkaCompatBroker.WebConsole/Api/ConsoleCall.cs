@@ -1,13 +1,19 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Cluster;
+using KafkaCompatBroker.WebConsole.Subjects;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
 /// <summary>One API call that has passed the access checks.</summary>
-internal sealed record ConsoleCall(IConsoleNode Node, ConsoleSession Session, Arguments Given, CancellationToken Cancellation)
+internal sealed record ConsoleCall(
+    IConsoleNode Node, ConsoleSession Session, RegistryLink? Registry, Arguments Given, CancellationToken Cancellation)
 {
     public ClusterLink Link => Session.Link;
+
+    public RegistryLink DemandRegistry() => Registry ?? throw RefusedCallException.Invalid(
+        $"This console has no Schema Registry: set {RegistryConfig.ListenersProperty} or {RegistryConfig.ConsoleUrlProperty}.");
 
     public Task<ClusterOverview> GetOverviewAsync() => Session.Cache.GetOverviewAsync().WaitAsync(Cancellation);
 

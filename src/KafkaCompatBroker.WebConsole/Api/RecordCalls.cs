@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -11,7 +12,7 @@ using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataRespo
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
-/// <summary>Browses, searches, follows and sends records.</summary>
+/// <summary>Browses, searches, follows, sends and deletes records.</summary>
 internal static class RecordCalls
 {
     private const int RecordsMax = 50;
@@ -38,8 +39,7 @@ internal static class RecordCalls
     {
         Arguments given = call.Given;
         Origin origin = given.TextOrNull("from") is null ? Origin.Newest : given.Choice<Origin>("from");
-        string text = given.TextOrNull("text") ?? "";
-        if (text.Length > SearchTextLengthMax) throw RefusedCallException.Invalid($"text is longer than {SearchTextLengthMax} characters.");
+        (TextFilter text, FieldFilter fields) = (new(SearchTextOf(given, "text")), new(SearchTextOf(given, "where")));
         Topic topic = await FindReadableAsync(call).ConfigureAwait(false);
         List<LedPartition> partitions =
             given.NumberOrNull<int>("partition") is { } index ? [LedPartition.Of(topic, index)] : [.. LedPartition.AllOf(topic)];
@@ -58,7 +58,7 @@ internal static class RecordCalls
             .. partitions.Where(partition => logs.ContainsKey(partition.Key))
                 .Select(partition => (partition, Narrow(logs[partition.Key], cursor.GetValueOrDefault(partition.Index), origin, first))),
         ];
-        RecordSearch search = new(call.Link, new TextFilter(text), call.Node.Time)
+        RecordSearch search = new(call.Link, DecoderOf(call), text, fields, call.Node.Time)
         {
             IsBackward = origin is Origin.Newest or Origin.Live,
             FieldBytesMax = ListedFieldBytesMax,
@@ -86,7 +86,7 @@ internal static class RecordCalls
     {
         LedPartition partition = LedPartition.Of(await FindReadableAsync(call).ConfigureAwait(false), call.Given.Number<int>("partition"));
         long offset = Math.Clamp(call.Given.Number<long>("offset"), -1, long.MaxValue - 1);
-        RecordSearch search = new(call.Link, new TextFilter(""), call.Node.Time) { FieldBytesMax = WholeFieldBytesMax };
+        RecordSearch search = new(call.Link, DecoderOf(call), new(""), new(""), call.Node.Time) { FieldBytesMax = WholeFieldBytesMax };
         (List<FoundRecord> found, _) = await InTurnAsync(call, search, [(partition, new(offset, offset + 1))], 1).ConfigureAwait(false);
         return found.FirstOrDefault()?.Json
             ?? throw new RefusedCallException(HttpStatusCode.NotFound, $"{partition.Key} has no record at that offset, or no longer.");
@@ -95,12 +95,12 @@ internal static class RecordCalls
     public static async Task<JsonObject> SendAsync(ConsoleCall call)
     {
         Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).ConfigureAwait(false);
-        byte[]? key = call.Given.BytesOrNull("key");
+        byte[]? key = await EncodeAsync(call, "key").ConfigureAwait(false), value = await EncodeAsync(call, "value").ConfigureAwait(false);
         int count = topic.Partitions.Length;
         LedPartition partition = LedPartition.Of(
             topic, call.Given.NumberOrNull<int>("partition") ?? (key is null ? Random.Shared.Next(count) : Murmur2.Partition(key, count)));
         RecordBatchBuilder batch = new(new RecordBatchOptions());
-        batch.Append(call.Node.NowMs, key, call.Given.BytesOrNull("value"), [.. call.Given.Items("headers").Select(HeaderOf)]);
+        batch.Append(call.Node.NowMs, key, value, [.. call.Given.Items("headers").Select(HeaderOf)]);
         ProduceRequest.PartitionProduceData data = new() { Index = partition.Index, Records = batch.Build() };
         ProduceRequest request = new()
         {
@@ -113,6 +113,46 @@ internal static class RecordCalls
         RefusedCallException.ThrowIfError(sent.ErrorCode, sent.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage ?? sent.ErrorMessage);
         return new() { ["partition"] = partition.Index, ["offset"] = sent.BaseOffset };
     }
+
+    /// <summary>Moves the start of every partition to its end. The topic, its configs and the offsets of groups stay.</summary>
+    public static async Task<JsonObject> DeleteAllAsync(ConsoleCall call)
+    {
+        const long HighWatermark = -1;
+        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).ConfigureAwait(false);
+        List<LedPartition> partitions = [.. LedPartition.AllOf(topic)];
+        if (partitions.Exists(static partition => partition.Leader < 0)) RefusedCallException.ThrowIfError(ErrorCode.LeaderNotAvailable);
+        DeleteRecordsResponse[] responses = await Task.WhenAll(
+            from partition in partitions
+            group new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = partition.Index, Offset = HighWatermark }
+                by partition.Leader into led
+            select call.Link.SendAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
+                new() { Topics = [new() { Name = topic.Name!, Partitions = [.. led] }], TimeoutMs = ClusterLink.ChangeTimeoutMs }, led.Key))
+            .ConfigureAwait(false);
+        foreach (var result in responses.SelectMany(static response => response.Topics).SelectMany(static emptied => emptied.Partitions))
+        {
+            RefusedCallException.ThrowIfError(
+                result.ErrorCode,
+                result.ErrorCode == ErrorCode.PolicyViolation ? "Only a topic whose cleanup.policy includes delete can be emptied." : null);
+        }
+
+        return [];
+    }
+
+    /// <summary>The bytes of the key or the value. With a subject, the given bytes are JSON for its latest schema.</summary>
+    private static async Task<byte[]?> EncodeAsync(ConsoleCall call, string field)
+    {
+        byte[]? given = call.Given.BytesOrNull(field);
+        if (given is null || call.Given.TextOrNull($"{field}Subject") is not { Length: > 0 } subject) return given;
+        string? message = call.Given.TextOrNull($"{field}Message") is { Length: > 0 } name ? name : null;
+        return await call.DemandRegistry().EncodeAsync(subject, Encoding.UTF8.GetString(given), message, call.Cancellation)
+            .ConfigureAwait(false);
+    }
+
+    private static RecordDecoder DecoderOf(ConsoleCall call) => new(call.Given.Text("topic"), call.Registry, call.Cancellation);
+
+    private static string SearchTextOf(Arguments given, string name) =>
+        (given.TextOrNull(name) ?? "") is { Length: <= SearchTextLengthMax } text
+        ? text : throw RefusedCallException.Invalid($"{name} is longer than {SearchTextLengthMax} characters.");
 
     private static RecordHeader HeaderOf(Arguments given) =>
         new(given.TextOrNull("key") ?? "", given.BytesOrNull("value") is { } value ? value : default(ReadOnlyMemory<byte>?));

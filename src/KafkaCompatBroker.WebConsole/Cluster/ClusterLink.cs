@@ -24,7 +24,8 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     private readonly PeerConnections _brokers = Connect(node, listener, ClientId);
 
     /// <summary>Connections that reach this node at its bound address: the advertised one may work only from outside a container.</summary>
-    public static PeerConnections Connect(IConsoleNode node, PeerListener listener, string clientId) => new(listener, clientId, () => node.Image)
+    public static PeerConnections Connect(IConsoleNode node, PeerListener listener, string clientId) =>
+        new(listener, clientId, () => node.Image)
     {
         Shortcut = id => id == node.Config.NodeId && node.Endpoints.TryGetValue(listener.Name, out IPEndPoint? own) ? Reach(own) : null,
     };
@@ -85,10 +86,16 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     }
 
     /// <summary>Batches from an offset on, at least one; none when the offset has left the log. Good until the frame is reused.</summary>
-    public async Task<ReadOnlyMemory<byte>> FetchAsync(LedPartition partition, long offset, int bytesMax, ReusedFrame frame)
+    public async Task<ReadOnlyMemory<byte>> FetchAsync(LedPartition partition, long offset, int bytesMax, ReusedFrame frame) =>
+        (await FetchAsync(partition, offset, bytesMax, isCommitted: false, frame).ConfigureAwait(false)).Records.GetValueOrDefault();
+
+    /// <summary>The same with the partition's whole response, and optionally with the isolation level read_committed.</summary>
+    public async Task<FetchResponse.PartitionData> FetchAsync(
+        LedPartition partition, long offset, int bytesMax, bool isCommitted, ReusedFrame frame)
     {
         FetchRequest.FetchPartition wanted = new() { Partition = partition.Index, FetchOffset = offset, PartitionMaxBytes = bytesMax };
         FetchRequest request = new() { Topics = [new() { Topic = partition.Topic, TopicId = partition.TopicId, Partitions = [wanted] }] };
+        request.IsolationLevel = isCommitted ? (sbyte)1 : (sbyte)0;
         FetchResponse response =
             await _brokers.CallAsync<FetchRequest, FetchResponse>(partition.Leader, request, Timeout, frame).ConfigureAwait(false);
         RefusedCallException.ThrowIfError(response.ErrorCode);
@@ -98,7 +105,7 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
         }
 
         if (data.ErrorCode != ErrorCode.OffsetOutOfRange) RefusedCallException.ThrowIfError(data.ErrorCode);
-        return data.Records.GetValueOrDefault();
+        return data;
     }
 
     public void Dispose() => _brokers.Dispose();

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.WebConsole.Records;
 
-/// <summary>A record as JSON. Key, value and headers are in Base64; the page guesses their format.</summary>
+/// <summary>A record as JSON. Key, value and headers are in Base64, and also decoded unless they are plain text or unknown.</summary>
 internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Json)
 {
     // What a header takes in memory besides its own bytes.
@@ -13,16 +13,23 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Jso
     /// <param name="partition">The record's partition.</param>
     /// <param name="batch">Its batch.</param>
     /// <param name="record">The record.</param>
+    /// <param name="decoder">Has loaded the record's schemas.</param>
     /// <param name="fieldBytesMax">Key, value and headers are each cut there.</param>
-    public static FoundRecord Of(int partition, RecordBatchView batch, RecordView record, int fieldBytesMax)
+    public static FoundRecord Of(int partition, RecordBatchView batch, RecordView record, RecordDecoder decoder, int fieldBytesMax)
     {
         List<JsonNode> headers = [];
         long headerBytes = 0;
+        bool isTextCut = false;
         foreach (RecordHeaderView header in record.Headers)
         {
             headerBytes += HeaderBytesMin + header.Key.Length + header.Value.Length;
             if (headerBytes > fieldBytesMax) break;
-            headers.Add(new JsonObject { ["key"] = Encoding.UTF8.GetString(header.Key), ["value"] = Cut(header.HasValue, header.Value) });
+            headers.Add(new JsonObject
+            {
+                ["key"] = Encoding.UTF8.GetString(header.Key),
+                ["value"] = Cut(header.HasValue, header.Value),
+                ["decodedValue"] = Describe(ReadableText.Guess(header.Value)),
+            });
         }
 
         return new(record.Offset, record.TimestampMs, new JsonObject
@@ -32,14 +39,29 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Jso
             ["timestamp"] = record.TimestampMs,
             ["key"] = Cut(record.HasKey, record.Key),
             ["value"] = Cut(record.HasValue, record.Value),
+            ["decodedKey"] = batch.IsControl ? null : Describe(decoder.Decode(record, isKey: true)),
+            ["decodedValue"] = batch.IsControl ? null : Describe(decoder.Decode(record, isKey: false)),
             ["headers"] = new JsonArray([.. headers]),
             ["bytes"] = record.SizeInBytes,
-            ["isCut"] = Math.Max(headerBytes, Math.Max(record.Key.Length, record.Value.Length)) > fieldBytesMax,
+            ["isCut"] = isTextCut || Math.Max(headerBytes, Math.Max(record.Key.Length, record.Value.Length)) > fieldBytesMax,
             ["compression"] = batch.Codec.ToString().ToLowerInvariant(),
             ["producerId"] = batch.HasProducerId ? batch.ProducerId : null,
             ["isTransactional"] = batch.IsTransactional,
             ["isAbortMarker"] = batch.IsControl,
         });
+
+        JsonObject? Describe(ReadableText? decoded)
+        {
+            if (decoded is null or { Format: ReadableText.PlainFormat } or { Text: null, SchemaId: null }) return null;
+            isTextCut |= decoded.Text?.Length > fieldBytesMax;
+            return new()
+            {
+                ["format"] = decoded.Format,
+                ["text"] = decoded.Text?[..Math.Min(decoded.Text.Length, fieldBytesMax)],
+                ["schemaId"] = decoded.SchemaId,
+                ["problem"] = decoded.Problem,
+            };
+        }
 
         string? Cut(bool isThere, ReadOnlySpan<byte> bytes) =>
             isThere ? Convert.ToBase64String(bytes[..Math.Min(bytes.Length, fieldBytesMax)]) : null;

@@ -71,12 +71,20 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     /// <summary>Looks through one fetch, and gives the offset to go on at.</summary>
     private async Task<long> FetchAsync(long offset)
     {
-        ReadOnlyMemory<byte> bytes = await search.FetchAsync(partition, offset, _fetchBytes).ConfigureAwait(false);
+        (ReadOnlyMemory<byte> bytes, Dictionary<long, string> transactions) =
+            await search.FetchAsync(partition, offset, _fetchBytes).ConfigureAwait(false);
         long next = offset;
         while (RecordBatchView.TryRead(bytes.Span, out RecordBatchView batch) == RecordBatchStatus.Ok)
         {
+            next = Math.Max(next, Look(batch, next, transactions.GetValueOrDefault(batch.BaseOffset), out int? missing));
+            if (missing is { } schema)
+            {
+                // The batch is then read again, from the record that needs the schema.
+                await search.Decoder.LoadAsync(schema).ConfigureAwait(false);
+                continue;
+            }
+
             bytes = bytes[batch.SizeInBytes..];
-            next = Math.Max(next, Look(batch, offset));
             if (next >= _unread.End || HasEnough) return Math.Min(next, _unread.End);
         }
 
@@ -89,16 +97,21 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
 
     private bool HasEnough => !search.IsBackward && _held.Count == heldMax;
 
-    private long Look(RecordBatchView batch, long from)
+    private long Look(RecordBatchView batch, long from, string? transaction, out int? missingSchema)
     {
+        missingSchema = null;
         try
         {
             using RecordReader records = new(batch, ExpandedBytesMax);
             while (records.MoveNext() && records.Current is var record && record.Offset < _unread.End)
             {
-                if (record.Offset < from || !search.Filter.Matches(record)) continue;
+                if (record.Offset < from) continue;
+                if (!batch.IsControl && (missingSchema = search.Decoder.FindMissing(record)) is not null) return record.Offset;
+                if (!search.Matches(record)) continue;
                 if (batch.IsControl && ControlRecords.ReadType(record) != ControlRecordType.Abort) continue;
-                _held.AddLast(FoundRecord.Of(partition.Index, batch, record, search.FieldBytesMax));
+                FoundRecord found = FoundRecord.Of(partition.Index, batch, record, search.Decoder, search.FieldBytesMax);
+                found.Json["transaction"] = transaction;
+                _held.AddLast(found);
                 if (_held.Count > heldMax) _held.RemoveFirst();
                 if (HasEnough) return record.Offset + 1;
             }

@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Records;
@@ -8,7 +9,7 @@ namespace KafkaCompatBroker.WebConsole.Records;
 /// One step through the records of a topic: its partitions merged by time, until a page is full or the time of a step is over. Nothing is
 /// kept between steps; the page sends back the ranges that are left.
 /// </summary>
-internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProvider time)
+internal sealed class RecordSearch(ClusterLink link, RecordDecoder decoder, TextFilter text, FieldFilter fields, TimeProvider time)
 {
     private const int HeldMin = 2;
 
@@ -19,7 +20,7 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
     private bool _hasProgressed;
     private bool _isInterrupted;
 
-    public TextFilter Filter => filter;
+    public RecordDecoder Decoder => decoder;
 
     /// <summary>The newest first.</summary>
     public bool IsBackward { get; init; }
@@ -58,16 +59,19 @@ internal sealed class RecordSearch(ClusterLink link, TextFilter filter, TimeProv
 
         return (found, scans);
 
-        bool HasTime() => !_isInterrupted && time.GetElapsedTime(began) < StepTime * (filter.IsEmpty ? 10 : 1);
+        bool HasTime() => !_isInterrupted && time.GetElapsedTime(began) < StepTime * (text.IsEmpty && fields.IsEmpty ? 10 : 1);
 
         static long TimeOfNext(PartitionScan scan) => scan.Next!.TimestampMs;
     }
 
-    public async Task<ReadOnlyMemory<byte>> FetchAsync(LedPartition partition, long offset, int bytesMax)
+    public bool Matches(RecordView record) => text.Matches(record, decoder) && (fields.IsEmpty || fields.Matches(record, decoder));
+
+    /// <inheritdoc cref="TransactionStates.FetchAsync"/>
+    public async Task<(ReadOnlyMemory<byte>, Dictionary<long, string>)> FetchAsync(LedPartition partition, long offset, int bytesMax)
     {
-        ReadOnlyMemory<byte> bytes = await link.FetchAsync(partition, offset, bytesMax, _frame).ConfigureAwait(false);
-        BytesRead += bytes.Length;
-        return bytes;
+        var fetched = await TransactionStates.FetchAsync(link, partition, offset, bytesMax, _frame).ConfigureAwait(false);
+        BytesRead += fetched.Batches.Length;
+        return fetched;
     }
 
     public async Task<long> FindStartAsync(LedPartition partition) =>

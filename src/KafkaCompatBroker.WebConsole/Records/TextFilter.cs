@@ -4,7 +4,10 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.WebConsole.Records;
 
-/// <summary>Finds a text, in any case, in keys, values and headers; the empty one is in every record. For one thread.</summary>
+/// <summary>
+/// Finds a text, in any case, in keys, values and headers, as they are stored or as they are shown. The empty text is in every record. For
+/// one thread.
+/// </summary>
 internal sealed class TextFilter(string text)
 {
     // Large fields are decoded piece by piece, so memory does not follow their size.
@@ -13,21 +16,36 @@ internal sealed class TextFilter(string text)
     private readonly SearchValues<string> _text = SearchValues.Create([text], StringComparison.OrdinalIgnoreCase);
     private readonly char[] _piece = text.Length == 0 ? [] : new char[PieceLength + text.Length];
 
+    // Null unless the text may have been copied from indented JSON.
+    private readonly string? _compact = ReadableText.HasPunctuation(text) ? ReadableText.Compact(text) : null;
+
+    // Null unless the text looks like the bytes of a binary field as they are shown.
+    private readonly byte[]? _hex = text.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, _, ..] pairs
+        && pairs.All(static pair => pair.Length == 2 && pair.All(char.IsAsciiHexDigit))
+            ? Convert.FromHexString(string.Concat(pairs)) : null;
+
     public bool IsEmpty => text.Length == 0;
 
-    public bool Matches(RecordView record)
+    public bool Matches(RecordView record, RecordDecoder decoder)
     {
         if (IsEmpty || IsIn(record.Value) || IsIn(record.Key)) return true;
         foreach (RecordHeaderView header in record.Headers)
         {
             if (IsIn(header.Key) || IsIn(header.Value)) return true;
+            if (ReadableText.MayDiffer(header.Value) && IsIn(ReadableText.Guess(header.Value))) return true;
         }
 
-        return false;
+        bool decodesAll = _compact is not null || decoder.IsInternalTopic;
+        return ((decodesAll || ReadableText.MayDiffer(record.Value)) && IsIn(decoder.Decode(record, isKey: false)))
+            || ((decodesAll || ReadableText.MayDiffer(record.Key)) && IsIn(decoder.Decode(record, isKey: true)));
     }
+
+    private bool IsIn(ReadableText? shown) => shown?.Text is { } decoded && (decoded.AsSpan().ContainsAny(_text)
+        || (_compact is not null && ReadableText.Compact(decoded).Contains(_compact, StringComparison.OrdinalIgnoreCase)));
 
     private bool IsIn(ReadOnlySpan<byte> bytes)
     {
+        if (_hex is not null && bytes.IndexOf(_hex) >= 0 && !ReadableText.IsText(bytes)) return true;
         for (int kept = 0; !bytes.IsEmpty; kept = text.Length)
         {
             Utf8.ToUtf16(bytes, _piece.AsSpan(kept), out int read, out int written);

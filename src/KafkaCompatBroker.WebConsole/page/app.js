@@ -11,6 +11,8 @@ const pages = new Map([
     ['b', ['broker', '']],
     ['topics', ['topics', 'topics']],
     ['t', ['topic', 'topics']],
+    ['schemas', ['subjects', 'schemas']],
+    ['s', ['subject', 'schemas']],
     ['groups', ['groups', 'groups']],
     ['g', ['group', 'groups']],
     ['security', ['security', 'security']],

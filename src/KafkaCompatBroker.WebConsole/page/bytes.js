@@ -1,4 +1,4 @@
-// Keys, values and headers travel in Base64. What they are is guessed for each by itself.
+// Keys, values and headers travel in Base64. The broker adds a decoded text where the bytes are more than plain text.
 
 export const bytesOf = base64 => Uint8Array.from(atob(base64), character => character.charCodeAt(0));
 
@@ -18,6 +18,11 @@ export function textOf(base64, isCut = false) {
 }
 
 export const textOrHex = (base64, isCut) => base64 === null ? null : textOf(base64, isCut) ?? hexOf(bytesOf(base64));
+
+/** The "key" or "value" of a record, or the "value" of a header, as it is shown. */
+export const shownText = (owner, name) => decodedOf(owner, name)?.text ?? textOrHex(owner[name], owner.isCut);
+
+export const decodedOf = (owner, name) => name === 'key' ? owner.decodedKey : owner.decodedValue;
 
 export function isJson(text) {
     try {

@@ -1,5 +1,5 @@
 // Saves records as a file. What is no text is saved in Base64, and says so.
-import { textOf } from './bytes.js';
+import { decodedOf, textOf } from './bytes.js';
 import { button, h, toast } from './dom.js';
 import { t } from './texts.js';
 
@@ -19,6 +19,8 @@ const rowOf = record => ({
     ...encoded('key', record.key),
     ...encoded('value', record.value),
     headers: record.headers.map(header => ({ key: header.key, ...encoded('value', header.value) })),
+    decodedKey: decodedOf(record, 'key')?.text ?? null,
+    decodedValue: decodedOf(record, 'value')?.text ?? null,
 });
 
 /** A spreadsheet would run what begins like a formula; behind an apostrophe it stays text. */
@@ -40,10 +42,32 @@ async function save(view, topic, records, format) {
         if (record.isCut) throw new Error(t('The message at offset {0} is too large for the console.', record.offset));
         rows.push(rowOf(record));
     }
-    const href = URL.createObjectURL(new Blob([writers[format](rows)], { type: 'application/octet-stream' }));
-    h('a', { href, download: `${topic}.${format.toLowerCase()}` }).click();
+    download(`${topic}.${format.toLowerCase()}`, writers[format](rows));
+}
+
+export function download(name, content) {
+    const href = URL.createObjectURL(new Blob([content], { type: 'application/octet-stream' }));
+    h('a', { href, download: name }).click();
     URL.revokeObjectURL(href);
 }
+
+/** The clipboard's own interface exists only with HTTPS and on localhost. */
+function copy(text) {
+    const put = event => {
+        event.clipboardData.setData('text/plain', text);
+        event.preventDefault();
+    };
+    document.addEventListener('copy', put);
+    const isCopied = document.execCommand('copy');
+    document.removeEventListener('copy', put);
+    return isCopied;
+}
+
+/** Says on the button itself that it has copied, because a dialog covers the toast. */
+export const copyButton = text => button(t('Copy'), ({ target }) => {
+    target.textContent = copy(text()) ? t('Copied') : t('Not allowed');
+    setTimeout(() => target.textContent = t('Copy'), 1500);
+}, 'quiet.accent');
 
 export const saveButtons = (view, topic, records) => Object.keys(writers).map(format =>
     button(t('Save as {0}', format), () => save(view, topic, records, format).catch(error => toast(error.message))));

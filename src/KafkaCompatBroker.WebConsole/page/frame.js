@@ -9,7 +9,14 @@ import { language, languages, t } from './texts.js';
 document.documentElement.dataset.theme = preferences.theme;
 
 export function showFrame(current) {
-    const sections = { '': t('Overview'), topics: t('Topics'), groups: t('Groups'), security: t('Security'), clients: t('Clients') };
+    const sections = {
+        '': t('Overview'),
+        topics: t('Topics'),
+        ...session.registry && { schemas: t('Schemas') },
+        groups: t('Groups'),
+        security: t('Security'),
+        clients: t('Clients'),
+    };
     patch(document.getElementById('frame'), session.user && [
         h('span.row.brand', h('img', { src: 'icon.svg', alt: '', width: 26, height: 26 }), h('span.minor', t('Broker console'))),
         tabs(t('Broker console'), Object.entries(sections).map(([name, text]) => [text, address(name), name === current]), 'grow'),

@@ -1,16 +1,18 @@
 // Browses, searches and follows the messages of a topic.
-import { textOrHex } from './bytes.js';
+import { shownText } from './bytes.js';
 import { badge, button, empty, h, link, notice, patch, toast } from './dom.js';
 import { saveButtons, wholeRecord } from './export.js';
 import { ago, number, time, timeForInput, timeOfInput, zone } from './format.js';
 import { closeButton, input, openDialog, select, showControl } from './forms.js';
 import { Reading } from './reading.js';
-import { recordDetails } from './record.js';
+import { recordDetails, transactionBadge } from './record.js';
 import { column, table } from './table.js';
 import { t } from './texts.js';
 
 const previewLength = 200;
 const leadLength = 30;
+
+const isSearch = question => Boolean(question.text || question.where);
 
 export function messageBrowser(view, topic) {
     const results = h('div');
@@ -39,7 +41,7 @@ export function messageBrowser(view, topic) {
         const toggle = text => button(isRunning ? t('Stop') : text, () => isRunning ? reading.stop() : reading.goOn());
         return [
             h('div.row.bar.status', h('small.grow', progressOf(reading)),
-                (isRunning || canGoOn) && (isLive || reading.question.text || reading.error) && toggle(t('Go on')),
+                (isRunning || canGoOn) && (isLive || isSearch(reading.question) || reading.error) && toggle(t('Go on')),
                 h('span.row', records.length > 0 && saveButtons(view, topic.name, records))),
             h('div.stack.bar', { hidden: remarks.length === 0 }, remarks),
             records.length > 0 ? table(columnsOf(reading.question), records, { open }) : nothing(reading),
@@ -48,7 +50,7 @@ export function messageBrowser(view, topic) {
     }
 
     view.signal.addEventListener('abort', () => reading.stop());
-    addEventListener('messagesent', () => {
+    addEventListener('messageschanged', () => {
         document.querySelector('dialog.wide')?.close();
         if (!reading.isLive) start();
     }, { signal: view.signal });
@@ -75,6 +77,10 @@ function questionBar(view, topic, start) {
     const hint = t('Search keys, values and headers');
     const bar = h('form.row.bar',
         input('text', { type: 'search', class: 'grow', value: given.text, placeholder: hint, 'aria-label': hint }),
+        input('where', {
+            type: 'search', class: 'grow', value: given.where, placeholder: 'value.status == "FAILED"', 'aria-label': t('Filter by field'),
+            title: t('Compare value, key, header.NAME or a field of them with ==, !=, <, > or contains. Join with && or ||.'),
+        }),
         from, since, offset, select('partition', partitions, given.partition, { 'aria-label': t('Partition'), onchange }),
         h('button', t('Search')));
 
@@ -87,7 +93,7 @@ function questionBar(view, topic, start) {
         event.preventDefault();
         const values = Object.fromEntries(new FormData(bar));
         const at = values.since ? String(timeOfInput(values.since)) : values.offset;
-        view.remember({ text: values.text, from: values.from, at, partition: values.partition });
+        view.remember({ text: values.text, where: values.where, from: values.from, at, partition: values.partition });
         start();
     };
     showControls();
@@ -98,7 +104,7 @@ function progressOf({ question, records, total, left, isLive, isRunning }) {
     const shown = t('{0} shown', number(records.length));
     if (isLive) return [isRunning ? badge(t('Live'), 'good') : badge(t('Stopped')), ' ', shown];
     if (total === undefined) return isRunning && t('Reading…');
-    return !question.text ? shown : [
+    return !isSearch(question) ? shown : [
         isRunning && [h('progress', { max: total, value: total - left, 'aria-label': t('Search') }), ' '],
         t('{0} found, {1} of {2} searched', number(records.length), number(total - left), number(total)),
     ];
@@ -115,7 +121,7 @@ const remarksOn = ({ question, error, unavailable, hasGaps, hasSkipped }) => [
 function nothing({ question, isLive, isRunning, left }) {
     if (isLive) return isRunning && empty(t('Waiting for messages…'));
     if (left !== 0) return null;
-    return question.text ? empty(t('Nothing matches “{0}”', question.text))
+    return isSearch(question) ? empty(t('Nothing matches “{0}”', [question.text, question.where].filter(Boolean).join(', ')))
         : empty(t('No messages here'), t('Choose “Live” to see new ones as they arrive.'));
 }
 
@@ -123,9 +129,9 @@ const columnsOf = ({ topic, text }) => [
     column(`${t('Time')} (${zone()})`, record => h('span.faint.number', { title: ago(record.timestamp) }, time(record.timestamp)), 'minor'),
     column(t('Partition'), 'partition', 'number.minor'),
     column(t('Offset'), record => link(record.offset, 't', topic, record.partition, record.offset), 'number'),
-    column(t('Key'), record => !record.isAbortMarker && preview(textOrHex(record.key, record.isCut), text), 'short'),
+    column(t('Key'), record => !record.isAbortMarker && preview(shownText(record, 'key'), text), 'short'),
     column(t('Value'), record => record.isAbortMarker ? badge(t('Producer {0} aborted its transaction', record.producerId), 'warn')
-        : preview(textOrHex(record.value, record.isCut), text), 'rest'),
+        : [transactionBadge(record), ' ', preview(shownText(record, 'value'), text)], 'rest'),
 ];
 
 /** The beginning of a text, or the place where the searched one is. */

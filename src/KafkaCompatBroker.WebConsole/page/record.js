@@ -1,16 +1,20 @@
 // One record, whole.
 import { mayChange } from './api.js';
-import { bytesOf, hexOf, isJson, textOf, textOrHex } from './bytes.js';
-import { address, button, h, link, notice, patch } from './dom.js';
-import { saveButtons } from './export.js';
+import { bytesOf, decodedOf, hexOf, isJson, shownText, textOf } from './bytes.js';
+import { address, badge, button, h, link, notice, patch } from './dom.js';
+import { copyButton, download, saveButtons } from './export.js';
 import { ago, size, time, unknown, zone } from './format.js';
+import { indent, indentedText } from './json.js';
 import { sendMessage } from './send.js';
 import { column, table } from './table.js';
 import { t } from './texts.js';
 
 // More makes a browser slow.
 const shownBytesMax = 256 * 1024;
-const indentMax = 30;
+
+/** Consumers with read_committed skip aborted messages, and wait at open ones. */
+export const transactionBadge = ({ transaction, isAbortMarker }) => !isAbortMarker
+    && { open: badge(t('Open transaction'), 'warn'), aborted: badge(t('Aborted'), 'bad') }[transaction];
 
 export function recordDetails(view, topic, record, ...actions) {
     const fact = (name, ...value) => h('div', h('dt', name), h('dd', value));
@@ -20,9 +24,10 @@ export function recordDetails(view, topic, record, ...actions) {
             fact(`${t('Time')} (${zone()})`, time(record.timestamp), record.timestamp >= 0 && h('p.faint', ago(record.timestamp))),
             fact(t('Size'), size(record.bytes)),
             fact(t('Compression'), record.compression),
-            fact(t('Producer ID'), record.producerId ?? unknown, record.isTransactional && h('p.faint', t('in a transaction')))),
-        field(t('Key'), record.key, record.isCut),
-        field(t('Value'), record.value, record.isCut),
+            fact(t('Producer ID'), record.producerId ?? unknown,
+                record.isTransactional && h('p.faint', transactionBadge(record) || t('in a transaction')))),
+        field(t('Key'), topic, record, 'key'),
+        field(t('Value'), topic, record, 'value'),
         record.headers.length > 0 && table([
             column(t('Headers'), header => h('code', header.key), 'wrap'),
             column(t('Value'), header => h('code', headerValue(topic, header)), 'wrap.rest'),
@@ -36,26 +41,41 @@ export function recordDetails(view, topic, record, ...actions) {
 
 /** A trace leads to its other messages in the topic. */
 function headerValue(topic, header) {
-    const text = textOrHex(header.value) ?? 'null';
+    const text = shownText(header, 'value') ?? 'null';
     const trace = header.key === 'traceparent' && text.match(/^\w\w-([\da-f]{32})-/)?.[1];
     return trace ? h('a', { href: `${address('t', topic.name)}?text=${trace}` }, text) : text;
 }
 
-function field(title, base64, isCut) {
-    if (base64 === null) return h('div.row', h('h3', title), h('code.faint', 'null'));
-    const whole = bytesOf(base64);
+/** Each form is [name, nodes, text to copy]; the one that fits best comes first. */
+function formsOf(record, name, whole) {
     const bytes = whole.subarray(0, shownBytesMax);
-    const text = textOf(base64, isCut);
-    const asText = [t('Text'), () => new TextDecoder().decode(bytes)];
-    const asHex = ['Hex', () => dump(bytes)];
+    const decoded = decodedOf(record, name);
+    const text = textOf(record[name], record.isCut);
+    const asText = [t('Text'), () => new TextDecoder().decode(bytes), () => new TextDecoder().decode(whole)];
+    const asHex = ['Hex', () => dump(bytes), () => hexOf(whole)];
     const forms = text === null ? [asHex, asText] : [asText, asHex];
-    if (whole.length === bytes.length && isJson(text)) forms.unshift(['JSON', () => indent(text)]);
-    const element = h('div.field');
+    const best = decoded?.text ?? text;
+    if (best?.length <= shownBytesMax && isJson(best)) {
+        return [[decoded?.format ?? 'JSON', () => indent(best), () => indentedText(best)], ...forms];
+    }
+    return decoded?.text ? [[decoded.format, () => best.slice(0, shownBytesMax), () => best], ...forms] : forms;
+}
+
+function field(title, topic, record, name) {
+    if (record[name] === null) return h('div.row', h('h3', title), h('code.faint', 'null'));
+    const whole = bytesOf(record[name]);
+    const decoded = decodedOf(record, name);
+    const forms = formsOf(record, name, whole);
+    const save = () => download(`${topic.name}-${record.partition}-${record.offset}-${name}.bin`, whole);
+    const element = h('div.field', { role: 'group', 'aria-label': title });
     const show = chosen => patch(element,
-        h('div.row', h('h3.grow', title),
-            forms.map(form => button(form[0], () => show(form), 'quiet', { 'aria-pressed': String(form === chosen) }))),
+        h('div.row', h('h3', title), h('small.grow', decoded?.schemaId && t('Schema ID {0}', decoded.schemaId)),
+            forms.map(form => button(form[0], () => show(form), 'quiet', { 'aria-pressed': String(form === chosen) })),
+            !record.isCut && [copyButton(chosen[2]), button(t('Download'), save, 'quiet.accent')]),
+        decoded?.problem && notice('warn', decoded.problem),
         h('pre', { tabindex: 0 }, chosen[1]()),
-        whole.length > bytes.length && notice('faint', t('Only the first {0} are shown.', size(bytes.length))));
+        Math.max(whole.length, decoded?.text?.length ?? 0) > shownBytesMax
+            && notice('faint', t('Only the first {0} are shown.', size(shownBytesMax))));
     show(forms[0]);
     return element;
 }
@@ -68,19 +88,4 @@ function dump(bytes) {
         lines.push(`${at.toString(16).padStart(6, '0')}  ${hexOf(line).padEnd(47)}  ${letters}`);
     }
     return h('span.dump', lines.join('\n'));
-}
-
-/** Token by token, since parsing would round large numbers and drop repeated names. */
-function indent(json) {
-    let depth = 0;
-    const newLine = () => `\n${'  '.repeat(Math.min(depth, indentMax))}`;
-    return json.match(/"(?:[^"\\]|\\.)*"|\{\}|\[\]|[{}[\],:]|[^\s{}[\],:]+/g).map((token, index, tokens) => {
-        const opens = token === '{' || token === '[';
-        const closes = token === '}' || token === ']';
-        depth += opens - closes;
-        if (opens || token === ',') return token + newLine();
-        if (closes) return newLine() + token;
-        if (token === ':') return ': ';
-        return h('span', { class: tokens[index + 1] === ':' ? 'accent' : token[0] === '"' ? 'good' : 'warn' }, token);
-    });
 }

@@ -40,6 +40,7 @@ export default async function topicPage(view, name, tab = 'messages', offset = u
 const summary = (view, topic) => [
     heading(topic.name, link(t('Topics'), 'topics'), !topic.isInternal && [
         mayChange('Delete', topic) && button(t('Delete topic'), () => deleteTopic(topic.name), 'bad'),
+        mayChange('Delete', topic) && button(t('Empty topic'), () => emptyTopic(view, topic.name), 'bad'),
         mayChange('Alter', topic) && button(t('Add partitions'), () => addPartitions(view, topic)),
         mayChange('Write', topic) && button(t('Send message'), () => sendMessage(view, topic), 'primary'),
     ]),
@@ -76,6 +77,12 @@ const deleteTopic = name => confirmByName(t('Delete topic'), t('All its messages
     toast(t('Deleted {0}.', name));
     location.hash = address('topics');
 });
+
+const emptyTopic = (view, name) => confirmByName(
+    t('Empty topic'), t('All its messages are deleted. This cannot be undone.'), name, async () => {
+        await view.change('records/delete', { topic: name });
+        dispatchEvent(new Event('messageschanged'));
+    });
 
 const addPartitions = (view, topic) => openForm({
     title: t('Add partitions'),

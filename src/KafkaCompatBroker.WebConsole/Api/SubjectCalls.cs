@@ -1,0 +1,70 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.WebConsole.Subjects;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>Shows the subjects of the Schema Registry, registers versions and sets compatibility levels.</summary>
+internal static class SubjectCalls
+{
+    public static async Task<JsonObject> ListAsync(ConsoleCall call)
+    {
+        RegistryLink registry = call.DemandRegistry();
+        List<string> names = await registry.GetAsync(
+            "/subjects", static all => all.AsArray().Select(static name => $"{name}").ToList(), call.Cancellation).ConfigureAwait(false);
+        return await new ListPage<string>(call.Given, names, static name => name).ToJsonAsync(SummarizeAsync, call.Cancellation)
+            .ConfigureAwait(false);
+
+        async Task<JsonObject> SummarizeAsync(string name)
+        {
+            JsonObject latest = await ReadVersionAsync(call, name, "latest").ConfigureAwait(false);
+            latest.Remove("schema");
+            latest["level"] = await ReadLevelAsync(call, name).ConfigureAwait(false);
+            return latest;
+        }
+    }
+
+    /// <summary>The versions and the level of a subject, with one version, by default the latest.</summary>
+    public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
+    {
+        RegistryLink registry = call.DemandRegistry();
+        string subject = call.Given.Text("subject");
+        JsonObject version =
+            await ReadVersionAsync(call, subject, $"{call.Given.NumberOrNull<int>("version") ?? -1}").ConfigureAwait(false);
+        version["versions"] = await registry.GetAsync($"{RegistryLink.PathOf(subject)}/versions", static all => all, call.Cancellation)
+            .ConfigureAwait(false);
+        version["level"] = await ReadLevelAsync(call, subject).ConfigureAwait(false);
+        return version;
+    }
+
+    /// <summary>Registers a schema, which is given in Base64 because it may be longer than other arguments.</summary>
+    public static Task<JsonObject> RegisterAsync(ConsoleCall call)
+    {
+        JsonObject body = new()
+        {
+            ["schemaType"] = call.Given.Text("schemaType"),
+            ["schema"] = Encoding.UTF8.GetString(call.Given.BytesOrNull("schema") ?? []),
+            ["references"] = call.Given.Items("references").ToJson(static reference => new JsonObject
+            {
+                ["name"] = reference.Text("name"),
+                ["subject"] = reference.Text("subject"),
+                ["version"] = reference.Number<int>("version"),
+            }),
+        };
+        string target = $"{RegistryLink.PathOf(call.Given.Text("subject"))}/versions";
+        return call.DemandRegistry().SendAsync(AclOperation.Write, "POST", target, body, static id => id.AsObject(), call.Cancellation);
+    }
+
+    public static Task<JsonObject> SetLevelAsync(ConsoleCall call) => call.DemandRegistry().SendAsync(
+        AclOperation.Alter, "PUT", $"/config/{Uri.EscapeDataString(call.Given.Text("subject"))}",
+        new() { ["compatibility"] = call.Given.Text("level") }, static config => config.AsObject(), call.Cancellation);
+
+    private static Task<JsonObject> ReadVersionAsync(ConsoleCall call, string subject, string version) =>
+        call.DemandRegistry()
+            .GetAsync($"{RegistryLink.PathOf(subject)}/versions/{version}", static json => json.AsObject(), call.Cancellation);
+
+    private static Task<string?> ReadLevelAsync(ConsoleCall call, string subject) => call.DemandRegistry().GetAsync(
+        $"/config/{Uri.EscapeDataString(subject)}?defaultToGlobal=true",
+        static config => (string?)config["compatibilityLevel"], call.Cancellation);
+}
