@@ -5,7 +5,7 @@ using KafkaCompatBroker.Protocol.Records;
 namespace KafkaCompatBroker.Client;
 
 /// <summary>Filters out the records of aborted transactions while the batches of one fetch response are read.</summary>
-internal sealed class AbortedRecords(FetchResponse.AbortedTransaction[] transactions)
+public sealed class AbortedRecords(FetchResponse.AbortedTransaction[] transactions)
 {
     private const short AbortMarker = 0;
 
@@ -26,7 +26,8 @@ internal sealed class AbortedRecords(FetchResponse.AbortedTransaction[] transact
         return false;
     }
 
-    private static bool IsAbort(RecordBatchView batch)
+    /// <summary>Whether a control batch is the marker of an abort.</summary>
+    public static bool IsAbort(RecordBatchView batch)
     {
         using RecordReader records = new(batch);
         return records.MoveNext() && records.Current.Key.Length >= 4

@@ -53,6 +53,7 @@ public sealed class BrokerServer : IAsyncDisposable
     private readonly RecentWarnings _warnings;
     private HandlerTable? _handlers;
     private NodeHttp? _http;
+    private NodeRegistry? _registry;
     private NodeListeners? _listeners;
     private ActiveController? _controller;
     private BrokerRole? _broker;
@@ -82,6 +83,9 @@ public sealed class BrokerServer : IAsyncDisposable
 
     /// <summary>The HTTP endpoint for metrics and health checks; null when there is none.</summary>
     public IPEndPoint? HttpEndpoint => _http?.Endpoint;
+
+    /// <summary>The first listener of the Schema Registry; null when that is off.</summary>
+    public IPEndPoint? SchemaRegistryEndpoint => _registry?.Endpoint;
 
     /// <summary>The newest metadata of this node.</summary>
     public MetadataPublisher Metadata => _publisher;
@@ -329,7 +333,12 @@ public sealed class BrokerServer : IAsyncDisposable
             });
         }
 
-        _services.Add(StartPhase.Bound, node.CreateService());
+        if (_config is { IsBroker: true, Registry.Listeners.Count: > 0 })
+        {
+            _services.Add(StartPhase.Bound, (_registry = new(node, network, _protection)).CreateService());
+        }
+
+        _services.Add(StartPhase.Bound, node.CreateService(_registry));
         _services.Start(StartPhase.Bound);
         if (http.IsEnabled) http.Open([.. _services.CreateRoutes()]);
 

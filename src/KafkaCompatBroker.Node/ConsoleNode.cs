@@ -70,12 +70,13 @@ internal sealed class ConsoleNode(
     public PeerListener InterBroker => _interBroker.Value;
 
     /// <summary>Creates the service that serves the console.</summary>
-    public NodeService CreateService()
+    /// <param name="registry">The node's Schema Registry; null if that is off.</param>
+    public NodeService CreateService(NodeRegistry? registry)
     {
         ConsoleRoutes? routes = null;
         return NodeService.Of("console", static () => { }, () => routes?.Dispose()) with
         {
-            CreateRoutes = () => (routes = new(this, null)).CreateRoutes(),
+            CreateRoutes = () => (routes = new(this, registry)).CreateRoutes(),
         };
     }
 

@@ -33,13 +33,14 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network)
     public ListenerService Join(ListenerService kafka)
     {
         ListenerIdentity listener = kafka.Identity;
-        if (!IsEnabled) return kafka;
         bool isOfBroker = listener.Kind == ApiListeners.Broker;
+
+        // Also without HTTP: the Schema Registry has its own listeners, and decides by these whether clients must authenticate.
+        if (isOfBroker) node.Add(listener);
+        if (!IsEnabled) return kafka;
 
         // The users of a controller listener are nodes, so they count only if the node has no broker listener.
         if (isOfBroker || !node.Config.IsBroker) _listeners[listener.Name] = listener;
-        if (!isOfBroker) return kafka;
-        node.Add(listener);
         return IsShared(listener) ? kafka with { Handler = new SharedPort(kafka.Handler, this) } : kafka;
     }
 

@@ -11,5 +11,6 @@ public static class NodePropertyNames
     public static bool Contains(string name) =>
         BrokerConfigRules.IsKnown(name) || ConfigProviders.Owns(name) || Authorizer.Owns(name) || ObservationConfig.Owns(name)
         || FailureConfig.Owns(name) || DamageConfig.Owns(name) || JavaOptions.SecurityNames.Contains(name)
+        || RegistryConfig.Owns(name)
         || name is InitialQuorum.Property;
 }

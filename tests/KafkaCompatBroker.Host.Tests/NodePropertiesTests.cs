@@ -33,6 +33,16 @@ public sealed class NodePropertiesTests
     }
 
     [Fact]
+    public void The_variables_of_Confluents_registry_count_only_with_a_listener()
+    {
+        Hashtable variables = new() { ["SCHEMA_REGISTRY_KAFKASTORE_TOPIC"] = "schemas" };
+        Assert.DoesNotContain("kafkastore.topic", Load(null, [], variables).Keys);
+        variables["SCHEMA_REGISTRY_LISTENERS"] = "http://127.0.0.1:0";
+        var properties = Load(null, [], variables);
+        Assert.Equal(("http://127.0.0.1:0", "schemas"), (properties["schema.registry.listeners"], properties["kafkastore.topic"]));
+    }
+
+    [Fact]
     public void Overrides_win_over_variables_and_these_over_the_file()
     {
         var file = Path.GetTempFileName();

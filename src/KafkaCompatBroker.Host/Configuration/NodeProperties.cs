@@ -28,6 +28,7 @@ internal static class NodeProperties
         var properties = options.PropertiesFile is { } file ? JavaProperties.ReadFile(file) : BuiltIn(stronger, options);
         foreach (var (key, value) in stronger) properties[key] = value;
         foreach (var (key, value) in options.Overrides) properties[key] = value;
+        RegistryVariables.Apply(properties, environment, findings);
         PastedSecrets.Remove(properties, findings);
         AddJavaOptions(properties, environment);
         properties = Provide(properties, environment, findings)

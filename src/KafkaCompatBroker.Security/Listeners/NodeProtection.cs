@@ -64,6 +64,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
             }
 
             if (_made.GetValueOrDefault(HttpListener) is { } https) change.CheckListener(https, image);
+            if (_made.GetValueOrDefault(RegistryConfig.ListenerName) is { } registry) change.CheckListener(registry, image);
             if (config.IsBroker) change.CheckClient(config.InterBrokerListener, InterBrokerMechanismProperty);
             change.CheckClient(config.ControllerListener, ControllerMechanismProperty);
             return null;

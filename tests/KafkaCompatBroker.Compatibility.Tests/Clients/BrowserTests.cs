@@ -3,12 +3,17 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 
-/// <summary>The console in Chromium; the steps are in tests/console/tour.js.</summary>
+/// <summary>The console in Chromium; the steps are in tests/console.</summary>
 public sealed class BrowserTests
 {
     [BrowserFact]
-    public async Task A_visitor_logs_in_and_works_with_every_page() => (await CommandResult.RunAsync(
-        "bash", ["tests/console/run", "tour", $"{Ports.Next()}", $"{Ports.Next()}", $"{Ports.Next()}"],
+    public Task A_visitor_logs_in_and_works_with_every_page() => PlayAsync("tour", ports: 3);
+
+    [BrowserFact]
+    public Task Records_are_decoded_searched_and_sent_with_their_schemas() => PlayAsync("records", ports: 7);
+
+    private static async Task PlayAsync(string scenario, int ports) => (await CommandResult.RunAsync(
+        "bash", ["tests/console/run", scenario, .. Enumerable.Range(0, ports).Select(static _ => $"{Ports.Next()}")],
         environment: new Dictionary<string, string> { ["BROKER_HOME"] = Path.GetFullPath(Requirements.BrokerHome) },
         workingDirectory: Requirements.RepositoryRoot)).Succeeded();
 }

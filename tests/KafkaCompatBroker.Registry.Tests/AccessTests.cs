@@ -1,0 +1,95 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using KafkaCompatBroker.Broker.Tests.Security;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Testing;
+using static KafkaCompatBroker.Registry.Tests.RegistryCaller;
+
+namespace KafkaCompatBroker.Registry.Tests;
+
+public sealed class AccessTests
+{
+    private static readonly object Schema = new { schema = "\"int\"" };
+
+    [Fact]
+    public async Task Users_of_a_secured_cluster_authenticate_and_have_their_permissions_on_the_topic()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(Listener);
+        using RegistryCaller registry = new(broker);
+        await registry.ExpectAsync("401 401", "GET /subjects");
+        LogIn("ann:wrong");
+        await registry.ExpectAsync("401 401", "GET /subjects");
+        LogIn("ann:secret");
+        await registry.ExpectAsync("403 40301", "GET /subjects");
+        await broker.AllowAsync("User:ann", AclOperation.Read, AclResourceType.Topic, "_schemas");
+        await Eventually.UntilAsync(async () => await registry.CallAsync("GET /subjects") == "[]");
+        await registry.ExpectAsync("403 40301", "POST /subjects/s/versions", Schema);
+        await broker.AllowAsync("User:ann", AclOperation.Write, AclResourceType.Topic, "_schemas");
+        await Eventually.UntilAsync(async () => await registry.CallAsync("POST /subjects/s/versions", Schema) == """{"id":1}""");
+        await registry.ExpectAsync("403 40301", "PUT /config", new { compatibility = "NONE" });
+
+        await broker.AddUserAsync(ScramHash.Sha256, "eve", "old");
+        LogIn("eve:old");
+        await Eventually.UntilAsync(async () => await registry.CallAsync("GET /schemas/ids/1") == "403 40301");
+        await broker.AddUserAsync(ScramHash.Sha256, "eve", "new");
+        await Eventually.UntilAsync(async () => await registry.CallAsync("GET /schemas/ids/1") == "401 401");
+
+        void LogIn(string userInfo) =>
+            registry.Http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(userInfo)));
+    }
+
+    [Fact]
+    public async Task With_TLS_a_client_certificate_names_the_user()
+    {
+        using TestCertificates certificates = new();
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+            ("schema.registry.listeners", "https://127.0.0.1:0"), ("ssl.keystore.location", certificates.IssueStore("CN=localhost")),
+            ("ssl.keystore.type", "PKCS12"), ("ssl.keystore.password", TestCertificates.Password), ("ssl.truststore.type", "PEM"),
+            ("ssl.truststore.location", certificates.Authority), ("listener.name.schemaregistry.ssl.client.auth", "requested"));
+        await broker.AllowAsync("User:CN=app", AclOperation.All, AclResourceType.Topic, "_schemas");
+        using X509Certificate2 own = certificates.Issue("CN=app");
+        using RegistryCaller app = new(broker, HandlerWith(own), "https"), stranger = new(broker, HandlerWith(), "https");
+        await Eventually.UntilAsync(async () => await app.CallAsync("POST /subjects/s/versions", Schema) == """{"id":1}""");
+        await stranger.ExpectAsync("401 401", "GET /schemas/ids/1");
+
+        static SocketsHttpHandler HandlerWith(params X509Certificate2[] shown) => new()
+        {
+            UseProxy = false,
+            SslOptions = new SslClientAuthenticationOptions
+            {
+                ClientCertificates = new(shown),
+                RemoteCertificateValidationCallback = static (_, server, _, _) => server?.Subject == "CN=localhost",
+            },
+        };
+    }
+
+    [Fact]
+    public async Task A_page_of_another_site_cannot_use_the_registry_but_a_client_may_use_any_host_name()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Properties());
+        using RegistryCaller registry = new(broker);
+        registry.Http.DefaultRequestHeaders.Host = "registry.invalid";
+        await registry.ExpectAsync("[]", "GET /subjects");
+        registry.Http.DefaultRequestHeaders.Add("User-Agent", "Mozilla/5.0");
+        await registry.ExpectAsync("403 40301", "GET /subjects");
+        registry.Http.DefaultRequestHeaders.Clear();
+        registry.Http.DefaultRequestHeaders.Add("Origin", "http://site.invalid");
+        await registry.ExpectAsync("403 40301", "POST /subjects/s/versions", Schema);
+    }
+
+    [Theory]
+    [InlineData("schema.registry.login.required", "true", "none could")]
+    [InlineData("schema.registry.listeners", "127.0.0.1:0", "expected http://HOST:PORT")]
+    [InlineData("schema.compatibility.level", "sideways", "expected one of NONE")]
+    public async Task A_property_that_cannot_be_obeyed_stops_the_start(string name, string value, string reason)
+    {
+        BrokerConfigException refusal = await Assert.ThrowsAsync<BrokerConfigException>(async () =>
+        {
+            await using TestBroker broker = TestBroker.Prepare(Properties((name, value)));
+            await broker.RunAsync();
+        });
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,212 @@
+using System.Collections.Concurrent;
+using System.Text;
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Registry.State;
+using KafkaCompatBroker.Testing;
+using static KafkaCompatBroker.Registry.Tests.RegistryCaller;
+
+namespace KafkaCompatBroker.Registry.Tests;
+
+public sealed class TopicTests
+{
+    private const string Key = """{"keytype":"SCHEMA","subject":"s","version":1,"magic":1}""";
+    private const string OtherSpelling = """{"subject":"s","version":1,"magic":1,"keytype":"SCHEMA"}""";
+    private const string Value = """{"subject":"s","version":1,"id":7,"schema":"{\"type\":\"int\"}","deleted":false,"md5":"AA=="}""";
+
+    [Fact]
+    public async Task Records_are_written_in_the_form_of_Confluents_registry()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Properties());
+        using RegistryCaller registry = new(broker);
+        await registry.RegisterAsync("s", "\"int\"");
+        await registry.ReadAsync("PUT /config", new { compatibility = "FULL" });
+        await registry.ReadAsync("PUT /mode/s", new { mode = "READWRITE" });
+        await registry.ReadAsync("DELETE /subjects/s");
+        Assert.Equal(
+            [
+                (Key, """{"subject":"s","version":1,"id":1,"schema":"\"int\"","deleted":false}"""),
+                ("""{"keytype":"CONFIG","subject":null,"magic":0}""", """{"compatibilityLevel":"FULL"}"""),
+                ("""{"keytype":"MODE","subject":"s","magic":0}""", """{"subject":"s","mode":"READWRITE"}"""),
+                ("""{"keytype":"DELETE_SUBJECT","subject":"s","magic":0}""", """{"subject":"s","version":1}"""),
+                ("""{"keytype":"MODE","subject":"s","magic":0}""", null),
+            ],
+            await registry.FetchAsync());
+    }
+
+    [Fact]
+    public async Task Another_registrys_data_is_served_and_after_compaction_no_deleted_schema_or_id_comes_back()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Properties());
+        using RegistryCaller registry = new(broker);
+        await broker.CreateTopicAsync("_schemas", 1, ("cleanup.policy", "compact"));
+        await registry.ProduceAsync(Key, Value);
+        await registry.ProduceAsync("not JSON", "at all");
+        await registry.ProduceAsync("""{"keytype":"ASSOC","magic":0}""", "{}");
+        await registry.ProduceAsync(OtherSpelling, Value);
+        Assert.Equal(7, await registry.RegisterAsync("s", "\"int\""));
+        await registry.ExpectAsync("1", "DELETE /subjects/s/versions/1");
+        Assert.Equal((OtherSpelling, Value.Replace("false", "true", StringComparison.Ordinal)), (await registry.FetchAsync())[^1]);
+        await registry.ExpectAsync("1", "DELETE /subjects/s/versions/1?permanent=true");
+
+        // What compaction leaves: the last record of each key, unless it is a tombstone.
+        await using TestBroker compacted = await TestBroker.StartAsync(Properties());
+        using RegistryCaller after = new(compacted);
+        await compacted.CreateTopicAsync("_schemas", 1, ("cleanup.policy", "compact"));
+        foreach ((string key, string? value) in (await registry.FetchAsync()).AsEnumerable().Reverse()
+            .DistinctBy(static record => record.Key).Reverse())
+        {
+            if (value is not null) await after.ProduceAsync(key, value);
+        }
+
+        await after.ExpectAsync("[]", "GET /subjects?deleted=true");
+        Assert.Equal(8, await after.RegisterAsync("t", "\"long\""));
+    }
+
+    [Fact]
+    public async Task A_topic_that_is_not_compacted_is_refused_with_the_command_that_repairs_it()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Properties());
+        using RegistryCaller registry = new(broker);
+        await broker.CreateTopicAsync("_schemas");
+        (int status, string body) = await registry.SendAsync("POST /subjects/s/versions", new { schema = "\"int\"" });
+        Assert.Equal(500, status);
+        Assert.Contains("--add-config cleanup.policy=compact", body, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_conditional_append_succeeds_only_at_the_end_of_the_log_and_only_with_its_client_id()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync();
+        using RegistryCaller registry = new(broker);
+        await broker.CreateTopicAsync("_schemas");
+        Assert.Equal(ErrorCode.None, await registry.ProduceAsync("a", "", endOffset: 0));
+        Assert.Equal(ConditionalAppend.Conflict, await registry.ProduceAsync("b", "", endOffset: 0));
+        Assert.Equal(ConditionalAppend.Conflict, await registry.ProduceAsync("c", "", endOffset: 2));
+        Assert.Equal(ErrorCode.InvalidRecord, await registry.ProduceAsync("d", "", endOffset: 1, clientId: "other"));
+        Assert.Equal(ErrorCode.None, await registry.ProduceAsync("e", "", endOffset: 1));
+        Assert.Equal(["a", "e"], (await registry.FetchAsync()).Select(static record => record.Key));
+    }
+
+    [Fact]
+    public async Task Beside_another_registry_this_one_only_reads_until_that_has_left()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Properties(
+            ("offsets.topic.num.partitions", "1"), ("offsets.topic.replication.factor", "1"), ("group.initial.rebalance.delay.ms", "0")));
+        using RegistryCaller registry = new(broker);
+        await registry.RegisterAsync("s", "\"int\"");
+        using TestClient peer = await broker.ConnectAsync();
+        const string Group = "schema-registry";
+        JoinGroupRequest join = new()
+        {
+            GroupId = Group,
+            SessionTimeoutMs = 600_000,
+            RebalanceTimeoutMs = 600_000,
+            ProtocolType = "sr",
+            Protocols = [new() { Name = "v0" }],
+        };
+        JoinGroupResponse joined = await Eventually.UntilAsync(
+            async () =>
+            {
+                await peer.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = Group }, 3);
+                return await peer.CallAsync<JoinGroupRequest, JoinGroupResponse>(join, 3);
+            },
+            static response => response.ErrorCode == ErrorCode.None);
+        byte[] assignment = """{"error":0,"master_identity":{"host":"peer.invalid","port":8081,"scheme":"https"}}"""u8.ToArray();
+        await peer.CallAsync<SyncGroupRequest, SyncGroupResponse>(
+            new()
+            {
+                GroupId = Group,
+                GenerationId = joined.GenerationId,
+                MemberId = joined.MemberId,
+                Assignments = [new() { MemberId = joined.MemberId, Assignment = assignment }],
+            },
+            2);
+
+        Assert.Matches(
+            "50004.*https://peer.invalid:8081", (await registry.SendAsync("POST /subjects/t/versions", new { schema = "\"long\"" })).Body);
+        Assert.Equal(1, await registry.RegisterAsync("s", "\"int\""));
+        Assert.Single(await registry.FetchAsync());
+        await peer.CallAsync<LeaveGroupRequest, LeaveGroupResponse>(new() { GroupId = Group, MemberId = joined.MemberId }, 2);
+        Assert.Equal(2, await registry.RegisterAsync("t", "\"long\""));
+    }
+
+    [Fact]
+    public async Task No_id_is_given_twice_while_all_brokers_register_and_each_is_killed_in_turn()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3, Properties());
+        ConcurrentDictionary<string, int> acknowledged = new();
+        using CancellationTokenSource done = new();
+        int next = 0;
+        Task[] writers = [.. cluster.Brokers.Concat(cluster.Brokers).Select(broker => Task.Run(() => WriteAsync(broker)))];
+        try
+        {
+            foreach (TestBroker victim in cluster.Brokers)
+            {
+                await ProgressAsync();
+                await victim.Server.KillAsync();
+                await ProgressAsync();
+                await victim.RunAsync();
+            }
+        }
+        finally
+        {
+            await done.CancelAsync();
+            await Task.WhenAll(writers);
+        }
+
+        Assert.Equal(acknowledged.Count, acknowledged.Values.Distinct().Count());
+        foreach (TestBroker broker in cluster.Brokers)
+        {
+            using RegistryCaller registry = new(broker);
+            Dictionary<string, int> served = (await registry.ReadAsync("GET /schemas")).AsArray()
+                .ToDictionary(static schema => (string)schema!["subject"]!, static schema => (int)schema!["id"]!);
+            Assert.Empty(acknowledged.Except(served));
+            Assert.Equal(served.Count, served.Values.Distinct().Count());
+        }
+
+        Task ProgressAsync()
+        {
+            int wanted = acknowledged.Count + 20;
+            return Eventually.UntilAsync(() => acknowledged.Count >= wanted);
+        }
+
+        async Task WriteAsync(TestBroker broker)
+        {
+            using RegistryCaller registry = new(broker);
+            while (!done.IsCancellationRequested)
+            {
+                string name = $"S{Interlocked.Increment(ref next)}";
+                try
+                {
+                    acknowledged[name] = await registry.RegisterAsync(name, AvroRecord(name));
+                }
+                catch (Exception cause) when (cause is HttpRequestException or UriFormatException or NullReferenceException
+                    || cause.Message.Contains("timed out", StringComparison.Ordinal))
+                {
+                    // The broker is down.
+                    await Task.Delay(10);
+                }
+            }
+        }
+    }
+
+    [Fact]
+    public void Fuzzed_records_never_stop_the_loading_of_the_topic() => Fuzz.Text(
+        [
+            $"{Key}\n{Value}",
+            Key + "\n" + """{"id":1,"schema":"","references":[{"name":"a","subject":":.c:b","version":1}],"metadata":{"a":[1]}}""",
+            """{"keytype":"DELETE_SUBJECT","subject":"s"}""" + "\n" + """{"version":1}""",
+            """{"keytype":"CONFIG"}""" + "\n" + """{"compatibilityLevel":"FULL"}""",
+            """{"keytype":"NOOP"}""" + "\n" + """{"highestIds":{".":9}}""",
+        ],
+        static text =>
+        {
+            byte[][] parts = Array.ConvertAll(text.Split('\n', 2), Encoding.UTF8.GetBytes);
+            List<string> problems = [];
+            RegistryState state = RegistryState.Empty.Apply(new(Encoding.UTF8.GetBytes(Key), Encoding.UTF8.GetBytes(Value)), problems)
+                .Apply(new(parts[0], parts.ElementAtOrDefault(1)), problems);
+            Assert.InRange(state.IdsOf(SubjectName.DefaultContext).Highest, 7, int.MaxValue);
+            return problems.Count == 0;
+        });
+}
