@@ -76,6 +76,7 @@ internal static class CreatePartitionsCommand
         if (error is not null) return error;
         budget -= additional;
         records.AddRange(added);
+        if (request.Assignments is not null) records.AddRange(ManualPlacement.Pin(context, topic.Id));
         return null;
     }
 

@@ -82,6 +82,7 @@ internal static class CreateTopicsCommand
         }
 
         records.AddRange(partitions);
+        if (topic.Assignments.Length > 0) records.AddRange(ManualPlacement.Pin(context, id));
         return new CreatableTopicResult
         {
             Name = topic.Name,

@@ -143,11 +143,19 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
     {
         bool canStay = partition.Leader != PartitionImage.NoLeader && isr.Contains(partition.Leader) && IsUp(partition.Leader)
             && TargetReplicas.Contains(partition.Leader);
-        if (Election == ElectionKind.Preferred && isr.Contains(TargetReplicas[0]) && IsUp(TargetReplicas[0]))
+        if (Election == ElectionKind.Preferred && isr.Contains(TargetReplicas[0]) && IsUp(TargetReplicas[0])
+            && !image.IsInMaintenance(TargetReplicas[0]))
         {
             return (TargetReplicas[0], isr, false);
         }
 
+        if (canStay && !image.IsInMaintenance(partition.Leader)) return (partition.Leader, isr, false);
+        foreach (int broker in TargetReplicas)
+        {
+            if (isr.Contains(broker) && IsUp(broker) && !image.IsInMaintenance(broker)) return (broker, isr, false);
+        }
+
+        // A broker in maintenance leads only if no other in-sync replica can.
         if (canStay) return (partition.Leader, isr, false);
         foreach (int broker in TargetReplicas)
         {

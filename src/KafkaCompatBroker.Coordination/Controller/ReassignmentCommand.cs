@@ -31,12 +31,14 @@ internal static class ReassignmentCommand
                 ],
             }),
         ];
-        return new Decision<AlterPartitionReassignmentsResponse>(records, new AlterPartitionReassignmentsResponse
+        AlterPartitionReassignmentsResponse response = new()
         {
             AllowReplicationFactorChange = request.AllowReplicationFactorChange,
             ErrorMessage = null,
             Responses = topics,
-        });
+        };
+        records.AddRange(ManualPlacement.After(context, request, response));
+        return new Decision<AlterPartitionReassignmentsResponse>(records, response);
     }
 
     private static CommandError? DecideOne(

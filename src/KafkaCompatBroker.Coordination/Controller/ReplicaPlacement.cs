@@ -6,8 +6,8 @@ namespace KafkaCompatBroker.Coordination.Controller;
 
 /// <summary>
 /// Spreads replicas over brokers and racks. Leaders are placed round-robin over the racks and over the brokers of each rack, and each
-/// further replica goes to another rack while one is left. Brokers that are down get replicas only when too few are up. The placement is
-/// deterministic.
+/// further replica goes to another rack while one is left. Brokers that are drained, full or down get replicas only when too few others
+/// are left. The placement is deterministic.
 /// </summary>
 internal static class ReplicaPlacement
 {
@@ -33,13 +33,14 @@ internal static class ReplicaPlacement
             return Refuse(replicationFactor, "All brokers are currently fenced or have all their log directories cordoned.");
         }
 
-        int[][] up = RacksOf(usable.Where(static broker => broker.IsActive));
+        int[][] up = RacksOf(usable.Where(broker => broker.IsActive && !image.IsAvoided(broker.Id)));
+        int[][] avoided = RacksOf(usable.Where(broker => broker.IsActive && image.IsAvoided(broker.Id)));
         int[][] down = RacksOf(usable.Where(static broker => !broker.IsActive));
         replicas = new int[count][];
         for (int index = 0; index < count; index++)
         {
             int turn = (seed & int.MaxValue) % 1024 + first + index;
-            replicas[index] = [.. Spread(up, turn).Concat(Spread(down, turn)).Take(replicationFactor)];
+            replicas[index] = [.. Spread(up, turn).Concat(Spread(avoided, turn)).Concat(Spread(down, turn)).Take(replicationFactor)];
         }
 
         return null;
@@ -92,7 +93,7 @@ internal static class ReplicaPlacement
             Directories = RecordVersions.KeepsDirectories(image.MetadataVersion)
                 ? [.. replicas.Select(id => DefaultDirectoryOf(image, id))] : [],
             Isr = isr,
-            Leader = isr.Length > 0 ? isr[0] : PartitionImage.NoLeader,
+            Leader = isr.Length > 0 ? isr.FirstOrDefault(id => !image.IsInMaintenance(id), isr[0]) : PartitionImage.NoLeader,
             LeaderEpoch = 0,
             PartitionEpoch = 0,
         };

@@ -5,6 +5,9 @@ namespace KafkaCompatBroker.Protocol.Generator.Emit;
 /// <summary>Emits the ApiKey enum and the entries behind ApiTable.</summary>
 internal static class ApiTableEmitter
 {
+    // The APIs that Apache Kafka does not have are numbered from here without gaps.
+    private const int FirstOwnKey = 20000;
+
     public static string EmitKeys(List<ApiSpec> apis)
     {
         var code = new CodeWriter();
@@ -28,7 +31,7 @@ internal static class ApiTableEmitter
         code.Line("public static readonly ApiInfo?[] ByKey =");
         code.Line("[");
         int next = 0;
-        foreach (ApiSpec api in apis)
+        foreach (ApiSpec api in apis.FindAll(static api => api.Key < FirstOwnKey))
         {
             for (; next < api.Key; next++)
             {
@@ -40,6 +43,8 @@ internal static class ApiTableEmitter
         }
 
         code.Line("];");
+        List<ApiSpec> own = apis.FindAll(static api => api.Key >= FirstOwnKey);
+        if (own.Count > 0) code.Line($"public static readonly ApiInfo[] Own = [{string.Join(", ", own.ConvertAll(Entry))}];");
         code.Close();
         return code.ToString();
     }

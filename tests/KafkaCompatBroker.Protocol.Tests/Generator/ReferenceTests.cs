@@ -8,7 +8,8 @@ public sealed class ReferenceTests
     [ReferenceFact]
     public void Our_specs_say_what_the_reference_says_field_by_field()
     {
-        Dictionary<string, MessageSpec> ours = SpecFolder.ParseAll().SelectMany(file => file.Messages)
+        Dictionary<string, MessageSpec> ours = SpecFolder.ParseAll()
+            .Where(file => file.Api is not { Key: >= 20000 }).SelectMany(file => file.Messages)
             .ToDictionary(message => message.Name);
         HashSet<string> removed =
             [.. SpecFolder.ParseAll().Where(file => file.Api is { Versions.IsEmpty: true }).Select(file => file.Api!.Name)];

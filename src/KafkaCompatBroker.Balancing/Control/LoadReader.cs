@@ -1,0 +1,74 @@
+using KafkaCompatBroker.Balancing.Planning;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Coordination.Configs.Definitions;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Balancing.Control;
+
+/// <summary>Builds the planner's input from the image, the notes and the disk reports.</summary>
+internal sealed class LoadReader(BrokerHistory brokers, MoveHistory moves)
+{
+    private (string Text, NamePattern? Pattern) _excluded = ("", null);
+
+    /// <summary>The replication factor that the properties give an internal topic; 0 for any other.</summary>
+    public static int ConfiguredFactor(BalanceView view, string topic) => topic switch
+    {
+        TopicName.GroupMetadata => "offsets.topic.replication.factor",
+        TopicName.TransactionState => "transaction.state.log.replication.factor",
+        TopicName.ShareGroupState => "share.coordinator.state.topic.replication.factor",
+        _ => null,
+    } is { } property ? view.Context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Short(property) : 0;
+
+    public ClusterLoad Read(BalanceView view, ClusterSurvey survey, DiskReports disks)
+    {
+        string excluded = (string)view.Setting(BalanceDefinitions.ExcludedTopics);
+        if (excluded != _excluded.Text) _excluded = (excluded, excluded.Length == 0 ? null : new NamePattern(excluded));
+        NodeLoad[] nodes = [.. survey.Nodes.Keys.Select(id => ReadNode(view.Image, id, disks))];
+        int staying = view.Repairs ? nodes.Count(static node => node.Condition is NodeCondition.Up or NodeCondition.Unavailable) : 0;
+        HashSet<string> taken = [.. view.NotesOf(BalanceNotes.Taken).Select(static note => note.Key)];
+        HashSet<PartitionImage> own = new(view.Running.Select(static move => move.Partition!), ReferenceEqualityComparer.Instance);
+        TopicLoad[] topics =
+            [.. view.Image.TopicsByName.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal).Select(ReadTopic)];
+        return new ClusterLoad(nodes, topics, (int)view.Setting(BalanceDefinitions.DiskPercent));
+
+        TopicLoad ReadTopic(TopicImage topic) => new(topic.Name, [.. topic.Partitions.Select((_, index) => ReadPartition(topic, index))])
+        {
+            MinInSyncReplicas = view.MinInSync(topic),
+            ReplicasMin = view.WishedFactor(topic) ?? Math.Min(staying, ConfiguredFactor(view, topic.Name)),
+            ReplicasMax = view.WishedFactor(topic) ?? int.MaxValue,
+            IsPinned = (!view.Notes.IsEmpty && view.Notes.ContainsKey(BalanceNotes.Of(BalanceNotes.Pin, topic.Id)))
+                || _excluded.Pattern?.Matches(topic.Name) == true,
+        };
+
+        PartitionLoad ReadPartition(TopicImage topic, int index)
+        {
+            PartitionImage partition = topic.Partitions[index];
+            int[] replicas =
+                partition.RemovingReplicas is [] ? partition.Replicas : [.. partition.Replicas.Except(partition.RemovingReplicas)];
+            bool isOperators = (partition.IsReassigning && !own.Contains(partition))
+                || (taken.Count > 0 && taken.Contains(BalanceNotes.Of("", topic.Id, index)));
+            return new PartitionLoad(replicas, partition.Isr, disks.SizeOf(topic.Name, index, partition.Replicas))
+            {
+                Removing = partition.RemovingReplicas,
+                Settled = moves.Settled(topic.Name, index),
+                Obstacle = isOperators ? ObstacleKind.ReassignedByOperator
+                    : partition.Leader == PartitionImage.NoLeader ? ObstacleKind.NoLeader : null,
+            };
+        }
+    }
+
+    private NodeLoad ReadNode(MetadataImage image, int id, DiskReports disks)
+    {
+        BrokerImage? broker = image.Brokers.GetValueOrDefault(id);
+        bool isCordoned = broker is { CordonedLogDirs.IsDefaultOrEmpty: false } && broker.LogDirs.All(broker.CordonedLogDirs.Contains);
+        NodeCondition condition = image.IsDraining(id) ? NodeCondition.Draining
+            : brokers.Lost.Contains(id) ? NodeCondition.Lost
+            : image.IsActive(id) && !image.IsInMaintenance(id) && !isCordoned ? NodeCondition.Up : NodeCondition.Unavailable;
+
+        // An unregistered broker has no rack any more, and must not count as a rack of its own.
+        if (broker is null && condition == NodeCondition.Lost) condition = NodeCondition.Draining;
+        return new NodeLoad(id, broker?.Rack, condition, disks.DiskOf(id) is { } disk
+            ? disk with { DeletedBytes = moves.DeletedBytes(id) } : null);
+    }
+}

@@ -1,0 +1,46 @@
+namespace KafkaCompatBroker.Balancing.Planning;
+
+public enum ObstacleKind
+{
+    TooFewBrokers,
+    NoRoom,
+    TargetUnavailable,
+    NoLeader,
+    OutOfSync,
+    ReassignedByOperator,
+    DiskAboveLimit,
+}
+
+/// <summary>Why a goal cannot be reached for one partition, or for one broker when the topic is null.</summary>
+public readonly record struct Obstacle(string? Topic, int Partition, BalanceGoal Goal, int Broker, ObstacleKind Kind)
+{
+    private const int PartitionsNamedMax = 5;
+
+    /// <summary>Whether only an operator can remove it, so that waiting does not help.</summary>
+    public bool IsPermanent => Kind is ObstacleKind.TooFewBrokers or ObstacleKind.NoRoom;
+
+    /// <summary>One sentence for each topic and reason.</summary>
+    public static IEnumerable<string> Describe(IEnumerable<Obstacle> obstacles) =>
+        from obstacle in obstacles
+        group obstacle.Partition by obstacle with { Partition = 0 } into alike
+        select alike.Key.Describe([.. alike.Distinct().Order()]);
+
+    private string Describe(int[] partitions)
+    {
+        string reason = Kind switch
+        {
+            ObstacleKind.TooFewBrokers => "every other broker already has a replica. Add a broker, or lower the replication factor",
+            ObstacleKind.NoRoom => "no suitable broker has room. Add a broker, free disk space, or raise balance.disk.percent",
+            ObstacleKind.TargetUnavailable => "the brokers or the rack that could take the replica are down, in maintenance or cordoned",
+            ObstacleKind.NoLeader => "there is no leader to copy from",
+            ObstacleKind.OutOfSync => "a replica that would remain is not in the ISR",
+            ObstacleKind.ReassignedByOperator => "an operator's reassignment has priority. Repeat the command when that has ended",
+            _ => "its disk is above balance.disk.percent, and no other broker can take its replicas",
+        };
+        if (Topic is null) return $"Broker {Broker}: {reason}.";
+        string more = partitions.Length > PartitionsNamedMax ? $" and {partitions.Length - PartitionsNamedMax} more" : "";
+        string named = $"{(partitions.Length == 1 ? "partition" : "partitions")} {string.Join(", ", partitions.Take(PartitionsNamedMax))}";
+        string what = Goal == BalanceGoal.Evacuation ? $"cannot leave broker {Broker}" : "cannot reach the replication factor";
+        return $"{Topic} ({named}{more}) {what}: {reason}.";
+    }
+}
