@@ -105,6 +105,8 @@ internal sealed class BrokerRole
     /// <summary>Negative until the broker is registered.</summary>
     public long BrokerEpoch => _lifecycle.BrokerEpoch;
 
+    public PartitionHost Host => _host;
+
     public bool AreLogsOpen { get; private set; }
 
     public WaitingFetches WaitingFetches { get; }

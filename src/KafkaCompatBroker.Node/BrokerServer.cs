@@ -204,6 +204,9 @@ public sealed class BrokerServer : IAsyncDisposable
         }
 
         if (_config.IsBroker) _broker = new BrokerRole(context, directories, cluster, controller, brokers, creation);
+        BalanceServices balance = new(context, cluster, controllers);
+        if (shell is not null) balance.AddController(shell, metadataLog);
+        if (_broker is not null) balance.AddBroker(_broker.Host, directories.Logs, endpoints, brokers);
         QuorumMetrics quorumMetrics = new(metadataLog, transport.Traffic, _config.IsController, _time);
         _services.Add(StartPhase.Bound, NodeService.Passive("node metrics") with
         {

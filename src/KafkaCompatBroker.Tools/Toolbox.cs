@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.Cluster;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Configs;
@@ -86,6 +87,8 @@ public static class Toolbox
         "share-consumer-perf-test" => ShareConsumerPerfTool.Run,
         "replica-verification" => ReplicaVerificationTool.Run,
         "metadata-shell" => MetadataShellTool.Run,
+        "nodes" => NodesTool.Run,
+        "balance" => BalanceTool.Run,
         _ => null,
     };
 }

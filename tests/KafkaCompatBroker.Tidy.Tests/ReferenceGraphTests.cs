@@ -13,6 +13,7 @@ public sealed class ReferenceGraphTests
         ["Raft"] = [],
         ["Storage"] = ["Protocol", "Raft"],
         ["Coordination"] = ["Protocol"],
+        ["Balancing"] = ["Coordination"],
         ["Configuration"] = ["Coordination", "Network", "Raft", "Storage"],
         ["ObjectStorage"] = ["Configuration"],
         ["S3"] = ["ObjectStorage"],
@@ -25,11 +26,12 @@ public sealed class ReferenceGraphTests
         ["Tiering"] = ["Client", "ObjectStorage", "Storage"],
         ["Broker"] =
             ["Protocol", "Network", "Storage", "Raft", "Coordination", "Configuration", "Security", "Client", "Quorum", "Tiering"],
+        ["Balancer"] = ["Balancing", "Broker"],
         ["Metrics"] = ["Broker", "Http"],
         ["Registry"] = ["Client", "Http", "Schemas"],
-        ["WebConsole"] = ["Client", "Http", "RegistryClient"],
-        ["Tools"] = ["Client", "ObjectStorage", "Storage", "RegistryClient"],
-        ["Node"] = ["Broker", "Metrics", "Registry", "WebConsole", "Tools"],
+        ["WebConsole"] = ["Balancing", "Client", "Http", "RegistryClient"],
+        ["Tools"] = ["Balancing", "Client", "ObjectStorage", "Storage", "RegistryClient"],
+        ["Node"] = ["Balancer", "Broker", "Metrics", "Registry", "WebConsole", "Tools"],
         ["Host"] = ["Node", "S3", "Tools"],
         ["KafkaCompatBroker"] = ["Node"],
     };
@@ -40,6 +42,7 @@ public sealed class ReferenceGraphTests
         ["Protocol"] = ["K4os.Compression.LZ4", "Snappier", "System.IO.Hashing", "ZstdSharp.Port"],
         ["Raft"] = [],
         ["Coordination"] = [],
+        ["Balancing"] = [],
         ["Schemas"] = ["Google.Protobuf"],
     };
 
@@ -62,6 +65,7 @@ public sealed class ReferenceGraphTests
     [InlineData("Protocol")]
     [InlineData("Raft")]
     [InlineData("Coordination")]
+    [InlineData("Balancing")]
     [InlineData("Schemas")]
     public void A_pure_project_brings_no_packages(string project) =>
         Assert.Empty(Items(project, "PackageReference").Except(PurePackages[project]));
@@ -70,6 +74,7 @@ public sealed class ReferenceGraphTests
     [InlineData("Protocol")]
     [InlineData("Raft")]
     [InlineData("Coordination")]
+    [InlineData("Balancing")]
     [InlineData("Schemas")]
     public void The_ban_is_switched_on_for_every_pure_project(string project)
     {

@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Broker.Serving;
 /// </summary>
 public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
 {
-    private readonly HandlerEntry?[] _byKey = new HandlerEntry?[ApiTable.All.Max(api => (int)api.Key) + 1];
+    private readonly HandlerEntry?[] _byKey = new HandlerEntry?[ApiTable.SlotCount];
 
     public ApiListeners Kind { get; } = kind;
 
@@ -64,10 +64,10 @@ public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
     /// </summary>
     internal void Wrap(Func<HandlerEntry, HandlerEntry> wrap)
     {
-        foreach (HandlerEntry entry in _byKey.OfType<HandlerEntry>()) _byKey[(int)entry.Key] = wrap(entry);
+        foreach (HandlerEntry entry in _byKey.OfType<HandlerEntry>()) _byKey[ApiTable.SlotOf(entry.Key)] = wrap(entry);
     }
 
-    internal HandlerEntry? Find(ApiKey key) => (uint)key < (uint)_byKey.Length ? _byKey[(int)key] : null;
+    internal HandlerEntry? Find(ApiKey key) => ApiTable.SlotOf(key) is >= 0 and var slot ? _byKey[slot] : null;
 
     internal HandlerTable Add(HandlerEntry entry)
     {
@@ -78,8 +78,8 @@ public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
             throw new ArgumentException(
                 $"{entry.Key} has versions {api.LowestVersion} to {api.HighestVersion}, the handler says {entry.Versions}");
         }
-        if (_byKey[(int)entry.Key] is not null) throw new ArgumentException($"{entry.Key} has two handlers");
-        _byKey[(int)entry.Key] = entry;
+        if (_byKey[ApiTable.SlotOf(entry.Key)] is not null) throw new ArgumentException($"{entry.Key} has two handlers");
+        _byKey[ApiTable.SlotOf(entry.Key)] = entry;
         return this;
     }
 }

@@ -16,7 +16,7 @@ public sealed class RequestMetrics
     private const int TimedAlwaysInSpan = 1_000;
 
     // Follower fetches have their own row, after those of all APIs.
-    private static readonly int FollowerRow = ApiTable.All.Max(static api => (int)api.Key) + 1;
+    private static readonly int FollowerRow = ApiTable.SlotCount;
 
     private readonly ApiMeasures?[] _rows = new ApiMeasures?[FollowerRow + 1];
     private readonly int[] _timed = new int[FollowerRow + 1];
@@ -62,10 +62,11 @@ public sealed class RequestMetrics
         if (Trace is { IsOn: true }) return new(arrivedTicks, 1, Trace);
 
         // Threads may race and get the same number; sampling need not be exact.
-        int number = ++_timed[(int)key];
+        ref int timed = ref _timed[ApiTable.SlotOf(key)];
+        int number = ++timed;
         if (number <= TimedAlwaysInSpan) return new(arrivedTicks, 1, null);
         if (number < TimedAlwaysInSpan + RequestsPerTiming) return null;
-        _timed[(int)key] = TimedAlwaysInSpan;
+        timed = TimedAlwaysInSpan;
         if (RecentDurations.CurrentSpan is var span && span != _span)
         {
             _span = span;
@@ -79,7 +80,7 @@ public sealed class RequestMetrics
     /// <returns>The metrics row of the request.</returns>
     internal ApiMeasures Count(RequestContext context, IMessage? response)
     {
-        ApiMeasures row = Row(context.IsOfFollower ? FollowerRow : (int)context.ApiKey);
+        ApiMeasures row = Row(context.IsOfFollower ? FollowerRow : ApiTable.SlotOf(context.ApiKey));
         row.Count(context.ApiVersion, response);
         return row;
     }
@@ -91,7 +92,7 @@ public sealed class RequestMetrics
 
     private ApiMeasures Create(int row)
     {
-        ApiKey key = row == FollowerRow ? ApiKey.Fetch : (ApiKey)row;
+        ApiKey key = row == FollowerRow ? ApiKey.Fetch : ApiTable.KeyAt(row);
         string name = row == FollowerRow ? "FetchFollower" : key == ApiKey.Fetch ? "FetchConsumer" : key.ToString();
         ApiMeasures made = new(name, ApiTable.Find(key)!.HighestVersion);
         return Interlocked.CompareExchange(ref _rows[row], made, null) ?? made;

@@ -1,4 +1,7 @@
 # Three nodes, each broker and controller. Clients on this machine: localhost:9092; in other containers: kafka-1:19092.
+# To restart a node without a failed request:
+#   docker compose exec kafka-1 /opt/kafka/kafka-broker nodes maintenance 1 --until-restart --bootstrap-server kafka-1:19092
+#   docker compose restart kafka-1
 name: kafka
 
 x-node: &node
@@ -17,6 +20,8 @@ x-cluster: &cluster
   KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: PLAINTEXT:PLAINTEXT,HOST:PLAINTEXT,CONTROLLER:PLAINTEXT
   KAFKA_DEFAULT_REPLICATION_FACTOR: "3"
   KAFKA_MIN_INSYNC_REPLICAS: "2"
+  # A node that is added gets its share of replicas, and one that restarts gets its leaderships back.
+  KAFKA_BALANCE_MODE: auto
 
 services:
   kafka-1:

@@ -56,14 +56,22 @@ spec:
             - { name: KAFKA_LOG_DIRS, value: /var/lib/kafka/data/log }
             - { name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3" }
             - { name: KAFKA_MIN_INSYNC_REPLICAS, value: "2" }
+            - { name: KAFKA_BALANCE_MODE, value: auto }
           startupProbe: { httpGet: { path: /health/live, port: 9404 }, periodSeconds: 1, failureThreshold: 600 }
           livenessProbe: { httpGet: { path: /health/live, port: 9404 }, timeoutSeconds: 5 }
           readinessProbe: { httpGet: { path: /health/ready, port: 9404 }, periodSeconds: 2 }
-          # A node stays until the others can do without it, five minutes at most.
+          # A node hands over its leaderships, and stays until the others can do without it, five minutes at most.
           lifecycle:
             preStop:
               exec:
-                command: [timeout, "300", sh, -c, "until /etc/kafka/docker/is-ready 'stoppable?accept=unavoidable'; do sleep 1; done"]
+                command:
+                  - timeout
+                  - "300"
+                  - sh
+                  - -c
+                  - >-
+                    /opt/kafka/kafka-broker nodes maintenance "$KAFKA_NODE_ID" --until-restart --accept-unavoidable;
+                    until /etc/kafka/docker/is-ready 'stoppable?accept=unavoidable'; do sleep 1; done
           resources: { requests: { cpu: 100m, memory: 256Mi } }
           securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:

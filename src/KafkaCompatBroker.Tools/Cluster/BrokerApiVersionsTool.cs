@@ -40,7 +40,8 @@ internal static class BrokerApiVersionsTool
 
     private static IEnumerable<string> Lines(ServerConnection connection, ApiListeners listener)
     {
-        Dictionary<short, ApiVersionsResponse.ApiVersion> served = connection.Served.ApiKeys.ToDictionary(static api => api.ApiKey);
+        Dictionary<short, ApiVersionsResponse.ApiVersion> served =
+            connection.Served.ApiKeys.Where(static api => !ApiTable.IsOwn((ApiKey)api.ApiKey)).ToDictionary(static api => api.ApiKey);
         foreach (ApiInfo api in ApiTable.All.Where(api => api.Listeners.HasFlag(listener)))
         {
             if (!served.Remove((short)api.Key, out ApiVersionsResponse.ApiVersion? range))

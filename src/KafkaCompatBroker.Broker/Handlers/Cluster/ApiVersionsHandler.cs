@@ -17,6 +17,7 @@ public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource featur
     private const short FirstVersionWithSoftware = 3;
     private const short FirstVersionWithZeroFeatures = 4;
     private const int AnyNode = -1;
+    private const string OwnSoftware = "kafka-compat-";
 
     private ApiVersionsResponse.ApiVersion[]? _apis;
     private ApiVersionsResponse.ApiVersion[]? _apisWithHidden;
@@ -36,8 +37,16 @@ public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource featur
         }
         bool misrouted = (request.ClusterId is { } wanted && wanted != clusterId)
             || (request.NodeId != AnyNode && request.NodeId != nodeId);
-        return ValueTask.FromResult(
-            misrouted ? new ApiVersionsResponse { ErrorCode = ErrorCode.RebootstrapRequired } : BuildResponse(context.ApiVersion));
+        if (misrouted) return ValueTask.FromResult(new ApiVersionsResponse { ErrorCode = ErrorCode.RebootstrapRequired });
+        ApiVersionsResponse response = BuildResponse(context.ApiVersion);
+
+        // Other clients and tools would print the APIs that Apache Kafka does not have as unknown.
+        if (request.ClientSoftwareName.StartsWith(OwnSoftware, StringComparison.Ordinal))
+        {
+            response.ApiKeys = [.. response.ApiKeys, .. Offer(withHidden: false, own: true)];
+        }
+
+        return ValueTask.FromResult(response);
     }
 
     /// <summary>Letters and digits, with dots and dashes inside: it becomes part of metric names and logs.</summary>
@@ -51,8 +60,8 @@ public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource featur
         return true;
     }
 
-    private ApiVersionsResponse.ApiVersion[] Offer(bool withHidden) =>
-        [.. table.Advertised(withHidden).Select(api => api.Versions.Offer(api.Key))];
+    private ApiVersionsResponse.ApiVersion[] Offer(bool withHidden, bool own = false) =>
+        [.. table.Advertised(withHidden).Where(api => ApiTable.IsOwn(api.Key) == own).Select(api => api.Versions.Offer(api.Key))];
 
     private ApiVersionsResponse BuildResponse(short version)
     {

@@ -22,7 +22,9 @@ public sealed class RemoveRaftVoterHandler(MetadataLog log, ClusterView cluster)
         : new RemoveRaftVoterResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = RefusalText };
 
     public ValueTask<RemoveRaftVoterResponse> HandleAsync(
-        RequestContext context, RemoveRaftVoterRequest request, CancellationToken token) => VoterChange.RunAsync(
+        RequestContext context, RemoveRaftVoterRequest request, CancellationToken token) => RemoveAsync(request, token);
+
+    public ValueTask<RemoveRaftVoterResponse> RemoveAsync(RemoveRaftVoterRequest request, CancellationToken token) => VoterChange.RunAsync(
         log,
         cluster,
         request.ClusterId,

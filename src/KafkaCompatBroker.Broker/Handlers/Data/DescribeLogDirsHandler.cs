@@ -20,7 +20,10 @@ public sealed class DescribeLogDirsHandler(LogStore logs, IReadOnlyList<string> 
         context.MayCluster(AclOperation.Describe) ? default
         : new DescribeLogDirsResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed };
 
-    public ValueTask<DescribeLogDirsResponse> HandleAsync(RequestContext context, DescribeLogDirsRequest request, CancellationToken token)
+    public ValueTask<DescribeLogDirsResponse> HandleAsync(
+        RequestContext context, DescribeLogDirsRequest request, CancellationToken token) => new(Describe(request));
+
+    public DescribeLogDirsResponse Describe(DescribeLogDirsRequest request)
     {
         HashSet<(string Topic, int Partition)>? wanted = request.Topics is { } topics
             ? [.. topics.SelectMany(topic => topic.Partitions.Select(partition => (topic.Topic, partition)))]
@@ -28,12 +31,12 @@ public sealed class DescribeLogDirsHandler(LogStore logs, IReadOnlyList<string> 
         ILookup<string, PartitionLog> byDirectory = logs.Logs.Concat(logs.Futures.All)
             .Where(log => wanted is null || wanted.Contains((log.TopicPartition.Topic, log.TopicPartition.Partition)))
             .ToLookup(log => log.LogDirectory, StringComparer.Ordinal);
-        return new(new DescribeLogDirsResponse
+        return new DescribeLogDirsResponse
         {
             Results =
                 [.. logs.Directories.Where(directory => dataDirectories.Contains(directory.Path))
                     .Select(directory => Describe(directory, byDirectory[directory.Path]))],
-        });
+        };
     }
 
     private DescribeLogDirsResponse.DescribeLogDirsResult Describe(LogDirectory directory, IEnumerable<PartitionLog> hosted)

@@ -27,7 +27,7 @@ public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controll
         ApiKey.CreateAcls, ApiKey.DeleteAcls, ApiKey.CreateDelegationToken, ApiKey.RenewDelegationToken, ApiKey.ExpireDelegationToken,
         ApiKey.ElectLeaders, ApiKey.AlterPartitionReassignments, ApiKey.ListPartitionReassignments, ApiKey.AlterClientQuotas,
         ApiKey.AlterUserScramCredentials, ApiKey.DescribeQuorum, ApiKey.UpdateFeatures, ApiKey.UnregisterBroker, ApiKey.AddRaftVoter,
-        ApiKey.RemoveRaftVoter, ApiKey.UnregisterController,
+        ApiKey.RemoveRaftVoter, ApiKey.UnregisterController, ApiKey.DescribeBalance, ApiKey.AlterBalance,
     ];
 
     public AuthorizationResult<EnvelopeResponse> Authorize(RequestContext context, EnvelopeRequest request) =>

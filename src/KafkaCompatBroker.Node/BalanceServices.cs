@@ -1,0 +1,78 @@
+using KafkaCompatBroker.Balancer;
+using KafkaCompatBroker.Balancing.Commands;
+using KafkaCompatBroker.Broker.Controller;
+using KafkaCompatBroker.Broker.Handlers.Balancing;
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metrics;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Quorum;
+using KafkaCompatBroker.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Node;
+
+/// <summary>Composes the balancer: it runs on a controller, and a broker forwards commands and reports its disks to it.</summary>
+internal sealed class BalanceServices(NodeContext node, ClusterView cluster, HandlerTable controllers)
+{
+    private const ErrorCode Unsupported = ErrorCode.UnsupportedVersion;
+    private const string ForeignController =
+        "The active controller is Apache Kafka or an older release, which has no balancer. Reassignments in progress will finish, "
+        + "no new ones begin, and maintenance is not honoured until a controller of this release is active.";
+
+    private readonly ILogger _logger = node.Loggers.CreateLogger<ControllerBalancer>();
+    private ControllerBalancer? _balancer;
+
+    private bool IsForeign => cluster.Image.IsForeignController(cluster.ActiveControllerId);
+
+    public void AddController(ControllerShell shell, MetadataLog log)
+    {
+        ControllerBalancer balancer = _balancer = new(shell, log, cluster, node.Time, _logger);
+        controllers
+            .AddActive(new DescribeBalanceHandler(balancer), DescribeBalanceHandler.Refuse)
+            .AddActive(new AlterBalanceHandler(balancer), AlterBalanceHandler.Refuse)
+            .Add(new ReportDisksHandler(balancer));
+        node.Services.Add(
+            StartPhase.QuorumJoined, new NodeService("balancer", balancer.Start, balancer.StopAsync) { Metrics =
+                [new Gauges(balancer, cluster)] });
+    }
+
+    /// <summary>Call it after <see cref="AddController"/> on a node that has both roles.</summary>
+    public void AddBroker(PartitionHost host, LogStore logs, QuorumEndpoints endpoints, HandlerTable brokers)
+    {
+        // A command may plan for a second, so it has a connection on which no other request waits behind it.
+        ControllerChannel channel = new(endpoints, cluster.NodeId, $"broker-{cluster.NodeId}-balancer", node.Time);
+        node.Stops.Add("connection to the balancer", _ => channel.Dispose());
+        HandlerTable? here = _balancer is null ? null : controllers;
+        TimeSpan timeout = TimeSpan.FromMilliseconds(node.Config.Values.Int("request.timeout.ms"));
+        brokers
+            .Forward<DescribeBalanceRequest, DescribeBalanceResponse>(
+                channel, here, timeout, _ => IsForeign ? new() { ErrorCode = Unsupported, ErrorMessage = ForeignController } : null)
+            .Forward<AlterBalanceRequest, AlterBalanceResponse>(
+                channel, here, timeout, _ => IsForeign ? new() { ErrorCode = Unsupported, ErrorMessage = ForeignController } : null);
+        DiskReporter reporter =
+            new(cluster, channel, _balancer, new LocalDisks(host, logs, cluster, node.Time, _logger), node.Time, _logger);
+        node.Services.Add(StartPhase.Serving, new NodeService("disk reports", reporter.Start, reporter.StopAsync));
+    }
+
+    private sealed class Gauges(ControllerBalancer balancer, ClusterView cluster) : IMetricsSource
+    {
+        public bool? IsOfBroker => false;
+
+        public ValueTask WriteAsync(MetricsWriter writer)
+        {
+            (BalanceProgress progress, MetadataImage image) = (balancer.Progress ?? new(0, 0, 0, 0, 0), cluster.Image);
+            Add("moves_running", "Reassignments of the balancer that are in progress.", progress.MovesRunning);
+            Add("moves_left", "Steps of the balancer that are running or planned.", progress.MovesLeft);
+            Add("bytes_left", "Bytes that those steps still have to copy.", progress.BytesLeft);
+            Add("obstacles", "Partitions and disks for which the balancer cannot reach a goal.", progress.Obstacles);
+            Add("lost_brokers", "Brokers that have been fenced for longer than balance.lost.after.ms.", progress.LostBrokers);
+            Add("brokers_in_maintenance", "Brokers that are in maintenance.", image.Brokers.Keys.Count(image.IsInMaintenance));
+            return ValueTask.CompletedTask;
+
+            void Add(string name, string help, long value) => writer.Add(Metric.Gauge($"kafka_balancer_{name}", help), value);
+        }
+    }
+}

@@ -1,0 +1,137 @@
+using KafkaCompatBroker.Balancing.Commands;
+using KafkaCompatBroker.Balancing.Control;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Tools.CommandLine;
+
+namespace KafkaCompatBroker.Tools.Balance;
+
+/// <summary>The requests that kafka-broker nodes and kafka-broker balance share, and the wait for a command to finish.</summary>
+internal sealed class BalanceClient(ToolContext context, GivenOptions given) : IDisposable
+{
+    public static readonly Option NoWait = new("no-wait", null, "Returns once the command is accepted, without showing its progress.");
+    public static readonly Option Timeout = new("timeout", "SECONDS", "Exits with 1 if the command has not finished by then. It goes on.");
+    public static readonly Option Server =
+        Option.Server with { Help = "Where to connect, as host:port,host:port; by default localhost:9092." };
+
+    private const int PollMs = 250;
+    private const int ProgressMs = 2_000;
+
+    private readonly long _deadlineMs = given.Int(Timeout.Name) is { } seconds ? context.NowMs + (seconds * 1000L) : long.MaxValue;
+
+    public ClusterClient Cluster { get; } = new(ClientProperties.Settings(
+        context, given.Value(Server.Name) ?? "localhost:9092", ClientProperties.Read(context, given.Value(Option.Config.Name)), false));
+
+    public static string Size(double bytes) => bytes switch
+    {
+        >= 1e12 => $"{bytes / 1e12:0.0} TB",
+        >= 1e9 => $"{bytes / 1e9:0.0} GB",
+        >= 1e6 => $"{bytes / 1e6:0.0} MB",
+        _ => $"{bytes / 1e3:0.0} kB",
+    };
+
+    public static string Progress(DescribeBalanceResponse status) => $"{status.MovesLeft} steps left, {status.Moves.Length} running, "
+        + $"{Size(status.BytesLeft)} to copy, about " + status.SecondsLeft switch
+        {
+            < 120 => $"{status.SecondsLeft + 1} s",
+            < 7200 => $"{status.SecondsLeft / 60} min",
+            _ => $"{status.SecondsLeft / 3600} h",
+        };
+
+    public void Dispose() => Cluster.Dispose();
+
+    /// <summary>Whether the bootstrap server is a broker of this product; it may still have a controller of Apache Kafka.</summary>
+    public bool HasBalancer() =>
+        Cluster.Retry("apiVersions", () => Cluster.Any().Served.ApiKeys.Any(static api => api.ApiKey == (short)ApiKey.AlterBalance));
+
+    public DescribeBalanceResponse Describe()
+    {
+        DescribeBalanceResponse response = Call<DescribeBalanceRequest, DescribeBalanceResponse>(new());
+        return response.ErrorCode == ErrorCode.None ? response : throw new ToolFailure(response.ErrorMessage ?? response.ErrorCode.Text());
+    }
+
+    /// <summary>Sends a command, and repeats it while it cannot begin yet.</summary>
+    public AlterBalanceResponse Alter(BalanceOperation operation, AlterBalanceRequest request, bool needsSizes = false)
+    {
+        request.Operation = (sbyte)operation;
+        if (needsSizes) request.Disks = [.. ReadDisks().Select(DiskReports.Encode)];
+        string? shown = null;
+        while (true)
+        {
+            AlterBalanceResponse response = Call<AlterBalanceRequest, AlterBalanceResponse>(request);
+            if (response.ErrorCode == ErrorCode.None) return response;
+            string message = response.ErrorMessage ?? response.ErrorCode.Text();
+            if (response.ErrorCode != ErrorCode.NotEnoughReplicas || given.Has(NoWait.Name)) throw new ToolFailure(message);
+            if (message != shown) context.Say(shown = message);
+            Pause("The command has not begun.");
+        }
+    }
+
+    /// <summary>The disks of the brokers that can be reached.</summary>
+    public List<ReportDisksRequest> ReadDisks()
+    {
+        List<ReportDisksRequest> reports = [];
+        foreach (int id in Cluster.Metadata("listNodes", []).Brokers.Select(static broker => broker.NodeId))
+        {
+            Cluster.Attempt(() =>
+            {
+                var response =
+                    Cluster.BrokerIfReachable(id)?.Call<DescribeLogDirsRequest, DescribeLogDirsResponse>(new() { Topics = null });
+                if (response?.ErrorCode == ErrorCode.None) reports.Add(DiskReports.Condense(id, response));
+            });
+        }
+
+        return reports;
+    }
+
+    /// <summary>Shows the progress of a command until it has finished. Ending the tool does not end the command.</summary>
+    /// <param name="pending">What is still to happen; null when nothing is.</param>
+    /// <returns>The last status; null with --no-wait.</returns>
+    public DescribeBalanceResponse? Follow(Func<DescribeBalanceResponse, string?> pending)
+    {
+        if (given.Has(NoWait.Name))
+        {
+            context.Say("The command is accepted. kafka-broker nodes shows its progress.");
+            return null;
+        }
+
+        HashSet<string> obstacles = [];
+        (string? shown, long dueMs) = (null, 0);
+        for (DescribeBalanceResponse status = Describe(); ; status = Describe())
+        {
+            string? line = pending(status);
+            foreach (string obstacle in status.Obstacles.Where(obstacle => line is not null && obstacles.Add(obstacle)))
+            {
+                context.Say(obstacle);
+            }
+
+            if (line is null) return status;
+            if (line != shown && context.NowMs >= dueMs)
+            {
+                context.Say(line);
+                (shown, dueMs) = (line, context.NowMs + ProgressMs);
+            }
+
+            Pause("The command goes on; kafka-broker nodes shows its progress.");
+        }
+    }
+
+    private void Pause(string state)
+    {
+        if (context.NowMs >= _deadlineMs || context.Stop.WaitHandle.WaitOne(PollMs)) throw new ToolFailure($"Stopped waiting. {state}");
+    }
+
+    // In a mixed cluster the bootstrap server may be Apache Kafka, which does not know these requests.
+    private TResponse Call<TRequest, TResponse>(TRequest request)
+        where TRequest : IRequest<TRequest>
+        where TResponse : IMessage<TResponse> => Cluster.Retry($"{TRequest.ApiKey}", () =>
+        {
+            IEnumerable<ServerConnection?> servers = HasBalancer() ? [Cluster.Any()]
+                : Cluster.Metadata("listNodes", []).Brokers.Select(broker => Cluster.BrokerIfReachable(broker.NodeId));
+            ServerConnection server = servers.FirstOrDefault(static server => server?.Served.ApiKeys.Any(
+                static api => api.ApiKey == (short)TRequest.ApiKey) == true)
+                ?? throw new ToolFailure("No broker of this cluster has a balancer. With Apache Kafka only balance --dry-run works.");
+            return server.Call<TRequest, TResponse>(request);
+        });
+}

@@ -1,0 +1,154 @@
+using System.Globalization;
+using KafkaCompatBroker.Balancing.Commands;
+using KafkaCompatBroker.Balancing.Control;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Tools.CommandLine;
+using static KafkaCompatBroker.Protocol.Messages.DescribeBalanceResponse;
+
+namespace KafkaCompatBroker.Tools.Balance;
+
+/// <summary>kafka-broker nodes: shows the brokers, and takes one out of service or back in.</summary>
+internal static class NodesTool
+{
+    private const int MovesShownMax = 20;
+
+    private static readonly string[] Commands = ["maintenance", "resume", "drain", "decommission"];
+
+    private static readonly OptionTable Options = new(
+        """
+        kafka-broker nodes                  each broker, what moves, and what cannot
+        kafka-broker nodes maintenance ID   moves its leaderships away; returns when it may be stopped
+        kafka-broker nodes resume ID        ends maintenance or a drain; returns when it is in sync and leads again
+        kafka-broker nodes drain ID         moves all its replicas away
+        kafka-broker nodes decommission ID  drains it, removes it from the quorum, and unregisters it once it has stopped
+        """,
+        BalanceClient.Server, Option.Config, BalanceClient.NoWait, BalanceClient.Timeout,
+        new("until-restart", null, "With maintenance: it ends by itself when the broker has restarted."),
+        new("accept-unavoidable", null, "With maintenance: also if a topic or the quorum has no replica to spare."));
+
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        (string[] words, string[] options) = Split(arguments);
+        GivenOptions given = Options.Parse([.. options, "--"]);
+        int id = -1;
+        if (words is not [] && !(words is [_, var number] && Commands.Contains(words[0])
+            && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out id)))
+        {
+            throw given.Refuse($"Expected one of {string.Join(", ", Commands)} and a broker id, not: {string.Join(' ', words)}");
+        }
+
+        if (words is not ["maintenance", _] && (given.Has("until-restart") || given.Has("accept-unavoidable")))
+        {
+            throw given.Refuse("--until-restart and --accept-unavoidable are options of maintenance");
+        }
+
+        using BalanceClient client = new(context, given);
+        switch (words.FirstOrDefault())
+        {
+            case "maintenance": BeginMaintenance(context, client, id, given); break;
+            case "resume": Resume(context, client, id); break;
+            case "drain": Drain(context, client, id, BalanceOperation.Drain); break;
+            case "decommission": Drain(context, client, id, BalanceOperation.Decommission); break;
+            default: Print(context, client); break;
+        }
+
+        return 0;
+    }
+
+    /// <summary>Separates the command from the options, which may come before or after it.</summary>
+    public static (string[] Words, string[] Options) Split(string[] arguments, params string[] alsoWithValue)
+    {
+        string[] withValue = [BalanceClient.Server.Name, Option.Config.Name, BalanceClient.Timeout.Name, .. alsoWithValue];
+        ILookup<bool, string> isOption = arguments.Index().ToLookup(
+            word => word.Item.StartsWith('-') || (word.Index > 0 && withValue.Contains(arguments[word.Index - 1].TrimStart('-'))),
+            static word => word.Item);
+        return ([.. isOption[false]], [.. isOption[true]]);
+    }
+
+    private static NodeData? Find(DescribeBalanceResponse status, int id) => Array.Find(status.Nodes, node => node.BrokerId == id);
+
+    private static void BeginMaintenance(ToolContext context, BalanceClient client, int id, GivenOptions given)
+    {
+        client.Alter(
+            given.Has("until-restart") ? BalanceOperation.MaintenanceUntilRestart : BalanceOperation.Maintenance,
+            new() { BrokerId = id, AcceptsUnavoidable = given.Has("accept-unavoidable") });
+        if (client.Follow(status => Find(status, id) switch
+        {
+            null or { Intent: (sbyte)NodeIntent.None or (sbyte)NodeIntent.Returning } => throw Ended(id),
+            { StopObstacle: { } obstacle } => $"Broker {id} must not stop yet: {obstacle}.",
+            _ => null,
+        }) is not null)
+        {
+            context.Say($"Broker {id} may be stopped.");
+        }
+    }
+
+    private static void Resume(ToolContext context, BalanceClient client, int id)
+    {
+        client.Alter(BalanceOperation.ResumeNode, new() { BrokerId = id });
+        if (client.Follow(status => Find(status, id)?.Intent == (sbyte)NodeIntent.Returning
+            ? $"Waiting for broker {id} to be in sync and to lead again." : null) is not null)
+        {
+            context.Say($"Broker {id} is in service.");
+        }
+    }
+
+    private static void Drain(ToolContext context, BalanceClient client, int id, BalanceOperation operation)
+    {
+        bool isForGood = operation == BalanceOperation.Decommission;
+        client.Alter(operation, new() { BrokerId = id }, needsSizes: true);
+        DescribeBalanceResponse? last = client.Follow(status => Find(status, id) switch
+        {
+            null => null,
+            { Intent: not ((sbyte)NodeIntent.Drain or (sbyte)NodeIntent.Decommission) } => throw Ended(id),
+            { Replicas: > 0 } node => $"Broker {id} has {node.Replicas} replicas: {BalanceClient.Progress(status)}.",
+            { IsVoter: true } when isForGood => $"Node {id} is leaving the controller quorum.",
+            { IsFenced: true } when isForGood => $"Broker {id} is being unregistered.",
+            _ => null,
+        });
+        if (last is null) return;
+        context.Say(Find(last, id) is null ? $"Broker {id} has no replicas and is no longer registered."
+            : isForGood ? $"Broker {id} has no replicas. Stop it; it is then unregistered." : $"Broker {id} has no replicas.");
+    }
+
+    private static ToolFailure Ended(int id) => new($"Another command has changed the state of broker {id}.");
+
+    private static void Print(ToolContext context, BalanceClient client)
+    {
+        DescribeBalanceResponse status = client.Describe();
+        List<ReportDisksRequest> reports = client.ReadDisks();
+        DiskReports disks = new(reports);
+        TextTable table = new(
+            new("ID", 4, Grows: true), new("RACK", 6, Grows: true), new("STATE", 8, Grows: true), new("VOTER", 6), new("REPLICAS", 9),
+            new("LEADERS", 8), new("SIZE", 10), new("DISK", 0));
+        foreach (NodeData node in status.Nodes)
+        {
+            ReportDisksRequest? report = reports.Find(found => found.BrokerId == node.BrokerId);
+            table.Add(
+                $"{node.BrokerId}", node.Rack ?? TextTable.Unknown, node.State, node.IsVoter ? "yes" : "no", $"{node.Replicas}",
+                $"{node.Leaders}", report is null ? TextTable.Unknown : BalanceClient.Size(DiskReports.ReplicaBytes(report)),
+                report is { TotalBytes: > 0 } ? $"{disks.UsedPercent(node.BrokerId)}%" : TextTable.Unknown);
+        }
+
+        table.Write(context);
+        context.Out.WriteLine(
+            $"\nbalance.mode={status.Mode}: {(status.MovesLeft == 0 ? "nothing moves" : BalanceClient.Progress(status))}.");
+        foreach (MoveData move in status.Moves.Take(MovesShownMax))
+        {
+            string step = move.SourceId < 0 ? $"gets a replica on {move.TargetId}"
+                : move.TargetId < 0 ? $"loses its replica on {move.SourceId}" : $"moves from {move.SourceId} to {move.TargetId}";
+            context.Out.WriteLine($"  {move.Topic}-{move.PartitionIndex} {step}, {BalanceClient.Size(move.BytesLeft)} left");
+        }
+
+        foreach (string obstacle in status.Obstacles) context.Out.WriteLine(obstacle);
+        foreach (NodeData node in status.Nodes.Where(static node => node.StopObstacle is not null))
+        {
+            context.Out.WriteLine($"Broker {node.BrokerId} must not stop yet: {node.StopObstacle}.");
+        }
+
+        if (status.PinnedTopics.Length == 0) return;
+        context.Out.WriteLine(
+            $"Placed by hand, and left alone until kafka-broker balance --adopt: {string.Join(", ", status.PinnedTopics)}");
+    }
+}
