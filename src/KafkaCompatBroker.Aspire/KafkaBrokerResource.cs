@@ -1,0 +1,33 @@
+using Aspire.Hosting.ApplicationModel;
+
+namespace KafkaCompatBroker.Aspire;
+
+/// <summary>A single broker that runs as a process beside the AppHost.</summary>
+public sealed class KafkaBrokerResource : ExecutableResource, IResourceWithConnectionString
+{
+    internal const string KafkaEndpointName = "tcp";
+    internal const string ConsoleEndpointName = "console";
+
+    internal KafkaBrokerResource(string name, string command, string workingDirectory)
+        : base(name, command, workingDirectory)
+    {
+    }
+
+    /// <summary>The endpoint for Kafka clients.</summary>
+    public EndpointReference PrimaryEndpoint => new(this, KafkaEndpointName);
+
+    /// <summary>The endpoint of the web console, <c>/metrics</c> and the health routes.</summary>
+    public EndpointReference ConsoleEndpoint => new(this, ConsoleEndpointName);
+
+    /// <summary>HOST:PORT, the value for a client's <c>bootstrap.servers</c>.</summary>
+    public ReferenceExpression ConnectionStringExpression =>
+        ReferenceExpression.Create($"{PrimaryEndpoint.Property(EndpointProperty.HostAndPort)}");
+
+    internal Dictionary<string, string> Properties { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Entries of the property create.topics.</summary>
+    internal List<string> Topics { get; } = [];
+
+    /// <summary>Null for a temporary directory.</summary>
+    internal string? DataDirectory { get; set; }
+}
