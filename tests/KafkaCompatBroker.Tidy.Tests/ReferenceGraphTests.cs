@@ -33,6 +33,7 @@ public sealed class ReferenceGraphTests
         ["Tools"] = ["Balancing", "Client", "ObjectStorage", "Storage", "RegistryClient"],
         ["Node"] = ["Balancer", "Broker", "Metrics", "Registry", "WebConsole", "Tools"],
         ["Host"] = ["Node", "S3", "Tools"],
+        ["Aspire"] = [],
         ["KafkaCompatBroker"] = ["Node"],
     };
 
@@ -95,7 +96,7 @@ public sealed class ReferenceGraphTests
     [Fact]
     public void The_package_names_every_package_that_its_assemblies_need()
     {
-        IEnumerable<string> inside = Allowed.Keys.Except(["Protocol.Generator", "Host", "S3", "KafkaCompatBroker"]);
+        IEnumerable<string> inside = Allowed.Keys.Except(["Protocol.Generator", "Host", "S3", "Aspire", "KafkaCompatBroker"]);
 
         Assert.Empty(
             inside.SelectMany(project => Items(project, "PackageReference")).Except(Items("KafkaCompatBroker", "PackageReference")));
