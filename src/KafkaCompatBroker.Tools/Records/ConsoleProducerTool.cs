@@ -18,10 +18,11 @@ internal static class ConsoleProducerTool
         new("producer.config", "FILE", "The former name of --command-config."),
         new("producer-property", "NAME=VALUE", "The former name of --command-property."),
         new("reader-property", "NAME=VALUE", "How a line is read: parse.key=false, key.separator=\\t, parse.headers=false, "
-            + "headers.delimiter=\\t, headers.separator=, headers.key.separator=:, ignore.error=false, null.marker."),
+            + "headers.delimiter=\\t, headers.separator=, headers.key.separator=:, ignore.error=false, null.marker. "
+            + "For Confluent's readers also schema.registry.url, and value.schema, value.schema.file or value.schema.id."),
         new("reader-config", "FILE", "Such properties in a file."),
         new("property", "NAME=VALUE", "The former name of --reader-property."),
-        new("line-reader", "CLASS", "The reader of lines; only the standard one is built in."),
+        new("line-reader", "CLASS", "The reader of lines: the standard one, or Confluent's for Avro, Protobuf or JSON Schema."),
         new("sync", null, "Waits for each record before the next one is sent."),
         new("compression-codec", "[CODEC]", "none, gzip (without a value), snappy, lz4 or zstd."),
         new("batch-size", "BYTES", "How much goes to a partition at once."),
@@ -49,14 +50,18 @@ internal static class ConsoleProducerTool
         GivenOptions given = Options.Parse(arguments);
         string topic = given.Required("topic");
         string servers = given.Required("bootstrap-server");
-        if (given.Value("line-reader") is { } reader && reader != LineReader) throw new ToolFailure(JavaOnly.Class(reader));
+        string reader = given.Value("line-reader") ?? LineReader;
+        string? schemaType = RegistryProperties.TypeOf(reader, "MessageReader");
+        if (reader != LineReader && schemaType is null) throw new ToolFailure(JavaOnly.Class(reader));
 
         RenamedOptions renamed = new(context, given, RenamedOptions.OfProducer);
         IReadOnlyList<string> pairs = given.Values(renamed.Name("command-property", "producer-property"));
         string? file = given.Value(renamed.Name("command-config", "producer.config"));
         Dictionary<string, string> properties = ClientProperties.Read(context, file, pairs);
-        LineParser parser = new(
-            PropertyArguments.Read(given.Value("reader-config"), given.Values(renamed.Name("reader-property", "property"))));
+        Dictionary<string, string> readerProperties =
+            PropertyArguments.Read(given.Value("reader-config"), given.Values(renamed.Name("reader-property", "property")));
+        LineParser parser =
+            new(readerProperties, schemaType is null ? null : new SchemaReader(context, schemaType, topic, readerProperties));
         if (given.Has("max-partition-memory-bytes"))
         {
             context.Out.WriteLine(

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Tools.Records;
 
-/// <summary>Apache Kafka's formatters by the names of their classes.</summary>
+/// <summary>Apache Kafka's and Confluent's formatters by the names of their classes.</summary>
 internal static class Formatters
 {
     private const string Package = "org.apache.kafka.tools.consumer.";
@@ -20,6 +20,7 @@ internal static class Formatters
         Package + "ShareGroupMessageFormatter" => new CoordinatorFormatter(CoordinatorLog.Group, static type => type is >= 10 and <= 15),
         Package + "TransactionLogMessageFormatter" => new CoordinatorFormatter(CoordinatorLog.Transaction, static _ => true),
         SharePackage + "ShareGroupStateMessageFormatter" => new CoordinatorFormatter(CoordinatorLog.Share, static _ => true),
+        _ when RegistryProperties.TypeOf(name, "MessageFormatter") is not null => SchemaFormatter.Create(context, properties),
         _ => throw new ToolFailure(JavaOnly.Class(name)),
     };
 }

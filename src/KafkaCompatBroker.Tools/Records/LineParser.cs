@@ -17,11 +17,15 @@ internal sealed class LineParser
     private readonly byte[] _headerKeySeparator;
     private readonly byte[]? _nullMarker;
     private readonly Regex? _headersPattern;
+    private readonly SchemaReader? _schemas;
     private int _line;
 
+    /// <param name="properties">The reader's properties.</param>
+    /// <param name="schemas">Encodes keys and values. Without it they are sent as they are.</param>
     /// <exception cref="ToolFailure">Two separators are the same.</exception>
-    public LineParser(IReadOnlyDictionary<string, string> properties)
+    public LineParser(IReadOnlyDictionary<string, string> properties, SchemaReader? schemas = null)
     {
+        _schemas = schemas;
         _hasKeys = IsSet("parse.key");
         _hasHeaders = IsSet("parse.headers");
         _ignoresErrors = IsSet("ignore.error");
@@ -45,7 +49,7 @@ internal sealed class LineParser
             (properties.GetValueOrDefault(name) ?? standard) is { } text ? Encoding.UTF8.GetBytes(text) : null;
     }
 
-    /// <exception cref="ToolFailure">A separator is missing.</exception>
+    /// <exception cref="ToolFailure">A separator is missing, or the line does not match its schema.</exception>
     public (ReadOnlyMemory<byte>? Key, ReadOnlyMemory<byte>? Value, RecordHeader[] Headers) Parse(ReadOnlyMemory<byte> line)
     {
         _line++;
@@ -55,7 +59,8 @@ internal sealed class LineParser
         ReadOnlyMemory<byte> rest = line;
         ReadOnlyMemory<byte>? headers = _hasHeaders ? Cut(ref rest, _headersDelimiter, "headers delimiter", line) : null;
         ReadOnlyMemory<byte>? key = _hasKeys ? Cut(ref rest, _keySeparator, "key separator", line) : null;
-        return (Marked(key), Marked(rest), Marked(headers) is { } text ? ReadHeaders(text) : []);
+        (key, ReadOnlyMemory<byte>? value) = _schemas?.Encode(Marked(key), Marked(rest)) ?? (Marked(key), Marked(rest));
+        return (key, value, Marked(headers) is { } text ? ReadHeaders(text) : []);
     }
 
     /// <summary>Only this separator is a regular expression, so people write <c>\|</c>. A single character is taken literally.</summary>

@@ -41,7 +41,10 @@ internal sealed class FieldFormatter : IRecordFormatter
     private readonly FieldText? _valueText;
     private readonly FieldText? _headersText;
 
-    public FieldFormatter(ToolContext context, IReadOnlyDictionary<string, string> properties)
+    /// <param name="context">Where an unknown deserializer is logged.</param>
+    /// <param name="properties">The formatter's properties.</param>
+    /// <param name="fallback">Decodes keys and values for which no deserializer is named. Without it they are shown as they are.</param>
+    public FieldFormatter(ToolContext context, IReadOnlyDictionary<string, string> properties, FieldText? fallback = null)
     {
         _timestamp = IsSet("print.timestamp", false);
         _partition = IsSet("print.partition", false);
@@ -55,8 +58,8 @@ internal sealed class FieldFormatter : IRecordFormatter
         _lineEnd = Bytes("line.separator", "\n");
         _headersSeparator = Bytes("headers.separator", ",");
         _null = Bytes("null.literal", "null");
-        _keyText = Deserializers.Find(context, properties.GetValueOrDefault("key.deserializer"));
-        _valueText = Deserializers.Find(context, properties.GetValueOrDefault("value.deserializer"));
+        _keyText = properties.GetValueOrDefault("key.deserializer") is { } key ? Deserializers.Find(context, key) : fallback;
+        _valueText = properties.GetValueOrDefault("value.deserializer") is { } value ? Deserializers.Find(context, value) : fallback;
         _headersText = Deserializers.Find(context, properties.GetValueOrDefault("headers.deserializer"));
 
         bool IsSet(string name, bool standard) => properties.GetValueOrDefault(name) is { } text

@@ -17,11 +17,11 @@ internal sealed class RecordPrinter
         new("topic", "TOPIC", "The topic to read."),
         new("max-messages", "NUMBER", "Ends after so many records."),
         new("timeout-ms", "MS", "Ends when no record comes for so long."),
-        new("formatter", "CLASS", "The form of the records, by the name of Apache Kafka's class."),
+        new("formatter", "CLASS", "The form of the records, by the name of Apache Kafka's or Confluent's class."),
         new("formatter-property", "NAME=VALUE",
             "print.timestamp, print.partition, print.offset, print.delivery, print.epoch, print.headers, print.key, print.value, "
             + "key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer, "
-            + "headers.deserializer."),
+            + "headers.deserializer. For Confluent's formatters also schema.registry.url and print.schema.ids."),
         new("formatter-config", "FILE", "Such properties in a file."),
         new("property", "NAME=VALUE", "The former name of --formatter-property."),
         new("key-deserializer", "CLASS", "How keys are read."),
