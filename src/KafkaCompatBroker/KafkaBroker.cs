@@ -1,9 +1,10 @@
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Faults;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Setup;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Tools.Formatting;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker;
 
@@ -11,14 +12,15 @@ namespace KafkaCompatBroker;
 /// An in-process broker that any Kafka client can connect to. Dozens can run side by side. Disposing it stops the broker and deletes its
 /// data directory if that is temporary.
 /// </summary>
-public sealed class KafkaBroker : IAsyncDisposable, IDisposable
+public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
 {
     private readonly LocalNode _node;
     private readonly NodeFaults _faults = new();
     private readonly string? _clusterId;
     private readonly string[]? _quorumOptions;
 
-    internal KafkaBroker(LocalNode node, string? clusterId = null, string[]? quorumOptions = null)
+    internal KafkaBroker(ClusterSetup setup, LocalNode node, string? clusterId = null, string[]? quorumOptions = null)
+        : base(setup)
     {
         _node = node;
         _clusterId = clusterId;
@@ -41,9 +43,15 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
     public Task<Exception> Failure => Server.Failure;
 
     /// <summary>Whether the broker is running: it has started, and has not stopped, been killed or failed.</summary>
-    public bool IsRunning => _node.Server is { IsStopped: false, Failure.IsCompleted: false };
+    public bool IsRunning => _node.IsRunning;
 
     internal bool IsHealthy => IsRunning && !_faults.Any;
+
+    internal LocalNode Node => _node;
+
+    internal RequestFaults RequestFaults => _faults.Requests;
+
+    private protected override IReadOnlyList<KafkaBroker> Members => [this];
 
     private BrokerServer Server => _node.Server ?? throw new InvalidOperationException("The broker has not been started.");
 
@@ -54,12 +62,13 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
     public static async Task<KafkaBroker> StartAsync(KafkaBrokerOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new KafkaBrokerOptions();
-        KafkaBroker broker = new(
-            new LocalNode(NodeSetup.Single(options), options.LoggerFactory ?? NullLoggerFactory.Instance, options.DataDirectory));
+        ClusterSetup setup = new(options, [NodeSetup.Single(options)]);
+        KafkaBroker broker = new(setup, setup.Nodes[0]);
         try
         {
             await broker.RunAsync(cancellationToken).ConfigureAwait(false);
             await broker.CreateTopicsAsync(options.Topics, mayExist: true, cancellationToken).ConfigureAwait(false);
+            await new InitialMetadata(broker.Client, options).StoreAsync(cancellationToken).ConfigureAwait(false);
             return broker;
         }
         catch
@@ -106,7 +115,7 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Performs a controlled shutdown: the broker responds to the requests in flight, hands over leadership and closes its logs. A
-    /// simulated pause, disconnection or full disk is ended first.
+    /// simulated pause, disconnection or full disk is ended first, and so are request faults.
     /// </summary>
     public Task StopAsync()
     {
@@ -153,8 +162,9 @@ public sealed class KafkaBroker : IAsyncDisposable, IDisposable
         }
     }
 
-    internal async Task CreateTopicsAsync(IEnumerable<KafkaTopic> topics, bool mayExist, CancellationToken token)
+    internal async Task CreateTopicsAsync(IList<KafkaTopic> topics, bool mayExist, CancellationToken token)
     {
+        foreach (KafkaTopic topic in topics) UnknownProperties.Check(topic);
         CreateTopicsRequest request = new() { TimeoutMs = 30_000, Topics = [.. topics.Select(Describe)] };
         if (request.Topics is []) return;
         CreateTopicsResponse response = await Server.CreateTopicsAsync(request, token).ConfigureAwait(false);

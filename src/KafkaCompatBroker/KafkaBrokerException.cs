@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker;
 
-/// <summary>Thrown when a broker cannot start or a topic cannot be created. The message gives the reason.</summary>
+/// <summary>Thrown when a broker cannot start or rejects an operation, such as creating a topic. The message says why.</summary>
 public sealed class KafkaBrokerException : Exception
 {
     internal KafkaBrokerException(string message, Exception? cause = null)

@@ -1,5 +1,7 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.LocalClients;
+using KafkaCompatBroker.Setup;
 using KafkaCompatBroker.Storage;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker;
 
@@ -7,15 +9,21 @@ namespace KafkaCompatBroker;
 /// A cluster of in-process brokers, for testing how your code behaves when a broker is killed, paused, disconnected or out of disk space.
 /// All data is temporary.
 /// </summary>
-public sealed class KafkaCluster : IAsyncDisposable, IDisposable
+public sealed class KafkaCluster : EmbeddedKafka, IAsyncDisposable, IDisposable
 {
-    private KafkaCluster(IReadOnlyList<KafkaBroker> brokers) => Brokers = brokers;
+    private KafkaCluster(ClusterSetup setup, string clusterId, string voters)
+        : base(setup) =>
+        Brokers = [.. setup.Nodes.Select(node => new KafkaBroker(setup, node, clusterId, ["--initial-controllers", voters]))];
 
     /// <summary>The brokers, with the node ids 1, 2 and so on.</summary>
     public IReadOnlyList<KafkaBroker> Brokers { get; }
 
     /// <summary>The value for a client's <c>bootstrap.servers</c>: the addresses of all brokers.</summary>
     public string BootstrapServers => string.Join(',', Brokers.Select(static broker => broker.BootstrapServers));
+
+    private protected override IReadOnlyList<KafkaBroker> Members => Brokers;
+
+    private LeaderMoves Moves => new(Client, () => Brokers.Where(static broker => broker.IsHealthy).Select(static broker => broker.NodeId));
 
     /// <summary>Starts a cluster. Clients can connect to every broker when the task completes.</summary>
     /// <param name="nodes">
@@ -36,17 +44,14 @@ public sealed class KafkaCluster : IAsyncDisposable, IDisposable
 
         string clusterId = RandomId.Next().ToString();
         (IReadOnlyList<Dictionary<string, string>> properties, string voters) = NodeSetup.Quorum(nodes, options);
-        KafkaCluster cluster = new(
-        [
-            .. properties.Select(own => new KafkaBroker(
-                new LocalNode(own, options.LoggerFactory ?? NullLoggerFactory.Instance), clusterId, ["--initial-controllers", voters])),
-        ]);
+        KafkaCluster cluster = new(new ClusterSetup(options, properties), clusterId, voters);
         try
         {
             // The nodes start in parallel. The first failure cancels the others, which would otherwise wait for that node's vote.
             ParallelOptions all = new() { MaxDegreeOfParallelism = nodes, CancellationToken = cancellationToken };
             await Parallel.ForEachAsync(cluster.Brokers, all, static (broker, token) => new(broker.RunAsync(token))).ConfigureAwait(false);
             await cluster.Brokers[0].CreateTopicsAsync(options.Topics, mayExist: false, cancellationToken).ConfigureAwait(false);
+            await new InitialMetadata(cluster.Client, options).StoreAsync(cancellationToken).ConfigureAwait(false);
             return cluster;
         }
         catch
@@ -63,10 +68,46 @@ public sealed class KafkaCluster : IAsyncDisposable, IDisposable
     public Task CreateTopicAsync(KafkaTopic topic, CancellationToken cancellationToken = default) =>
         (Brokers.FirstOrDefault(static broker => broker.IsHealthy) ?? Brokers[0]).CreateTopicAsync(topic, cancellationToken);
 
+    /// <summary>Moves the leadership of a partition to another broker, and returns that broker. No broker is stopped.</summary>
+    /// <param name="topic">The topic.</param>
+    /// <param name="partition">The partition.</param>
+    /// <param name="to">The new leader, which becomes a replica if it is none; null for any other broker without a fault.</param>
+    /// <param name="cancellationToken">Cancels the wait; the leader may still move.</param>
+    /// <exception cref="KafkaBrokerException">The partition does not exist, or there is no other broker.</exception>
+    /// <exception cref="TimeoutException">The broker did not become the leader within 30 seconds.</exception>
+    public Task<KafkaBroker> MoveLeaderAsync(
+        string topic, int partition = 0, KafkaBroker? to = null, CancellationToken cancellationToken = default) =>
+        BrokerOfAsync(Moves.MoveAsync(new(topic, partition), IdOf(to), cancellationToken));
+
+    /// <summary>Moves the coordinator of a group, as <see cref="MoveLeaderAsync"/> moves a leader.</summary>
+    /// <param name="group">The group's id.</param>
+    /// <param name="to">The new coordinator; null for any other broker without a fault.</param>
+    /// <param name="cancellationToken">Cancels the wait; the coordinator may still move.</param>
+    public Task<KafkaBroker> MoveGroupCoordinatorAsync(
+        string group, KafkaBroker? to = null, CancellationToken cancellationToken = default) =>
+        BrokerOfAsync(Moves.MoveCoordinatorAsync(CoordinatorKind.Group, group, IdOf(to), cancellationToken));
+
+    /// <summary>Moves the coordinator of a transactional id, as <see cref="MoveLeaderAsync"/> moves a leader.</summary>
+    /// <param name="transactionalId">The transactional id.</param>
+    /// <param name="to">The new coordinator; null for any other broker without a fault.</param>
+    /// <param name="cancellationToken">Cancels the wait; the coordinator may still move.</param>
+    public Task<KafkaBroker> MoveTransactionCoordinatorAsync(
+        string transactionalId, KafkaBroker? to = null, CancellationToken cancellationToken = default) =>
+        BrokerOfAsync(Moves.MoveCoordinatorAsync(CoordinatorKind.Transaction, transactionalId, IdOf(to), cancellationToken));
+
     /// <summary>Stops all brokers and deletes their data.</summary>
     public async ValueTask DisposeAsync() =>
         await Task.WhenAll(Brokers.Select(static broker => broker.DisposeAsync().AsTask())).ConfigureAwait(false);
 
     /// <summary>The blocking form of <see cref="DisposeAsync"/>.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    private int? IdOf(KafkaBroker? to) => to is null || Brokers.Contains(to)
+        ? to?.NodeId : throw new ArgumentException("The broker belongs to another cluster.", nameof(to));
+
+    private async Task<KafkaBroker> BrokerOfAsync(Task<int> move)
+    {
+        int nodeId = await move.ConfigureAwait(false);
+        return Brokers.First(broker => broker.NodeId == nodeId);
+    }
 }

@@ -1,5 +1,7 @@
+using System.Net;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Node;
+using KafkaCompatBroker.Setup;
 using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging;
 
@@ -13,6 +15,7 @@ internal sealed class LocalNode : IAsyncDisposable
     private readonly Dictionary<string, string> _properties;
     private readonly ILoggerFactory _loggers;
     private readonly bool _isTemporary;
+    private BrokerConfig? _config;
     private int _isDisposed;
 
     /// <param name="properties">Overrides of the single-node defaults. {directory} in a value is replaced by the node's directory.</param>
@@ -43,6 +46,21 @@ internal sealed class LocalNode : IAsyncDisposable
     /// <summary>The most recently started server; null before the first start.</summary>
     public BrokerServer? Server { get; private set; }
 
+    /// <summary>The configuration of the most recent start.</summary>
+    public BrokerConfig Config => _config ?? throw new InvalidOperationException("The broker has not been started.");
+
+    public bool IsRunning => Server is { IsStopped: false, Failure.IsCompleted: false };
+
+    public bool IsDisposed => Volatile.Read(ref _isDisposed) != 0;
+
+    /// <summary>Null without an HTTP endpoint.</summary>
+    public string? ConsoleUrl => Server?.HttpEndpoint is { } endpoint
+        ? $"{(Config.Observation.Console.HasTls ? "https" : "http")}://{Reachable(endpoint)}" : null;
+
+    /// <summary>The first listener of the Schema Registry; null if it has none.</summary>
+    public string? SchemaRegistryUrl => Server?.SchemaRegistryEndpoint is { } endpoint
+        ? $"{(Config.Registry.Listeners[0].HasTls ? "https" : "http")}://{Reachable(endpoint)}" : null;
+
     /// <summary>Formats the node's unformatted directories.</summary>
     /// <param name="clusterId">The id of the cluster to join; null for a new cluster.</param>
     /// <param name="quorumOptions">The quorum options of the format command; null derives them from the node's roles.</param>
@@ -55,19 +73,39 @@ internal sealed class LocalNode : IAsyncDisposable
     /// <summary>Starts the node with the data in its directory.</summary>
     public async Task RunAsync(NodeFaults? faults = null, CancellationToken token = default)
     {
-        BrokerConfig config = BrokerConfig.From(_properties);
-        Server = await BrokerServer.StartAsync(faults?.AddTo(config) ?? config, _loggers, token: token).ConfigureAwait(false);
+        BrokerConfig config = _config = BrokerConfig.From(_properties);
+        Server = await BrokerServer.StartAsync(faults?.AddTo(config) ?? config, _loggers, beforeServing: WrapHandlers, token: token)
+            .ConfigureAwait(false);
+
+        Task WrapHandlers(BrokerServer server, CancellationToken _)
+        {
+            if (faults is null) return Task.CompletedTask;
+            server.Handlers.Wrap(FirstCoordinatorLookup.Wrap);
+            faults.Requests.AttachTo(server);
+            return Task.CompletedTask;
+        }
     }
 
     /// <summary>Pins the ports that the kernel chose, so that clients find the node at the same address after a restart.</summary>
-    public void KeepPorts() => _properties[Listeners] = string.Join(
-        ',', BrokerConfig.From(_properties).Listeners.Select(
+    public void KeepPorts()
+    {
+        _properties[Listeners] = string.Join(',', Config.Listeners.Select(
             listener => $"{listener.Name}://{Bracketed(listener.Host)}:{Server!.Endpoints[listener.Name].Port}"));
+        if (Server!.HttpEndpoint is { } http)
+        {
+            _properties[ObservationConfig.ListenerProperty] = $"{Bracketed(Config.Observation.Host)}:{http.Port}";
+        }
+
+        if (Server.SchemaRegistryEndpoint is { } registry && Config.Registry.Listeners is [{ Port: 0 } first])
+        {
+            _properties[RegistryConfig.ListenersProperty] = $"{(first.HasTls ? "https" : "http")}://{registry}";
+        }
+    }
 
     /// <summary>The advertised address of a listener, as HOST:PORT. Without a name, that of the first client listener.</summary>
     public string AddressOf(string? listenerName = null)
     {
-        ListenerConfig listener = BrokerConfig.From(_properties).Listeners.FirstOrDefault(config => listenerName is null
+        ListenerConfig listener = Config.Listeners.FirstOrDefault(config => listenerName is null
             ? !config.IsController && config.IsAdvertised
             : config.Name.Equals(listenerName, StringComparison.OrdinalIgnoreCase))
             ?? throw new ArgumentException($"There is no listener {listenerName}.", nameof(listenerName));
@@ -82,6 +120,9 @@ internal sealed class LocalNode : IAsyncDisposable
         if (Server is not null) await (_isTemporary ? Server.KillAsync() : Server.StopAsync()).ConfigureAwait(false);
         if (_isTemporary) System.IO.Directory.Delete(Directory, recursive: true);
     }
+
+    private static string Reachable(IPEndPoint bound) =>
+        bound.Address.Equals(IPAddress.Any) || bound.Address.Equals(IPAddress.IPv6Any) ? $"localhost:{bound.Port}" : bound.ToString();
 
     private static string Bracketed(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
 }

@@ -1,14 +1,17 @@
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Faults;
 using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker;
 
-/// <summary>The network and disk faults that a test has injected into one node.</summary>
+/// <summary>The network, disk and request faults that a test has injected into one node.</summary>
 internal sealed class NodeFaults
 {
     private volatile bool _isDiskFull;
 
     public NetworkLink Link { get; } = new();
+
+    public RequestFaults Requests { get; } = new();
 
     public bool IsDiskFull
     {
@@ -23,6 +26,7 @@ internal sealed class NodeFaults
     public void End()
     {
         IsDiskFull = false;
+        Requests.Clear();
         Link.Mend();
         Link.Resume();
     }

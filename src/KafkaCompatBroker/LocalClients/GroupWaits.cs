@@ -1,0 +1,95 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.LocalClients;
+
+/// <summary>The conditions that tests wait for on a group. A check returns null on success, or else describes the group.</summary>
+internal sealed class GroupWaits(LocalClient client, string group)
+{
+    private const short TopicNamesVersion = 9;
+    private const string NoGroup = "The group does not exist.";
+
+    public async Task<string?> CheckMembersAsync(int members)
+    {
+        GroupDescription? found = await GroupDescription.FindAsync(client, group).ConfigureAwait(false);
+        if (members == 0) return found is { Members.Count: > 0 } ? found.ToString() : null;
+        if (found is null) return NoGroup;
+        if (found.State != "Stable" || found.Members.Count != members) return found.ToString();
+        if (!found.AssignsPartitions) return null;
+
+        // A group is also stable while its members have not yet noticed a new topic or partition.
+        MetadataImage image = client.Image;
+        string[] topics = [.. found.Members.SelectMany(static member => member.Topics).Distinct()];
+        TopicPartition[] assigned = [.. found.Members.SelectMany(static member => member.Assigned)];
+        TopicPartition[] unassigned = [.. topics.SelectMany(topic => PartitionsOf(image, topic)).Except(assigned)];
+        if (unassigned is not []) return $"Not assigned: {string.Join(", ", unassigned)}. {found}";
+        return assigned is [] ? $"No subscribed topic exists. {found}" : null;
+    }
+
+    public async Task<string?> CheckConsumedAsync(string topic)
+    {
+        GroupDescription? found = await GroupDescription.FindAsync(client, group).ConfigureAwait(false);
+        string state = found?.ToString() ?? NoGroup;
+        TopicPartition[] partitions = [.. PartitionsOf(client.Image, topic)];
+        if (partitions is []) return $"The topic does not exist. {state}";
+
+        Dictionary<int, long> committed = found switch
+        {
+            null => [],
+            { Type: GroupDescription.ShareType } => await FetchShareOffsetsAsync(partitions).ConfigureAwait(false),
+            _ => await FetchOffsetsAsync(partitions).ConfigureAwait(false),
+        };
+        List<string> behind = [];
+        foreach (TopicPartition partition in partitions)
+        {
+            long offset = committed.GetValueOrDefault(partition.Partition, -1);
+            if (await DescribeLagAsync(partition, offset).ConfigureAwait(false) is { } lag) behind.Add($"\n  {partition}: {lag}");
+        }
+
+        return behind is [] ? null : $"{state}\nNot consumed:{string.Concat(behind)}";
+    }
+
+    private static IEnumerable<TopicPartition> PartitionsOf(MetadataImage image, string topic) =>
+        PartitionLists.Of(topic, Enumerable.Range(0, image.Topic(topic)?.Partitions.Length ?? 0));
+
+    // The committed offset stays below the end offset if the log ends with transaction markers or aborted records, so the rest is read.
+    private async Task<string?> DescribeLagAsync(TopicPartition partition, long committed)
+    {
+        PartitionCursor rest = new(client, partition, Math.Max(0, committed));
+        long end = await rest.ListOffsetAsync(OffsetListing.Latest).ConfigureAwait(false);
+        if (committed >= end) return null;
+
+        string offsets = $"{(committed < 0 ? "no committed offset" : $"committed offset {committed}")}, end offset {end}";
+        long stable = await rest.ListOffsetAsync(OffsetListing.Latest, isReadCommitted: true).ConfigureAwait(false);
+        if (stable < end) return $"{offsets}, open transaction from offset {stable}";
+        await rest.ReadAsync(enough: 1).ConfigureAwait(false);
+        return rest.Records is [] ? null : offsets;
+    }
+
+    private async Task<Dictionary<int, long>> FetchOffsetsAsync(TopicPartition[] partitions)
+    {
+        OffsetFetchRequest.OffsetFetchRequestTopics[] topics = partitions.ByTopic(
+            static (name, indexes) => new OffsetFetchRequest.OffsetFetchRequestTopics { Name = name, PartitionIndexes = indexes });
+        OffsetFetchResponse response = await client.SendAsync<OffsetFetchRequest, OffsetFetchResponse>(
+            new() { Groups = [new() { GroupId = group, Topics = topics }] }, Coordinator(), TopicNamesVersion).ConfigureAwait(false);
+        LocalClient.Check(response.Groups[0].ErrorCode, $"The coordinator of group {group}");
+        return response.Groups[0].Topics.SelectMany(static topic => topic.Partitions)
+            .ToDictionary(static partition => partition.PartitionIndex, static partition => partition.CommittedOffset);
+    }
+
+    private async Task<Dictionary<int, long>> FetchShareOffsetsAsync(TopicPartition[] partitions)
+    {
+        var topics = partitions.ByTopic(static (name, indexes) =>
+            new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic { TopicName = name, Partitions = indexes });
+        var response = await client.SendAsync<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
+            new() { Groups = [new() { GroupId = group, Topics = topics }] }, Coordinator()).ConfigureAwait(false);
+        LocalClient.Check(response.Groups[0].ErrorCode, $"The coordinator of group {group}");
+        return response.Groups[0].Topics.SelectMany(static topic => topic.Partitions)
+            .Where(static partition => partition.ErrorCode == ErrorCode.None)
+            .ToDictionary(static partition => partition.PartitionIndex, static partition => partition.StartOffset);
+    }
+
+    private int Coordinator() => client.LeaderOf(client.CoordinatorPartition(TopicName.GroupMetadata, group)!.Value);
+}

@@ -1,0 +1,125 @@
+using System.Net;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Node;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Security;
+
+namespace KafkaCompatBroker.LocalClients;
+
+/// <summary>
+/// Calls the request handlers of the nodes in this process directly. It needs no listener and no credentials, and neither ACLs nor
+/// injected network and request faults apply to it. Its members throw <see cref="RetriableException"/> while a node is unavailable.
+/// </summary>
+internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes)
+{
+    private const string ClientId = "embedded-client";
+
+    // A node that is killed during a request may never respond.
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>The newest metadata of any running node.</summary>
+    public MetadataImage Image => Newest.Server!.Metadata.Image;
+
+    public bool AutoCreatesTopics => nodes[0].Config.Values.Boolean("auto.create.topics.enable");
+
+    /// <summary>The metadata of each running node.</summary>
+    public IEnumerable<(int NodeId, MetadataImage Image)> Images =>
+        nodes.Where(static node => node.IsRunning).Select(static node => (node.Config.NodeId, node.Server!.Metadata.Image));
+
+    private LocalNode Newest => nodes.Where(static node => node.IsRunning).MaxBy(static node => node.Server!.Metadata.Image.Offset)
+        ?? throw (nodes.All(static node => node.IsDisposed)
+            ? new ObjectDisposedException(nameof(KafkaBroker)) : new RetriableException("No broker is running."));
+
+    /// <summary>Throws unless the error is NONE: <see cref="KafkaBrokerException"/> if a retry cannot help.</summary>
+    public static void Check(ErrorCode error, string subject, string? detail = null)
+    {
+        if (error == ErrorCode.None) return;
+        string message = $"{subject}: {error.WireName()}. {(string.IsNullOrEmpty(detail) ? error.Text() : detail)}";
+        throw error.IsRetriable() ? new RetriableException(message) : new KafkaBrokerException(message);
+    }
+
+    /// <summary>Waits until every running node has applied the metadata that any of them has now.</summary>
+    public Task WaitForMetadataAsync(CancellationToken token)
+    {
+        long? offset = null;
+        return Polling.UntilAsync(
+            "waiting for the brokers to apply the metadata",
+            () => Task.FromResult(Images.Where(node => node.Image.Offset < (offset ??= Image.Offset))
+                .Select(static string? (node) => $"Broker {node.NodeId} is behind.").FirstOrDefault()),
+            timeout: null, token);
+    }
+
+    public int LeaderOf(TopicPartition partition) =>
+        Image.Topic(partition.Topic)?.Partition(partition.Partition) is { Leader: >= 0 } led
+            ? led.Leader : throw new RetriableException($"Partition {partition} has no leader.");
+
+    /// <summary>The partition of an internal topic that holds a group or a transactional id; null until that topic exists.</summary>
+    public TopicPartition? CoordinatorPartition(string internalTopic, string key) =>
+        Image.Topic(internalTopic) is { } topic ? new(internalTopic, JavaHash.CoordinatorPartition(key, topic.Partitions.Length)) : null;
+
+    /// <param name="request">The request.</param>
+    /// <param name="nodeId">The node that handles it; null for any.</param>
+    /// <param name="highest">The newest version to use.</param>
+    public async Task<TResponse> SendAsync<TRequest, TResponse>(TRequest request, int? nodeId = null, short highest = short.MaxValue)
+        where TRequest : IRequest<TRequest>
+        where TResponse : IMessage<TResponse>
+    {
+        LocalNode node = nodeId is null ? Newest : nodes.FirstOrDefault(node => node.IsRunning && node.Config.NodeId == nodeId)
+            ?? throw new RetriableException($"Broker {nodeId} is not running.");
+        BrokerServer server = node.Server!;
+        HandlerEntry handler = server.Handlers.Find(TRequest.ApiKey)!;
+        RequestContext context = CreateContext(node, TRequest.ApiKey, Math.Min(highest, handler.Versions.Highest));
+        try
+        {
+            // Handlers expect a thread without a synchronization context.
+            byte[] response = await Task.Run(() => HandleAsync(handler, context, request)).WaitAsync(RequestTimeout).ConfigureAwait(false);
+            return ForwardedRequest.Decode<TResponse>(response, context);
+        }
+        catch (Exception cause) when (cause is TimeoutException or CloseConnectionException or IOException || server.IsStopped)
+        {
+            throw new RetriableException($"Broker {server.NodeId} did not respond to {TRequest.ApiKey}: {cause.Message}", cause);
+        }
+    }
+
+    // The response is encoded before the leases end, because fetched records still refer to their segments.
+    private static async Task<byte[]> HandleAsync(HandlerEntry handler, RequestContext context, IMessage request)
+    {
+        using WireBuffer body = new();
+        request.Write(body, context.ApiVersion);
+        try
+        {
+            return ForwardedRequest.Encode((await handler.CallAsync(context, body.ToArray()).ConfigureAwait(false))!, context);
+        }
+        finally
+        {
+            context.DisposeLeases();
+            // A handler may complete on a network thread. The test must not continue there: a blocking call would stop the node.
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        }
+    }
+
+    private static RequestContext CreateContext(LocalNode node, ApiKey api, short version) => new()
+    {
+        ApiKey = api,
+        ApiVersion = version,
+        CorrelationId = 0,
+        ClientId = ClientId,
+        Session = new ClientSession(CancellationToken.None) { Principal = SuperUserOf(node) },
+        Listener = new(node.Config.InterBrokerListener, ApiListeners.Broker, "PLAINTEXT"),
+        ConnectionId = -1,
+        RemoteAddress = new IPEndPoint(IPAddress.Loopback, 0),
+        LocalAddress = new IPEndPoint(IPAddress.Loopback, 0),
+        NowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(),
+        // Without the node's authorizer, CreateAcls fails with SECURITY_DISABLED.
+        Authorizer = api == ApiKey.CreateAcls ? node.Server!.Handlers.Authorizer : Authorizer.Off,
+    };
+
+    // The active controller authorizes the requests that another node forwards to it.
+    private static Principal SuperUserOf(LocalNode node) =>
+        node.Config.Resolver.StaticConfigs.GetValueOrDefault("super.users", "").Split(';')[0].Trim().Split(':', 2) is [var type, var name]
+            ? new(type, name) : Principal.Anonymous;
+}

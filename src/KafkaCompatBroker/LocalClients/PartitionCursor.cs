@@ -1,0 +1,109 @@
+using System.Text;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.LocalClients;
+
+/// <summary>Reads one partition as a consumer with <c>isolation.level=read_committed</c> does. A retry continues where it failed.</summary>
+internal sealed class PartitionCursor(LocalClient client, TopicPartition partition, long position = 0)
+{
+    private const int FetchBytesMax = 1024 * 1024;
+    private const int FetchWaitMs = 1_000;
+    private const sbyte ReadCommitted = 1;
+    private static readonly long TimestampMsMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
+    private long _position = position;
+
+    /// <summary>The records read so far.</summary>
+    public List<KafkaRecord> Records { get; } = [];
+
+    /// <summary>Reads up to the current last stable offset, or until there are enough records.</summary>
+    public async Task ReadAsync(int enough = int.MaxValue)
+    {
+        long end = await ListOffsetAsync(OffsetListing.Latest, isReadCommitted: true).ConfigureAwait(false);
+        while (_position < end && Records.Count < enough)
+        {
+            long before = _position;
+            FetchResponse.PartitionData data = await FetchAsync().ConfigureAwait(false);
+            if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
+            {
+                _position = Math.Max(_position, await ListOffsetAsync(OffsetListing.Earliest).ConfigureAwait(false));
+            }
+            else
+            {
+                LocalClient.Check(data.ErrorCode, $"Partition {partition}");
+                Add(data);
+            }
+
+            if (_position == before) throw new RetriableException($"Partition {partition} returned no records at offset {before}.");
+        }
+    }
+
+    public async Task<long> ListOffsetAsync(long timestamp, bool isReadCommitted = false)
+    {
+        OffsetListing listing = new() { IsReadCommitted = isReadCommitted, TimeoutMs = FetchWaitMs };
+        ListOffsetsResponse response = await client.SendAsync<ListOffsetsRequest, ListOffsetsResponse>(
+            listing.Request([partition], timestamp), client.LeaderOf(partition)).ConfigureAwait(false);
+        ListedOffset listed = OffsetListing.Results(response).Single();
+        LocalClient.Check(listed.Error, $"Partition {partition}");
+        return listed.Offset;
+    }
+
+    private async Task<FetchResponse.PartitionData> FetchAsync()
+    {
+        FetchRequest request = new()
+        {
+            MaxWaitMs = FetchWaitMs,
+            MinBytes = 1,
+            IsolationLevel = ReadCommitted,
+            Topics = RecordFetcher.Wanted([partition], _ => _position, FetchBytesMax),
+        };
+        FetchResponse response = await client.SendAsync<FetchRequest, FetchResponse>(
+            request, client.LeaderOf(partition), RecordFetcher.NamesHighest).ConfigureAwait(false);
+        LocalClient.Check(response.ErrorCode, $"Partition {partition}");
+        return response.Responses[0].Partitions[0];
+    }
+
+    private void Add(FetchResponse.PartitionData data)
+    {
+        AbortedRecords aborted = new(data.AbortedTransactions ?? []);
+        ReadOnlySpan<byte> rest = data.Records.GetValueOrDefault().Span;
+        while (RecordBatchView.TryRead(rest, out RecordBatchView batch) == RecordBatchStatus.Ok)
+        {
+            if (!batch.IsCrcValid()) throw new KafkaBrokerException($"Partition {partition} is damaged at offset {batch.BaseOffset}.");
+            if (aborted.Admit(batch))
+            {
+                using RecordReader records = new(batch);
+                while (records.MoveNext())
+                {
+                    if (records.Current.Offset >= _position) Records.Add(Copy(records.Current));
+                }
+            }
+
+            _position = Math.Max(_position, batch.NextOffset);
+            rest = rest[batch.SizeInBytes..];
+        }
+    }
+
+    private KafkaRecord Copy(RecordView view)
+    {
+        bool hasTimestamp = view.TimestampMs >= 0 && view.TimestampMs <= TimestampMsMax;
+        KafkaRecord record = new()
+        {
+            Partition = partition.Partition,
+            Offset = view.Offset,
+            Timestamp = hasTimestamp ? DateTimeOffset.FromUnixTimeMilliseconds(view.TimestampMs) : null,
+            KeyBytes = view.HasKey ? view.Key.ToArray() : null,
+            ValueBytes = view.HasValue ? view.Value.ToArray() : null,
+        };
+        foreach (RecordHeaderView header in view.Headers)
+        {
+            record.Headers.Add(
+                new() { Key = Encoding.UTF8.GetString(header.Key), ValueBytes = header.HasValue ? header.Value.ToArray() : null });
+        }
+
+        return record;
+    }
+}

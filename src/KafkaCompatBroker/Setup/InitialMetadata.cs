@@ -1,0 +1,82 @@
+using System.Security.Cryptography;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.LocalClients;
+using KafkaCompatBroker.Protocol.Messages;
+
+namespace KafkaCompatBroker.Setup;
+
+/// <summary>Stores the users and ACLs of the options in the metadata log of a cluster that has just started.</summary>
+internal sealed class InitialMetadata(LocalClient client, KafkaBrokerOptions options)
+{
+    private const int ScramIterations = 4096;
+    private const int SaltBytes = 24;
+
+    /// <summary>Completes when every node has applied them, and the topics that were created before.</summary>
+    public async Task StoreAsync(CancellationToken token)
+    {
+        // A request may name a user only once.
+        foreach (ScramHash hash in options.Users.Count > 0 ? [ScramHash.Sha256, ScramHash.Sha512] : Array.Empty<ScramHash>())
+        {
+            await Polling.RetryAsync("creating the users", () => StoreUsersAsync(hash), token).ConfigureAwait(false);
+        }
+
+        if (options.Acls.Count > 0) await Polling.RetryAsync("creating the ACLs", StoreAclsAsync, token).ConfigureAwait(false);
+        await client.WaitForMetadataAsync(token).ConfigureAwait(false);
+    }
+
+    private static IEnumerable<CreateAclsRequest.AclCreation> Describe(KafkaAcl acl)
+    {
+        (AclResourceType Type, string? Name)[] resources =
+        [
+            (AclResourceType.Topic, acl.Topic), (AclResourceType.Group, acl.Group), (AclResourceType.TransactionalId, acl.TransactionalId),
+            (AclResourceType.Cluster, acl.Cluster ? AclNames.Cluster : null),
+        ];
+        if (resources.All(static resource => resource.Name is null))
+        {
+            throw new KafkaBrokerException($"The ACL of {acl.Principal} needs a Topic, a Group, a TransactionalId or Cluster.");
+        }
+
+        return
+            from resource in resources
+            where resource.Name is not null
+            let isPrefixed = acl.Prefixed && resource.Type != AclResourceType.Cluster
+            select new CreateAclsRequest.AclCreation
+            {
+                ResourceType = (sbyte)resource.Type,
+                ResourceName = resource.Name!,
+                ResourcePatternType = (sbyte)(isPrefixed ? AclPatternType.Prefixed : AclPatternType.Literal),
+                Principal = acl.Principal,
+                Host = AclNames.Wildcard,
+                Operation = (sbyte)acl.Operation,
+                PermissionType = (sbyte)(acl.Deny ? AclPermission.Deny : AclPermission.Allow),
+            };
+    }
+
+    private async Task StoreUsersAsync(ScramHash hash)
+    {
+        var upsertions =
+            from user in options.Users
+            let salt = RandomNumberGenerator.GetBytes(SaltBytes)
+            select new AlterUserScramCredentialsRequest.ScramCredentialUpsertion
+            {
+                Name = user.Key,
+                Mechanism = hash.Number,
+                Iterations = ScramIterations,
+                Salt = salt,
+                SaltedPassword = hash.Salt(user.Value, salt, ScramIterations),
+            };
+        var response = await client.SendAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(
+            new() { Upsertions = [.. upsertions] }).ConfigureAwait(false);
+        foreach (var result in response.Results) LocalClient.Check(result.ErrorCode, $"User {result.User}", result.ErrorMessage);
+    }
+
+    private async Task StoreAclsAsync()
+    {
+        CreateAclsRequest request = new() { Creations = [.. options.Acls.SelectMany(Describe)] };
+        CreateAclsResponse response = await client.SendAsync<CreateAclsRequest, CreateAclsResponse>(request).ConfigureAwait(false);
+        foreach ((var acl, var result) in request.Creations.Zip(response.Results))
+        {
+            LocalClient.Check(result.ErrorCode, $"The ACL of {acl.Principal} on {acl.ResourceName}", result.ErrorMessage);
+        }
+    }
+}
