@@ -1,0 +1,10 @@
+using KafkaCompatBroker.Aspire;
+
+var builder = DistributedApplication.CreateBuilder(args);
+var kafka = builder.AddKafkaBroker("kafka")
+    .WithTopic("orders", partitions: 3)
+    .WithTopic("invoices", compacted: true)
+    .WithProperty("auto.create.topics.enable", "false");
+if (builder.Configuration["Data"] is { } directory) kafka.WithDataDirectory(directory);
+builder.AddProject<Projects.Shop>("shop", launchProfileName: "http").WithReference(kafka).WaitFor(kafka);
+builder.Build().Run();
