@@ -1,5 +1,5 @@
 # Three nodes, each broker and controller. Clients on this machine: localhost:9092; in other containers: kafka-1:19092.
-# To restart a node without a failed request:
+# To restart a node after it has handed over its leaderships:
 #   docker compose exec kafka-1 /opt/kafka/kafka-broker nodes maintenance 1 --until-restart --bootstrap-server kafka-1:19092
 #   docker compose restart kafka-1
 name: kafka

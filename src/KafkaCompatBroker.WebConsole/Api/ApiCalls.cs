@@ -10,6 +10,7 @@ internal static class ApiCalls
     public static IReadOnlyDictionary<string, ApiCall> Queries { get; } = new Dictionary<string, ApiCall>
     {
         ["overview"] = OverviewCalls.DescribeAsync,
+        ["nodes"] = NodeCalls.DescribeAsync,
         ["topics"] = TopicCalls.ListAsync,
         ["topic"] = TopicCalls.DescribeAsync,
         ["configs"] = ConfigCalls.DescribeAsync,
@@ -34,6 +35,9 @@ internal static class ApiCalls
 
     public static IReadOnlyDictionary<string, ApiCall> Changes { get; } = new Dictionary<string, ApiCall>
     {
+        ["nodes/alter"] = NodeCalls.AlterAsync,
+        ["partitions/reassign"] = NodeCalls.ReassignAsync,
+        ["leaders/elect"] = NodeCalls.ElectAsync,
         ["topics/create"] = TopicCalls.CreateAsync,
         ["topics/grow"] = TopicCalls.GrowAsync,
         ["topics/delete"] = TopicCalls.DeleteAsync,

@@ -16,6 +16,7 @@ export function showFrame(current) {
         groups: t('Groups'),
         security: t('Security'),
         clients: t('Clients'),
+        nodes: t('Nodes'),
     };
     patch(document.getElementById('frame'), session.user && [
         h('span.row.brand', h('img', { src: 'icon.svg', alt: '', width: 26, height: 26 }), h('span.minor', t('Broker console'))),

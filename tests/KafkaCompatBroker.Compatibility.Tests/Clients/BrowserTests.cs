@@ -12,6 +12,9 @@ public sealed class BrowserTests
     [BrowserFact]
     public Task Records_are_decoded_searched_and_sent_with_their_schemas() => PlayAsync("records", ports: 7);
 
+    [BrowserFact]
+    public Task An_operator_balances_and_maintains_nodes() => PlayAsync("nodes", ports: 9);
+
     private static async Task PlayAsync(string scenario, int ports) => (await CommandResult.RunAsync(
         "bash", ["tests/console/run", scenario, .. Enumerable.Range(0, ports).Select(static _ => $"{Ports.Next()}")],
         environment: new Dictionary<string, string> { ["BROKER_HOME"] = Path.GetFullPath(Requirements.BrokerHome) },

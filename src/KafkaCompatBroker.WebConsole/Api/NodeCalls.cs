@@ -1,0 +1,93 @@
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Balancing.Commands;
+using KafkaCompatBroker.Balancing.Control;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.WebConsole.Cluster;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>Brokers and the balancer, reassignments and leader elections.</summary>
+internal static class NodeCalls
+{
+    private const int ReassignmentsShownMax = 200;
+
+    public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
+    {
+        var status = await call.Link.SendAsync<DescribeBalanceRequest, DescribeBalanceResponse>(new()).ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(status.ErrorCode, status.ErrorMessage);
+        var listed = await call.Link.SendAsync<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(new())
+            .ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(listed.ErrorCode, listed.ErrorMessage);
+        return new JsonObject
+        {
+            ["mode"] = status.Mode,
+            ["isPaused"] = status.IsPaused,
+            ["movesLeft"] = status.MovesLeft,
+            ["bytesLeft"] = status.BytesLeft,
+            ["secondsLeft"] = status.SecondsLeft,
+            ["obstacles"] = status.Obstacles.ToJson(),
+            ["pinned"] = status.PinnedTopics.ToJson(),
+            ["nodes"] = status.Nodes.ToJson(static node => new JsonObject
+            {
+                ["id"] = node.BrokerId,
+                ["rack"] = node.Rack,
+                ["states"] = node.State.Split(',').ToJson(),
+                ["replicas"] = node.Replicas,
+                ["leaders"] = node.Leaders,
+                ["stopObstacle"] = node.StopObstacle,
+            }),
+            ["reassignments"] = listed.Topics.SelectMany(static topic => topic.Partitions, static (topic, partition) => new JsonObject
+            {
+                ["topic"] = topic.Name,
+                ["partition"] = partition.PartitionIndex,
+                ["adding"] = partition.AddingReplicas.ToJson(),
+                ["removing"] = partition.RemovingReplicas.ToJson(),
+            }).Take(ReassignmentsShownMax).ToJson(static row => row),
+        };
+    }
+
+    public static async Task<JsonObject> AlterAsync(ConsoleCall call)
+    {
+        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
+        AlterBalanceRequest request = new()
+        {
+            Operation = (sbyte)call.Given.Choice<BalanceOperation>("operation"),
+            BrokerId = call.Given.NumberOrNull<int>("broker") ?? -1,
+            Topics = call.Given.TextOrNull("topic") is { } topic ? [topic] : [],
+            ReplicationFactor = call.Given.NumberOrNull<short>("factor") ?? 0,
+            AcceptsUnavoidable = call.Given.Flag("acceptsUnavoidable"),
+            ValidateOnly = call.Given.Flag("isDryRun"),
+            Disks = [.. overview.Snapshot.Directories.Select(static broker =>
+                DiskReports.Encode(DiskReports.Condense(broker.Key, new() { Results = broker.Value })))],
+        };
+        var response = await call.Link.SendAsync<AlterBalanceRequest, AlterBalanceResponse>(request).ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
+        return new JsonObject { ["partitions"] = response.Partitions.Length, ["bytes"] = response.BytesToCopy };
+    }
+
+    /// <summary>Without replicas the partition's reassignment is cancelled.</summary>
+    public static async Task<JsonObject> ReassignAsync(ConsoleCall call)
+    {
+        int[] replicas = [.. call.Given.Items("replicas").Select(static replica => replica.Number<int>("id"))];
+        AlterPartitionReassignmentsRequest.ReassignablePartition partition = new()
+        {
+            PartitionIndex = call.Given.Number<int>("partition"), Replicas = replicas.Length > 0 ? replicas : null,
+        };
+        var response = await call.Link.SendAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
+            new() { Topics = [new() { Name = call.Given.Text("topic"), Partitions = [partition] }] }).ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
+        RefusedCallException.ThrowIfError(response.Responses[0].Partitions[0].ErrorCode, response.Responses[0].Partitions[0].ErrorMessage);
+        return [];
+    }
+
+    /// <summary>Elects the preferred leader of every partition that has another.</summary>
+    public static async Task<JsonObject> ElectAsync(ConsoleCall call)
+    {
+        var response = await call.Link.SendAsync<ElectLeadersRequest, ElectLeadersResponse>(new() { TopicPartitions = null })
+            .ConfigureAwait(false);
+        RefusedCallException.ThrowIfError(response.ErrorCode, null);
+        ErrorCode[] results =
+            [.. response.ReplicaElectionResults.SelectMany(static topic => topic.PartitionResult, static (_, result) => result.ErrorCode)];
+        return new JsonObject { ["elected"] = results.Count(static code => code == ErrorCode.None), ["needed"] = results.Length };
+    }
+}

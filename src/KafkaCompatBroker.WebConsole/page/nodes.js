@@ -1,0 +1,97 @@
+// The brokers with maintenance and drains, the balancer, reassignments and leader elections: #/nodes.
+import { mayChange } from './api.js';
+import { badge, button, card, h, heading, link, notice, patch, toast } from './dom.js';
+import { duration, size } from './format.js';
+import { checkbox, field, input, openForm } from './forms.js';
+import { actions, column, figure, table } from './table.js';
+import { t } from './texts.js';
+
+const tones = { up: 'good', down: 'bad', lost: 'bad', unregistered: 'bad' };
+
+export default async function nodesPage(view) {
+    const mayAlter = mayChange('Alter');
+    const alter = parameters => view.change('nodes/alter', parameters);
+    const report = promise => promise.catch(error => toast(error.message));
+    const confirm = (title, content, parameters, isDangerous) => openForm({
+        title, content, action: title, isDangerous, submit: values => alter({ ...parameters, ...values }),
+    });
+    const nodeButton = (title, text, operation, node, ...more) => button(
+        title, () => confirm(title, [h('p', text), more], { operation, broker: node.id }, operation === 'Decommission'), 'quiet');
+    const nodeActions = node => node.states.length > 1 && !node.states.includes('returning')
+        ? button(t('Resume'), () => report(alter({ operation: 'ResumeNode', broker: node.id })), 'quiet')
+        : [
+            nodeButton(t('Maintenance'), t('Broker {0} hands over its leaderships.', node.id), 'Maintenance', node,
+                checkbox(t('Also if a topic has no replica to spare'), { name: 'acceptsUnavoidable', value: 'true' })),
+            nodeButton(t('Drain'), t('All replicas leave broker {0}.', node.id), 'Drain', node),
+            nodeButton(t('Decommission'), t('Broker {0} is drained, and unregistered once it has stopped.', node.id), 'Decommission', node),
+        ];
+    const balance = async () => {
+        const plan = await view.change('nodes/alter', { operation: 'BalanceOnce', isDryRun: true });
+        const summary = t('{0} partitions will change, and {1} will be copied.', plan.partitions, size(plan.bytes));
+        confirm(t('Balance'), h('p', summary), { operation: 'BalanceOnce' });
+    };
+    const elect = async () => {
+        const { elected, needed } = await view.change('leaders/elect');
+        toast(t('{0} of {1} partitions have their preferred leader back.', elected, needed));
+    };
+    const topicField = () => field(t('Topic'), input('topic', { required: true }));
+    const changeFactor = () => confirm(
+        t('Change replication factor'),
+        [topicField(), field(t('Replicas'), input('factor', { type: 'number', min: 1, required: true }))],
+        { operation: 'ChangeReplicationFactor' });
+    const reassign = () => openForm({
+        title: t('Reassign'),
+        content: [
+            topicField(),
+            field(t('Partition'), input('partition', { type: 'number', min: 0, required: true })),
+            field(t('Replicas'), input('replicas', { required: true, pattern: String.raw`\d+([, ]+\d+)*`, placeholder: '1, 2, 3' })),
+        ],
+        action: t('Reassign'),
+        submit: values => view.change('partitions/reassign', { ...values, replicas: values.replicas.split(/[, ]+/).map(id => ({ id })) }),
+    });
+    const cancel = ({ topic, partition }) => report(view.change('partitions/reassign', { topic, partition }));
+
+    const content = h('div.stack');
+    await view.watch(async () => {
+        const status = await view.ask('nodes');
+        const progress = status.movesLeft === 0 ? t('Nothing moves.')
+            : t('{0} steps and {1} are left, about {2}.', status.movesLeft, size(status.bytesLeft), duration(1000 * status.secondsLeft));
+        patch(content, [
+            h('div.row', h('p.grow', h('code', `balance.mode=${status.mode}`), ' ', progress), mayAlter && button(
+                status.isPaused ? t('Resume') : t('Pause'), () => report(alter({ operation: status.isPaused ? 'Resume' : 'Pause' })))),
+            status.obstacles.map(obstacle => notice('warn', obstacle)),
+            card(t('Brokers'), table([
+                column(t('Broker'), node => link(node.id, 'b', node.id)),
+                column(t('Rack'), 'rack'),
+                column(t('State'), node => [
+                    node.states.map(state => [badge(state, tones[state] ?? 'warn'), ' ']),
+                    node.states.includes('maintenance') && h('small', node.stopObstacle ?? t('May be stopped')),
+                ], 'wrap'),
+                figure(t('Replicas'), 'replicas'),
+                figure(t('Leaders'), 'leaders'),
+                mayAlter && actions(nodeActions),
+            ], status.nodes)),
+            status.reassignments.length > 0 && card(t('Reassignments'), table([
+                column(t('Topic'), row => link(row.topic, 't', row.topic), 'wrap'),
+                figure(t('Partition'), 'partition'),
+                column(t('Leaves'), row => row.removing.join(', ')),
+                column(t('Moves to'), row => row.adding.join(', ')),
+                mayAlter && actions(row => button(t('Cancel'), () => cancel(row), 'quiet.bad')),
+            ], status.reassignments)),
+            status.pinned.length > 0 && card(t('Placed by hand'), table([
+                column(t('Topic'), topic => link(topic, 't', topic), 'wrap'),
+                mayAlter && actions(topic =>
+                    button(t('Let the balancer move it'), () => report(alter({ operation: 'Adopt', topic })), 'quiet')),
+            ], status.pinned)),
+        ]);
+    });
+    return [
+        heading(t('Nodes'), null, mayAlter && [
+            button(t('Elect preferred leaders'), () => report(elect())),
+            button(t('Reassign'), reassign),
+            button(t('Change replication factor'), changeFactor),
+            button(t('Balance'), () => report(balance()), 'primary'),
+        ]),
+        content,
+    ];
+}

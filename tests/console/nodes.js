@@ -1,0 +1,49 @@
+// The page of nodes on three of them: replication factor, maintenance, a refused drain, a reassignment, an election.
+// Arguments: nine ports.
+const { connected, openBrowser, play, startBroker } = require('./stage.js');
+
+play(async ports => {
+    const ids = [1, 2, 3];
+    const voters = ids.map(id => `${id}@127.0.0.1:${ports[id * 3 - 2]}`);
+    const [first] = await Promise.all(ids.map(id =>
+        startBroker(ports.slice(id * 3 - 3), { 'node.id': id, 'controller.quorum.voters': voters, 'balance.disk.percent': 100 })));
+    const admin = await connected(first.client().admin());
+    await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 6, replicationFactor: 1 }], waitForLeaders: false });
+
+    const { page, sees, press, choose, look } = await openBrowser();
+    const row = index => page.locator('tbody tr').nth(index);
+    const submit = () => page.locator('dialog button.primary').click();
+    await page.goto(`${first.url}/console/#/nodes`);
+    await press('Change replication factor');
+    await page.getByLabel('Topic', { exact: true }).fill('orders');
+    await page.getByLabel('Replicas').fill('3');
+    await submit();
+    for (const id of ids) await row(id - 1).getByRole('cell', { name: '6', exact: true }).waitFor();
+    await row(2).getByRole('button', { name: 'Drain' }).click();
+    await submit();
+    await sees(/every other broker already has a replica/);
+    await press('Cancel');
+    await press('Reassign');
+    await page.getByLabel('Topic', { exact: true }).fill('orders');
+    await page.getByLabel('Partition').fill('0');
+    const { topics } = await admin.fetchTopicMetadata({ topics: ['orders'] });
+    const { leader } = topics[0].partitions.find(partition => partition.partitionId === 0);
+    await page.getByLabel('Replicas').fill([...ids.filter(id => id !== leader), leader].join(', '));
+    await submit();
+    await press('Elect preferred leaders');
+    await sees('1 of 1 partitions');
+    await press('Balance');
+    await sees('1 partitions will change');
+    await submit();
+    await row(1).getByRole('button', { name: 'Maintenance' }).click();
+    await submit();
+    await sees('May be stopped');
+    await look('nodes');
+    await press('Preferences');
+    await choose('Theme', 'Dark');
+    await press('Save');
+    await sees('May be stopped');
+    await look('nodes-dark');
+    await row(1).getByRole('button', { name: 'Resume' }).click();
+    await row(1).getByRole('button', { name: 'Drain' }).waitFor();
+});
