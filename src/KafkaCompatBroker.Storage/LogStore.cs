@@ -250,7 +250,7 @@ public sealed class LogStore : IDisposable
 
     /// <summary>Keeps compacted logs small from now on, on a thread of its own.</summary>
     public void StartCleaner(Func<CleanerOptions> options) =>
-        _cleanerLane = new CleanerLane(options, current => _cleaner.CleanNext(current, NowMs), _stopping);
+        _cleanerLane = new CleanerLane(options, _cleaner, () => NowMs, _stopping);
 
     /// <summary>Runs one round of compaction on the log that needs it most; false when none is due.</summary>
     public bool CleanNext(CleanerOptions options, long nowMs) => _cleaner.CleanNext(options, nowMs);

@@ -88,6 +88,45 @@ public class CompactionRangeTests
         Assert.All(logs, log => Assert.Equal(log.ActiveSegmentBaseOffset, log.CleanedUpTo));
     }
 
+    [Fact]
+    public async Task A_round_that_hangs_on_a_stalled_disk_does_not_hold_up_the_logs_of_another()
+    {
+        using var first = new TestDirectory();
+        using var second = new TestDirectory();
+        using ManualResetEventSlim thawed = new();
+        TaskCompletionSource hangs = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        FaultyFileStore? frozen = null;
+        using var store = LogStore.Open(
+            new LogStoreOptions { Directories = [first.Path, second.Path] }, TimeProvider.System, NullLogger.Instance,
+            path => path == first.Path ? frozen = new FaultyFileStore(path) : TestFileStores.Open(path));
+        store.Load(_ => Config);
+        PartitionLog[] logs =
+            [.. new[] { 0, 0, 1 }.Select((directory, at) =>
+                store.GetOrCreate(new TopicPartition("topic", at), TestLog.TopicId, Config, store.Directories[directory]))];
+        Array.ForEach(logs, log => Append(log, 40));
+        Array.ForEach(logs[..2], log => log.UpdateHighWatermark(log.LogEndOffset));
+        long uncompactedBytes = logs[2].SizeBytes;
+        frozen!.BeforeChange = () =>
+        {
+            if (Thread.CurrentThread.Name != "cleaner") return;
+            hangs.TrySetResult();
+            thawed.Wait();
+        };
+        try
+        {
+            store.StartCleaner(() => new CleanerOptions { BackoffMs = 1, Threads = 1 });
+            await hangs.Task;
+            logs[0].Disk.IsStalled = true;
+            logs[2].UpdateHighWatermark(logs[2].LogEndOffset);
+
+            await Eventually.UntilAsync(() => logs[2].SizeBytes < uncompactedBytes);
+        }
+        finally
+        {
+            thawed.Set();
+        }
+    }
+
     private static void Append(PartitionLog log, int count)
     {
         for (int at = 0; at < count; at++)

@@ -1,22 +1,28 @@
 namespace KafkaCompatBroker.Storage.Compaction;
 
-/// <summary>The log cleaner thread. While there is work, it runs as many threads as log.cleaner.threads says.</summary>
+/// <summary>
+/// The log cleaner's threads. While there is work, it runs as many as log.cleaner.threads says. A thread that waits for a stalled
+/// directory does not count, so the other directories are still compacted.
+/// </summary>
 internal sealed class CleanerLane : IDisposable
 {
+    private const int StallCheckMs = 200;
+
     private readonly CancellationTokenSource _stopping;
     private readonly Func<CleanerOptions> _options;
-    private readonly Func<CleanerOptions, bool> _cleanNext;
+    private readonly LogCleaner _cleaner;
+    private readonly Func<long> _nowMs;
     private readonly Thread _thread;
+    private readonly List<Thread> _workers = [];
 
     /// <summary>Starts at once.</summary>
     /// <param name="options">The properties in force.</param>
-    /// <param name="cleanNext">Does one round on one log; false when none is due.</param>
+    /// <param name="cleaner">Chooses and runs the rounds.</param>
+    /// <param name="nowMs">The wall clock.</param>
     /// <param name="stopping">Cancelled when the lane is disposed; the rounds look at it.</param>
-    public CleanerLane(Func<CleanerOptions> options, Func<CleanerOptions, bool> cleanNext, CancellationTokenSource stopping)
+    public CleanerLane(Func<CleanerOptions> options, LogCleaner cleaner, Func<long> nowMs, CancellationTokenSource stopping)
     {
-        _stopping = stopping;
-        _options = options;
-        _cleanNext = cleanNext;
+        (_options, _cleaner, _nowMs, _stopping) = (options, cleaner, nowMs, stopping);
         _thread = new Thread(Work) { IsBackground = true, Name = "cleaner" };
         _thread.Start();
     }
@@ -26,6 +32,7 @@ internal sealed class CleanerLane : IDisposable
     {
         _stopping.Cancel();
         _thread.Join();
+        _workers.ForEach(static worker => worker.Join());
         _stopping.Dispose();
     }
 
@@ -35,24 +42,34 @@ internal sealed class CleanerLane : IDisposable
         do
         {
             options = _options();
-            if (options.IsEnabled && options.Threads > 0)
-            {
-                Thread[] others =
-                    [.. Enumerable.Range(1, options.Threads - 1)
-                        .Select(_ => new Thread(() => CleanAll(options)) { IsBackground = true, Name = "cleaner" })];
-                Array.ForEach(others, thread => thread.Start());
-                CleanAll(options);
-                Array.ForEach(others, thread => thread.Join());
-            }
+            if (options.IsEnabled && _cleaner.HasCompactedLogs) RunWorkers(options);
         }
         while (!_stopping.Token.WaitHandle.WaitOne(TimeSpan.FromMilliseconds(options.BackoffMs)));
+    }
+
+    // Returns when every worker has ended or waits for a stalled directory.
+    private void RunWorkers(CleanerOptions options)
+    {
+        for (int count = CountRunningWorkers(); count < options.Threads; count++)
+        {
+            _workers.Add(new Thread(() => CleanAll(options)) { IsBackground = true, Name = "cleaner" });
+            _workers[^1].Start();
+        }
+
+        while (CountRunningWorkers() > 0) _workers[^1].Join(StallCheckMs);
+    }
+
+    private int CountRunningWorkers()
+    {
+        _workers.RemoveAll(static worker => !worker.IsAlive);
+        return Math.Max(0, _workers.Count - _cleaner.CountStalledRounds());
     }
 
     private void CleanAll(CleanerOptions options)
     {
         try
         {
-            while (!_stopping.IsCancellationRequested && _cleanNext(options))
+            while (!_stopping.IsCancellationRequested && _cleaner.CleanNext(options, _nowMs()))
             {
             }
         }

@@ -18,6 +18,13 @@ internal sealed class LogCleaner(
 {
     private readonly Lock _lock = new();
     private readonly HashSet<PartitionLog> _backedOff = [];
+    private readonly ConcurrentDictionary<PartitionLog, bool> _taken = new();
+
+    /// <summary>Whether any log can need compaction.</summary>
+    public bool HasCompactedLogs => logs.Any(static entry => entry.Value.Config.IsCompacted);
+
+    /// <summary>The number of rounds in progress whose log directory has stalled.</summary>
+    public int CountStalledRounds() => _taken.Count(static entry => entry.Key.Disk.IsStalled);
 
     /// <summary>Runs one round that makes progress. Returns false when no log is due and the cleaner should back off.</summary>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>
@@ -35,7 +42,7 @@ internal sealed class LogCleaner(
             {
                 lock (_lock)
                 {
-                    log.Compactor.IsTaken = false;
+                    _taken.TryRemove(log, out _);
                     if (!hasProgress)
                     {
                         _backedOff.Add(log);
@@ -57,7 +64,7 @@ internal sealed class LogCleaner(
             {
                 // A future log that already has a value must also receive the tombstone that deletes it.
                 if (!candidate.Config.IsCompacted || futures.Find(name) is not null
-                    || candidate.IsOffline || candidate.Compactor.IsTaken || candidate.Compactor.IsUncleanable
+                    || candidate.IsOffline || candidate.Disk.IsStalled || _taken.ContainsKey(candidate) || candidate.Compactor.IsUncleanable
                     || _backedOff.Contains(candidate) || candidate.Damage.IsKnown)
                 {
                     continue;
@@ -77,7 +84,7 @@ internal sealed class LogCleaner(
                 return false;
             }
 
-            log.Compactor.IsTaken = true;
+            _taken[log] = true;
             return true;
         }
     }

@@ -12,9 +12,6 @@ namespace KafkaCompatBroker.Storage.Compaction;
 /// </summary>
 internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeletions deletions)
 {
-    /// <summary>Whether a cleaner thread is working on the log. Owned by the LogCleaner.</summary>
-    public bool IsTaken { get; set; }
-
     /// <summary>Whether the log is uncleanable because something in it cannot be read.</summary>
     public bool IsUncleanable { get; set; }
 
