@@ -13,8 +13,8 @@ public sealed class FolderOrderTests
         ],
         ["Coordination"] =
         [
-            "Quotas", "Configs", "Security", "Image", "Coordinators", "Controller", "Partitions", "Groups", "Transactions",
-            "SharedPartitions", "Telemetry", "Tiering",
+            "Quotas", "Configs", "Security", "Image", "Policies", "Audit", "Coordinators", "Controller", "Partitions", "Groups",
+            "Transactions", "SharedPartitions", "Telemetry", "Tiering",
         ],
     };
 
