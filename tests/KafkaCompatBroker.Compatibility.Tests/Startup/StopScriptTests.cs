@@ -29,6 +29,18 @@ public sealed class StopScriptTests
         touch stopped
         """;
 
+    // Hides /proc, and gives the script ps and lsof with the output that they have on macOS.
+    private const string WithoutProc = """
+        mkdir proc && mount --rbind /proc proc && mount -t tmpfs none /proc || exit
+        ps() {
+          if [ "$1" = -Eww ]; then cat proc/$5/cmdline proc/$5/environ | tr '\0' ' '; return; fi
+          for pid in $PIDS; do echo "  $pid $(tr '\0' ' ' < proc/$pid/cmdline)"; done
+        }
+        lsof() { printf 'p%s\nfcwd\nn%s\n' $3 "$(readlink proc/$3/cwd)"; }
+        export -f ps lsof
+        export PIDS=$(jobs -p)
+        """;
+
     [PidNamespaceTheory]
     [InlineData("", "0 defaults file java override variables")]
     [InlineData("--node-id=1", "0 defaults")]
@@ -39,13 +51,17 @@ public sealed class StopScriptTests
     [InlineData("--process-role=broker,controller", "0 defaults file override")]
     [InlineData("--node-id=", "1")]
     [InlineData("--node-id=6", "1")]
-    public async Task The_script_stops_the_nodes_that_are_meant_and_no_tool(string options, string expected)
+    [InlineData("", "0 defaults file java override variables", WithoutProc)]
+    [InlineData("--node-id 2", "0 file", WithoutProc)]
+    [InlineData("--node-id=5", "0 variables", WithoutProc)]
+    public async Task The_script_stops_the_nodes_that_are_meant_and_no_tool(string options, string expected, string setup = "")
     {
         using ScratchDirectory scratch = new();
 
         // A process that has a signal pending runs its trap before it can end for another reason.
         string script = $$"""
             {{Processes}}
+            {{setup}}
             "$STOP" {{options}} > /dev/null 2>&1
             code=$?
             touch finished
