@@ -1,12 +1,9 @@
-using System.Buffers.Text;
 using System.Net;
-using System.Text;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
-using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.WebConsole;
 using KafkaCompatBroker.WebConsole.Access;
 using Microsoft.Extensions.Logging;
@@ -67,11 +64,7 @@ internal sealed partial class MetricsGuard
     private Principal? Identify(HttpRequest request)
     {
         if (request.Header("Authorization") is not { } header) return _node.Https?.Tls?.PrincipalOf(request.ClientCertificate);
-        IEnumerable<SaslIdentity?> attempts =
-            from listener in _listeners()
-            from client in ClientsOf(header)
-            select Credentials.Authenticate(listener, client());
-        return attempts.OfType<SaslIdentity>().FirstOrDefault() is { } identity ? new(Principal.UserType, identity.Name) : null;
+        return Credentials.Authenticate(_listeners(), header) is { } identity ? new(Principal.UserType, identity.Name) : null;
     }
 
     // While the node starts, its ACLs may be those of an old snapshot.
@@ -79,15 +72,6 @@ internal sealed partial class MetricsGuard
         || (_node.IsRunning && rules.Decide(
             _node.Image.AclIndex, user.Text, ClientAddress.Of(host), AclOperation.Describe, AclResourceType.Cluster, AclNames.Cluster)
             .IsAllowed);
-
-    private static Func<ISaslClient>[] ClientsOf(string header)
-    {
-        if (header.Split(' ', 2, StringSplitOptions.TrimEntries) is not [var scheme, { Length: > 0 } value]) return [];
-        if (scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)) return Credentials.OfToken(value);
-        return scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) && Base64.IsValid(value)
-            && Encoding.UTF8.GetString(Convert.FromBase64String(value)).Split(':', 2) is [{ Length: > 0 } user, { Length: > 0 } password]
-            ? Credentials.OfPassword(user, password) : [];
-    }
 
     [LoggerMessage(662, LogLevel.Warning, "Failed authentication with /{Host} for metrics")]
     private static partial void AuthenticationFailed(ILogger logger, IPAddress host);

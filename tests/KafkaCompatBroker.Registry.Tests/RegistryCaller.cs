@@ -15,7 +15,8 @@ internal sealed class RegistryCaller(TestBroker broker, SocketsHttpHandler? hand
 
     public HttpClient Http { get; } = new(handler ?? new() { UseProxy = false });
 
-    public string Url => $"{scheme}://{broker.Server.SchemaRegistryEndpoint}";
+    // A broker that is restarting has no server, and this is then no valid URL.
+    private string Url => $"{scheme}://{broker.Server?.SchemaRegistryEndpoint}";
 
     /// <summary>The properties of a node with a registry. Its requests do not time out on a busy machine.</summary>
     public static Dictionary<string, string> Properties(params (string, string)[] more) =>

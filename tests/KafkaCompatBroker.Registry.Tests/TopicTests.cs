@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Registry.State;
@@ -179,16 +180,36 @@ public sealed class TopicTests
                 string name = $"S{Interlocked.Increment(ref next)}";
                 try
                 {
-                    acknowledged[name] = await registry.RegisterAsync(name, AvroRecord(name));
+                    (int status, string body) =
+                        await registry.SendAsync($"POST /subjects/{name}/versions", new { schema = AvroRecord(name) });
+                    Assert.True(status is 200 or 503, body);
+                    if (status == 200) acknowledged[name] = (int)JsonNode.Parse(body)!["id"]!;
                 }
-                catch (Exception cause) when (cause is HttpRequestException or UriFormatException or NullReferenceException
-                    || cause.Message.Contains("timed out", StringComparison.Ordinal))
+                catch (Exception cause) when (cause is HttpRequestException or UriFormatException)
                 {
                     // The broker is down.
                     await Task.Delay(10);
                 }
             }
         }
+    }
+
+    [Fact]
+    public async Task While_the_topic_has_no_leader_known_schemas_are_served_and_nothing_is_reported_as_missing()
+    {
+        await using TestCluster cluster =
+            await TestCluster.StartAsync(2, Properties(("kafkastore.topic.replication.factor", "1"), ("kafkastore.timeout.ms", "2000")));
+        using RegistryCaller first = new(cluster.Brokers[0]);
+        await Eventually.UntilAsync(async () =>
+            await first.CallAsync("POST /subjects/s/versions", new { schema = "\"int\"" }) == """{"id":1}""");
+        TestBroker leader = cluster.Brokers.Single(static broker =>
+            Directory.EnumerateDirectories(broker.Directory, "_schemas-0", SearchOption.AllDirectories).Any());
+        using RegistryCaller survivor = new(cluster.Brokers.Single(broker => broker != leader));
+        await Eventually.UntilAsync(async () => await survivor.CallAsync("GET /subjects") == """["s"]""");
+
+        await leader.Server.KillAsync();
+        await Eventually.UntilAsync(async () => await survivor.CallAsync("GET /subjects/s/versions") == "[1]");
+        await survivor.ExpectAsync("503 50002", "GET /schemas/ids/2");
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json.Nodes;
 using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Records;
@@ -66,6 +67,27 @@ public sealed class ReadableRecordTests
         Assert.Equal("7", (string?)(await root.CallAsync("record", first))["decodedValue"]!["text"]);
         Assert.Contains("Read on topic _schemas", (string?)(await ann.CallAsync("record", first))["decodedValue"]!["problem"]);
         Assert.Equal((403, 403), (await ann.StatusAsync("subjects"), await ann.StatusAsync("subjects/register", schema)));
+    }
+
+    [Theory]
+    [InlineData("PROTOBUF", "syntax = \"proto3\"; message A { int32 a = 1; } message B { string name = 1; }", "B", "Protobuf")]
+    [InlineData("JSON", """{"required":["name"]}""", null, "JSON")]
+    public async Task A_record_is_sent_and_found_with_its_schema(string schemaType, string schema, string? valueMessage, string format)
+    {
+        await using TestBroker broker =
+            await TestBroker.StartAsync(Browser.Properties(("schema.registry.listeners", "http://127.0.0.1:0")));
+        await broker.CreateTopicAsync("orders");
+        using Browser browser = new(broker);
+        var registration = new { subject = "s", schemaType, schema = Encoding.UTF8.GetBytes(schema) };
+        await UntilAsync(async () => await browser.StatusAsync("subjects/register", registration) == 200);
+        const string Json = """{"name":"Müller"}""";
+        await browser.CallAsync(
+            "records/send", new { topic = "orders", value = Encoding.UTF8.GetBytes(Json), valueSubject = "s", valueMessage });
+        JsonNode found = await UntilAsync(
+            () => browser.CallAsync("records", new { topic = "orders", where = "value.name == 'Müller'" }),
+            static step => step["records"]!.AsArray().Count == 1);
+        JsonNode decoded = found["records"]![0]!["decodedValue"]!;
+        Assert.Equal((format, Json), ((string?)decoded["format"], (string?)decoded["text"]));
     }
 
     private static bool Matches(string text, string filter)

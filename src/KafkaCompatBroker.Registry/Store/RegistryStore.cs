@@ -28,6 +28,7 @@ internal sealed class RegistryStore : IDisposable
     private readonly SemaphoreSlim _deciding = new(DecisionsAtOnce, DecisionsAtOnce);
     private readonly SemaphoreSlim _writing = new(1, 1);
     private volatile string? _lastFailure;
+    private volatile bool _isDisposed;
 
     public RegistryStore(RegistryNode node)
     {
@@ -78,6 +79,7 @@ internal sealed class RegistryStore : IDisposable
 
     public void Dispose()
     {
+        _isDisposed = true;
         _topic.Dispose();
         _others.Dispose();
     }
@@ -154,6 +156,7 @@ internal sealed class RegistryStore : IDisposable
             }
             catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
             {
+                if (_isDisposed) throw new RegistryException(RegistryError.Unavailable, "This broker is stopping.");
                 _lastFailure = cause.Message;
             }
 

@@ -123,6 +123,11 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
             Try(() => Of(new(HttpListener, "SSL", config.Observation.Host, port, null, null, IsController: false)));
         }
 
+        foreach ((string host, int registryPort, _) in config.Registry.Listeners.Where(listener => listener.HasTls && config.IsBroker))
+        {
+            Try(() => Of(new(RegistryConfig.ListenerName, "SSL", host, registryPort, null, null, IsController: false)));
+        }
+
         // A listener that could not be opened may be the one that would take credentials.
         if (problems.Count == 0 && config.Observation.MetricsRequireAuthentication == true)
         {
