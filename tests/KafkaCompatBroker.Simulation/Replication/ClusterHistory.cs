@@ -17,10 +17,10 @@ internal sealed class ClusterHistory
     private readonly Administrator _director;
     private long _lastNumber;
 
-    public ClusterHistory(ulong seed, bool isTiered = false)
+    public ClusterHistory(ulong seed, bool isTiered = false, bool hasBalancer = false)
     {
         Random = new SimulatedRandom(seed);
-        Swarm = ClusterSwarm.Draw(Random.Fork());
+        Swarm = ClusterSwarm.Draw(Random.Fork(), hasBalancer);
         if (isTiered) Swarm = Swarm.Tiered(Random.Fork());
         Network = new ClusterNetwork(this, Random.Fork());
         Quorum = new ControllerQuorum(this);
@@ -66,6 +66,9 @@ internal sealed class ClusterHistory
     /// <summary>The partitions of all topics.</summary>
     public List<TopicPartition> Partitions { get; } = [];
 
+    /// <summary>How many replicas the balancer has begun to add.</summary>
+    public int BalancerMoves { get; set; }
+
     public bool IsFaulty { get; private set; }
 
     /// <summary>Nothing is written any more, and everything is replicated.</summary>
@@ -104,6 +107,8 @@ internal sealed class ClusterHistory
         StartClients();
         ClusterNemesis nemesis = new(this, _director);
         nemesis.Begin();
+        BalancerOperator? balancer = Swarm.HasBalancer ? new(this) : null;
+        balancer?.Spawn(balancer.RunAsync);
         if (Swarm.FlipsBits) new BitFlips(this).Begin();
         await _director.SleepAsync(faultyMs);
         IsFaulty = false;
@@ -114,7 +119,7 @@ internal sealed class ClusterHistory
         slowFollower.IsStalled = Swarm.Settings.MinInSync < ClusterSwarm.ReplicationFactor && Random.Chance(250);
         await UntilAsync(() => Unfinished(_clients.Where(client => client is not PartitionConsumer)));
         slowFollower.IsStalled = false;
-        await UntilAsync(() => Replicas.FindUnconverged() ?? BitFlips.FindDamage(this));
+        await UntilAsync(() => balancer?.Unrest ?? Replicas.FindUnconverged() ?? BitFlips.FindDamage(this));
         IsQuiescent = true;
         await UntilAsync(() => Unfinished(_clients) ?? Replicas.FindUnconverged());
         if (Swarm.Settings.IsTiered) await CheckRemoteAsync();
@@ -186,7 +191,9 @@ internal sealed class ClusterHistory
 
     private async Task UntilAsync(Func<string?> findObstacle)
     {
-        for (long untilMs = Timeline.NowMs + ProgressTimeoutMs; findObstacle() is { } obstacle; await _director.SleepAsync(50))
+        // The balancer keeps replacing in-sync replicas, so one on a bad disk withdraws more often, and each time stays away for longer.
+        int timeoutMs = Swarm.HasBalancer ? 8 * ProgressTimeoutMs : ProgressTimeoutMs;
+        for (long untilMs = Timeline.NowMs + timeoutMs; findObstacle() is { } obstacle; await _director.SleepAsync(50))
         {
             if (Timeline.NowMs > untilMs) throw new InvariantViolation("Heals", obstacle);
         }

@@ -22,7 +22,7 @@ internal sealed class ClusterNemesis(ClusterHistory history, Administrator admin
         ];
         _faults.AddRange([Random.Pick(kinds), .. kinds.Where(_ => Random.Chance(400))]);
         if (Swarm.LosesPower) _faults.AddRange([CutPower, Random.Pick<Action<BrokerMachine>>([CutPower, Wipe, .. disks.Fatal])]);
-        if (Swarm.Brokers > ClusterSwarm.ReplicationFactor) _faults.AddRange([Reassign, Reassign]);
+        if (Swarm is { Brokers: > ClusterSwarm.ReplicationFactor, HasBalancer: false }) _faults.AddRange([Reassign, Reassign]);
         if (Swarm.DeletesRecords) _faults.AddRange([DeleteRecords, DeleteRecords]);
         After(Random.Next(400), Strike);
     }

@@ -6,24 +6,32 @@ namespace KafkaCompatBroker.Simulation.Replication;
 /// <param name="Acknowledged">How many writes were acknowledged to clients.</param>
 /// <param name="Reached">The situations that it reached.</param>
 /// <param name="Violation">The violated invariant; null when there is none.</param>
-public sealed record ClusterResult(ulong Hash, int Events, int Acknowledged, IReadOnlySet<Situation> Reached, string? Violation);
+public sealed record ClusterResult(ulong Hash, int Events, int Acknowledged, IReadOnlySet<Situation> Reached, string? Violation)
+{
+    /// <summary>How many replicas the balancer has begun to add.</summary>
+    public int BalancerMoves { get; init; }
+}
 
 /// <summary>Runs histories of clusters.</summary>
 public static class ClusterSimulator
 {
     /// <summary>Runs the history of one seed; <paramref name="tell"/> receives a description of every event.</summary>
     public static ClusterResult Run(
-        ulong seed, SimulationForm form = SimulationForm.Short, Action<string>? tell = null, bool isWindows = false, bool isTiered = false)
+        ulong seed, SimulationForm form = SimulationForm.Short, Action<string>? tell = null, bool isWindows = false, bool isTiered = false,
+        bool hasBalancer = false)
     {
         // A test runner's context would take what follows an await to other threads.
         SynchronizationContext? context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
-        ClusterHistory history = new(seed, isTiered) { Tell = tell, IsWindows = isWindows };
+        ClusterHistory history = new(seed, isTiered, hasBalancer) { Tell = tell, IsWindows = isWindows };
         history.Run(faultyMs: form == SimulationForm.Short ? 2_000 : 60_000);
         SynchronizationContext.SetSynchronizationContext(context);
         Timeline timeline = history.Timeline;
         string? violation = timeline.Failure is InvariantViolation known ? known.Message : timeline.Failure?.ToString();
-        return new ClusterResult(timeline.Trace.Value, timeline.Events, history.Promises.Count, history.Reached, violation);
+        return new ClusterResult(timeline.Trace.Value, timeline.Events, history.Promises.Count, history.Reached, violation)
+        {
+            BalancerMoves = history.BalancerMoves,
+        };
     }
 
     /// <summary>

@@ -41,6 +41,8 @@ internal sealed record ClusterSwarm
     /// <summary>Time that a sync takes, on average; 0 for none.</summary>
     public int SyncMs { get; private init; }
 
+    public bool HasBalancer { get; private init; }
+
     public bool LosesPower { get; private init; }
 
     public bool DeletesRecords { get; private init; }
@@ -70,15 +72,16 @@ internal sealed record ClusterSwarm
         FlipsBits = false,
     };
 
-    public static ClusterSwarm Draw(SimulatedRandom random)
+    public static ClusterSwarm Draw(SimulatedRandom random, bool hasBalancer)
     {
         int Sometimes(int most) => random.Next(3) == 0 ? random.Next(most) : 0;
         int kind = random.Next(12);
         return new ClusterSwarm
         {
-            Brokers = random.Next(4) == 0 ? 4 : 3,
+            HasBalancer = hasBalancer,
+            Brokers = hasBalancer ? 5 : random.Next(4) == 0 ? 4 : 3,
             Controllers = random.Next(4) == 0 ? 3 : 1,
-            Partitions = random.Next(3) == 0 ? 2 : 1,
+            Partitions = hasBalancer ? 3 : random.Next(3) == 0 ? 2 : 1,
             IdlePartitions = random.Chance(30) ? 17 : 0,
             Settings = new ClusterSettings(
                 random.Pick([1, 2, 2, 2, 2, 3]), Rolls: random.Chance(300), Flushes: random.Chance(150), ElectsUnclean: kind == 0),
