@@ -78,9 +78,14 @@ public sealed class DiskReports
         (long largest, long average) = (-1, 0);
         foreach (int id in replicas)
         {
-            if (_sizes.TryGetValue((id, topic, partition), out long size)) largest = Math.Max(largest, size);
-            else if (_byBroker.GetValueOrDefault(id) is { OtherReplicas: > 0 } report) average =
-                report.OtherReplicaBytes / report.OtherReplicas;
+            if (_sizes.TryGetValue((id, topic, partition), out long size))
+            {
+                largest = Math.Max(largest, size);
+            }
+            else if (_byBroker.GetValueOrDefault(id) is { OtherReplicas: > 0 } report)
+            {
+                average = report.OtherReplicaBytes / report.OtherReplicas;
+            }
         }
 
         return Math.Max(0, largest >= 0 ? largest : average);
